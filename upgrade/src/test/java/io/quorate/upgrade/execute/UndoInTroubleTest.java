@@ -5,6 +5,7 @@ import static io.quorate.upgrade.execute.HistoryTroubles.LONG_RETENTION;
 import static io.quorate.upgrade.execute.HistoryTroubles.RETENTION;
 import static io.quorate.upgrade.execute.HistoryTroubles.SHORT_RETENTION;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
@@ -37,6 +38,28 @@ class UndoInTroubleTest {
     }
 
     @Test
+    void aRollbackDoesNotSucceedBesideAnUnchangedBrokerThatDeletesRecords() {
+        keepOldRecords();
+        cluster.losses.areExpected = true;
+        UpgradePlan plan = simulation.plan();
+        simulation.lifecycle().misfortune = node -> {
+            throw new KillingJournal.Killed();
+        };
+        assertThatThrownBy(() -> simulation.start(plan)).hasCauseInstanceOf(KillingJournal.Killed.class);
+        simulation.lifecycle().misfortune = node -> {};
+        cluster.node(2).files.put(RETENTION, SHORT_RETENTION);
+        assertThat(simulation.rollBack(plan).describe()).contains("Stop this broker at once");
+        cluster.node(2).files.put(RETENTION, LONG_RETENTION);
+        cluster.partitions.get(0).lagging.put(3, Long.MAX_VALUE);
+
+        assertThat(simulation.rollBack(plan).isSuccess()).isFalse();
+
+        cluster.partitions.get(0).lagging.clear();
+        assertThat(simulation.rollBack(plan).isSuccess()).isTrue();
+        assertThat(cluster.nodes.values()).noneMatch(HistoryJudge::deletesRecords);
+    }
+
+    @Test
     void withoutAQuorumNoBrokerIsRestartedWithAnEditThatDeletesRecords() {
         UpgradePlan plan = restartAndLoseTheQuorum();
         cluster.nodes.values().forEach(node -> node.files.put(RETENTION, SHORT_RETENTION));
@@ -63,13 +86,17 @@ class UndoInTroubleTest {
         assertThat(cluster.rounds).hasSize(1);
     }
 
-    /** The quorum does not respond for as long as any node runs with the change. */
-    private UpgradePlan restartAndLoseTheQuorum() {
+    private void keepOldRecords() {
         for (SimulatedNode node : cluster.nodes.values()) {
             node.files.put(RETENTION, LONG_RETENTION);
             node.loaded.putAll(node.files);
         }
         cluster.oldestRecords.put("t0", cluster.now().minus(Duration.ofDays(10)));
+    }
+
+    /** The quorum does not respond for as long as any node runs with the change. */
+    private UpgradePlan restartAndLoseTheQuorum() {
+        keepOldRecords();
         UpgradePlan plan = simulation.restart("ssl.client.auth", "required");
         simulation.start(plan).requireSuccess();
         cluster.details = state -> cluster.nodes.values().stream().anyMatch(node -> node.loaded.containsValue("required"))
