@@ -34,9 +34,8 @@ class HistoriesTest {
         for (int i = 0; i < COUNT; i++) {
             History history = new History(firstSeed + i);
             history.play();
-            history.brokenInvariant()
-                    .ifPresent(broken -> failures.computeIfAbsent(broken, any -> new ArrayList<>())
-                            .add(history));
+            history.brokenInvariant().ifPresent(broken -> failures.computeIfAbsent(broken, any -> new ArrayList<>())
+                    .add(history));
             histories.add(history);
         }
 
@@ -44,7 +43,9 @@ class HistoriesTest {
         // A run that never does anything would keep every invariant.
         if (COUNT >= 100) {
             for (String event : List.of("-> ROLLED", "-> ROLLED_BACK", "-> killed", "again and is in sync")) {
-                assertThat(histories.stream().filter(history -> history.describe().contains(event)).count())
+                assertThat(histories.stream()
+                                .filter(history -> history.describe().contains(event))
+                                .count())
                         .as(event)
                         .isGreaterThan(COUNT / 20);
             }
@@ -54,13 +55,17 @@ class HistoriesTest {
     /** For each invariant, the seeds that break it, and the shortest of their histories. */
     private static String describe(Map<Invariant, List<History>> failures) {
         return failures.entrySet().stream()
-                .map(failure -> failure.getKey() + " is broken in " + failure.getValue().size() + " of " + COUNT
-                        + " histories, with the seeds "
-                        + failure.getValue().stream().limit(20).map(History::seed).toList() + ":\n"
-                        + failure.getValue().stream()
-                                .map(History::describe)
-                                .min(Comparator.comparingInt(String::length))
-                                .orElseThrow())
+                .map(failure ->
+                        failure.getKey() + " is broken in " + failure.getValue().size() + " of " + COUNT
+                                + " histories, with the seeds "
+                                + failure.getValue().stream()
+                                        .limit(20)
+                                        .map(History::seed)
+                                        .toList() + ":\n"
+                                + failure.getValue().stream()
+                                        .map(History::describe)
+                                        .min(Comparator.comparingInt(String::length))
+                                        .orElseThrow())
                 .collect(Collectors.joining("\n\n"));
     }
 }

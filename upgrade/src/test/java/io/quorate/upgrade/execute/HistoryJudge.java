@@ -112,7 +112,9 @@ final class HistoryJudge {
      * out, so one that has not responded for longer than an election takes counts as lost.
      */
     private boolean isRepairOfLostQuorum(SimulatedNode node) {
-        long online = voters().stream().filter(voter -> voter.isOnline(cluster.nanos())).count();
+        long online = voters().stream()
+                .filter(voter -> voter.isOnline(cluster.nanos()))
+                .count();
         boolean isLost = online <= voters().size() / 2 || troubles.hasBeenUnreadableFor(Section.QUORUM, LONG_ELECTION);
         return isLost && node.role.isController() && node.loaded.containsKey(History.CHANGED_KEY);
     }
@@ -182,6 +184,8 @@ final class HistoryJudge {
     }
 
     private List<SimulatedNode> voters() {
-        return cluster.nodes.values().stream().filter(node -> node.role.isController()).toList();
+        return cluster.nodes.values().stream()
+                .filter(node -> node.role.isController())
+                .toList();
     }
 }

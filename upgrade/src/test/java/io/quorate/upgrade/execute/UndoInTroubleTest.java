@@ -99,9 +99,10 @@ class UndoInTroubleTest {
         keepOldRecords();
         UpgradePlan plan = simulation.restart("ssl.client.auth", "required");
         simulation.start(plan).requireSuccess();
-        cluster.details = state -> cluster.nodes.values().stream().anyMatch(node -> node.loaded.containsValue("required"))
-                ? state.quorum(Observed.unavailable(new Gap("quorum", Gap.Kind.UNREACHABLE, "timed out")))
-                : state;
+        cluster.details =
+                state -> cluster.nodes.values().stream().anyMatch(node -> node.loaded.containsValue("required"))
+                        ? state.quorum(Observed.unavailable(new Gap("quorum", Gap.Kind.UNREACHABLE, "timed out")))
+                        : state;
         return plan;
     }
 }

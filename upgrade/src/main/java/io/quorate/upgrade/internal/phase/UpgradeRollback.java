@@ -388,10 +388,9 @@ public final class UpgradeRollback {
                     undoRoll.version().isEmpty() || status.version().equals(undoRoll.version());
             boolean needsStart = interrupted.contains(step.nodeId()) && !status.isRunning();
             // A node is skipped only if it has the previous release, was not left down in a restart or running with
-            // settings that delete records, and the journal
-            // shows no update of it. The last two conditions cover a pod that was replaced and took the changed
-            // template, which the journal does not show: the node can have no new value that it would not report and,
-            // if it runs, it reports no changed setting.
+            // settings that delete records, and the journal shows no update of it. The last two conditions cover a pod
+            // that was replaced and took the changed template, which the journal does not show: the node can have no
+            // new value that it would not report and, if it runs, it reports no changed setting.
             if (hasOldRelease
                     && !needsStart
                     && !NodeRoller.hasRejectedStart(context, step.nodeId())

@@ -216,6 +216,9 @@
  * <tr><td>There is no quorum, and the controller would return empty</td><td>{@link StorageCheck}</td>
  *     <td>blocks, even with an
  *     override</td><td>{@code LostQuorumTest.withoutAQuorumNoConsentStopsAControllerThatWouldReturnEmpty}</td></tr>
+ * <tr><td>There is no quorum, and a reverted broker or the next one would delete records</td><td>{@link NextStartCheck}</td>
+ *     <td>blocks before the next
+ *     stop</td><td>{@code UndoInTroubleTest.withoutAQuorumNoBrokerIsRestartedWithAnEditThatDeletesRecords}</td></tr>
  * <tr><td>The quorum is lost, but nothing points to the run's change</td><td>{@link LostQuorum}</td>
  *     <td>reverts nothing, and blocks</td><td>{@code LostQuorumTest.nothingIsStoppedWithoutEvidence}</td></tr>
  * </table>
@@ -232,7 +235,7 @@
  *   <li>A false diagnosis must do no harm. A revert is another restart, so it needs evidence against the run's own change. Without that
  *       evidence, block and leave the node running.
  *   <li>Test a change in both directions in {@code RollMatrixTest} or {@code RollbackMatrixTest}. {@code KilledCoordinatorTest} tests that
- *       a killed run can resume.
+ *       a killed run can resume, and {@code HistoriesTest} tries combinations of faults.
  * </ul>
  */
 @NullMarked
