@@ -315,7 +315,19 @@ final class RunOpening {
                 && !journal.hasAnyIntent(Action.MIGRATION)
                 && journal.nodesWithStopIntent().stream()
                         .allMatch(node -> !journal.mayBeUpdated(node)
-                                && context.status(node).isRunning());
+                                && context.status(node).isRunning()
+                                && !mayBeStoppingInRollback(node));
+    }
+
+    /** Whether the rollback's stop of the node's present process has no result. A new run would not start that node once it has exited. */
+    private boolean mayBeStoppingInRollback(int node) {
+        String restart = RunJournal.restartKey(Roll.Purpose.BACK.name(), node);
+        return mode() == Mode.ROLL_BACK
+                && !journal.hasResult(Action.STOP, restart)
+                && journal.intent(Action.STOP, restart)
+                        .map(intent -> intent.get("startId"))
+                        .filter(context.status(node).startId().orElse("")::equals)
+                        .isPresent();
     }
 
     /**

@@ -38,6 +38,21 @@ class UndoInTroubleTest {
     }
 
     @Test
+    void noNewRunReplacesARollbackWhoseNodeIsShuttingDown() {
+        UpgradePlan plan = simulation.plan();
+        simulation.lifecycle().shutdown = Duration.ofHours(1);
+        simulation.start(plan);
+        assertThat(simulation.rollBack(plan).describe()).contains("Node 2 did not stop");
+        simulation.lifecycle().shutdown = Duration.ZERO;
+
+        assertThatThrownBy(() -> simulation.start(plan)).hasMessageContaining("has begun its rollback");
+
+        cluster.sleep(Duration.ofHours(1));
+        assertThat(simulation.rollBack(plan).isSuccess()).isTrue();
+        assertThat(simulation.start(plan).isSuccess()).isTrue();
+    }
+
+    @Test
     void aRollbackDoesNotSucceedBesideAnUnchangedBrokerThatDeletesRecords() {
         keepOldRecords();
         cluster.losses.areExpected = true;
