@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.Partition;
+import io.quorate.cluster.Topic;
+import io.quorate.cluster.TopicVisibility;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.LifecycleException;
@@ -20,13 +23,17 @@ import io.quorate.upgrade.progress.UpgradeResult;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A revert while something else is wrong too. */
@@ -208,6 +215,74 @@ class CarefulRevertTest {
         assertThat(cluster.node(2).installed).isEqualTo(isFinalizedOutsideTheRun ? Simulation.NEW : Simulation.OLD);
         assertThat(result.describe())
                 .contains(isFinalizedOutsideTheRun ? "present metadata.version" : "runs 3.9.2 again");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRevertWaitsForSeveralPollsThatAllowItsStop(boolean keepsFlapping) {
+        SimulatedCluster cluster = Simulation.combined(SimulatedCluster.Weather.CALM);
+        Simulation simulation = Simulation.of(cluster);
+        AtomicInteger reads = new AtomicInteger();
+        Map<Long, Boolean> objectsAt = new HashMap<>();
+        // At every other moment, a read shows broker 2 as the only in-sync replica of t1.
+        cluster.details = state -> {
+            if (!cluster.node(2).refusesLogins()
+                    || !objectsAt.computeIfAbsent(
+                            cluster.nanos(),
+                            now -> reads.incrementAndGet() % 2 == 0 && (keepsFlapping || reads.get() < 30))) {
+                return state;
+            }
+            Map<String, Topic> topics = new TreeMap<>(state.build().topics().orElse(Map.of()));
+            Partition partition = Partition.builder(0)
+                    .leader(2)
+                    .replicas(List.of(2, 3, 1))
+                    .isr(List.of(2))
+                    .build();
+            topics.computeIfPresent("t1", (name, topic) -> Topic.builder(name)
+                    .id(topic.id())
+                    .partition(partition)
+                    .build());
+            return state.topics(Observed.present(topics));
+        };
+
+        UpgradeResult result = simulation.start(simulation.restart("ssl.client.auth", SimulatedLifecycle.LOCKED));
+
+        assertThat(result.describe()).contains(keepsFlapping ? "a stop is not safe" : "previous settings again");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"num.io.threads,true,false", "num.io.threads,false,true", "ssl.client.auth,true,true"})
+    void hiddenTopicsPreventARevertUnlessTheChangeMayHideThem(String key, boolean isHidden, boolean isReverted) {
+        SimulatedCluster cluster = Simulation.combined(now -> weather.blow(now));
+        Simulation simulation = Simulation.of(cluster);
+        SimulatedNode failed = cluster.node(2);
+        // With the new value, the broker runs but does not catch up.
+        weather = now -> now.partitions.forEach(
+                partition -> partition.lagging.put(2, failed.loaded.containsKey(key) ? Long.MAX_VALUE : 0));
+        cluster.visibility = () -> isHidden && failed.loaded.containsKey(key)
+                ? TopicVisibility.partial(Set.of("payroll"))
+                : TopicVisibility.complete();
+
+        UpgradeResult result = simulation.start(simulation.restart(key, "9"));
+
+        assertThat(failed.loaded.containsKey(key)).isEqualTo(!isReverted);
+        assertThat(result.describe()).contains(isReverted ? "previous settings again" : "a stop is not safe");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRevertNamesDynamicConfigsThatTheBrokerNoLongerUses(boolean wereIgnoredBefore) {
+        Simulation simulation = Simulation.small();
+        SimulatedCluster cluster = simulation.cluster();
+        cluster.ignoredDefaults = node -> Observed.present(
+                wereIgnoredBefore || cluster.node(node).starts > 1 ? List.of("log.retention.ms") : List.of());
+
+        UpgradeResult result = simulation.start(simulation.restart("ssl.client.auth", SimulatedLifecycle.LOCKED));
+
+        assertThat(cluster.nodes.values()).allMatch(node -> node.running && !node.refusesLogins());
+        assertThat(result.reasons())
+                .anyMatch(
+                        reason -> reason.contains(wereIgnoredBefore ? "previous settings again" : "log.retention.ms"));
     }
 
     /** Brokers 2 and 5 share a rack, and each has a partition together with brokers 1 and 3. */

@@ -185,7 +185,7 @@ class LostQuorumTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"cut off", "partitioned", "denied", "dead voter", "unrelated key"})
+    @ValueSource(strings = {"cut off", "partitioned", "denied", "dead voter", "unrelated key", "no description"})
     void nothingIsStoppedWithoutEvidence(String cause) {
         Scene scene = new Scene(cause.equals("unrelated key") ? NodeRole.COMBINED : NodeRole.CONTROLLER, 3);
         scene.simulation.lifecycle().misfortune = node -> {
@@ -200,6 +200,30 @@ class LostQuorumTest {
         assertThat(scene.run(coordinator -> coordinator.rollBack(plan)).outcome())
                 .isEqualTo(Outcome.BLOCKED);
         assertThat(scene.cluster.node(2).starts).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void withoutAQuorumTheOnlyInSyncReplicaIsStoppedLast(int onlyReplica) {
+        Scene scene = new Scene(NodeRole.COMBINED, 3);
+        UpgradePlan plan = scene.simulation.restart(KEYSTORE, "same-authority");
+        scene.run(coordinator -> coordinator.start(plan)).requireSuccess();
+        SimulatedPartition partition = scene.cluster.partitions.get(0);
+        partition.leader = onlyReplica;
+        partition.isr.retainAll(Set.of(onlyReplica));
+        partition.replicas.stream()
+                .filter(node -> node != onlyReplica)
+                .forEach(node -> partition.lagging.put(node, Long.MAX_VALUE));
+        scene.outage = "no quorum";
+        scene.cluster.rounds.clear();
+        scene.simulation.lifecycle().misfortune = node -> {
+            scene.outage = "";
+            partition.lagging.clear();
+        };
+
+        scene.run(coordinator -> coordinator.rollBack(plan)).requireSuccess();
+
+        assertThat(scene.cluster.rounds.get(0)).doesNotContain(onlyReplica);
     }
 
     @Tag("sweep")
@@ -250,8 +274,15 @@ class LostQuorumTest {
             cluster.addPartition(List.of(last, last - 1, last - 2));
             set("controller.listener.names", "CONTROLLER");
             set("listener.security.protocol.map", "CONTROLLER:SSL");
-            cluster.details =
-                    state -> state.quorum(quorum(state.build().quorum().value().orElseThrow()));
+            cluster.details = state -> {
+                Observed<MetadataQuorum> quorum =
+                        quorum(state.build().quorum().value().orElseThrow());
+                if (!outage.equals("no description")) {
+                    // Only the active controller lists the reassignments.
+                    quorum.gaps().forEach(gap -> state.reassignments(Observed.unavailable(gap)));
+                }
+                return state.quorum(quorum);
+            };
         }
 
         void set(String key, String value) {

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.upgrade.internal.run.NodeUpdate;
+import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
@@ -16,7 +18,9 @@ import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -46,14 +50,18 @@ record LostQuorum(RunContext context) {
     List<NodeStep> suspectedControllers(Roll roll) {
         return roll.steps().stream()
                 .filter(step -> step.role().isController() && context.journal().mayBeUpdated(step.nodeId()))
-                .filter(step -> Changes.keys(context.plan().change(step.nodeId())).stream()
-                        .anyMatch(key -> !step.role().isBroker()
-                                || CONNECTION_KEY.matcher(key).find()))
+                .filter(step -> step.role().isBroker()
+                        ? changesConnectionsOrSecurity(context, step.nodeId())
+                        : !Changes.keys(context.plan().change(step.nodeId())).isEmpty())
                 .filter(step -> !wasRestartedByUndoRoll(step.nodeId())
                         && context.nodeUpdate()
                                 .revertObstacle(context, step.nodeId())
                                 .isEmpty())
                 .toList();
+    }
+
+    static boolean changesConnectionsOrSecurity(RunContext context, int node) {
+        return Changes.keys(context.plan().change(node)).stream().anyMatch(CONNECTION_KEY.asPredicate());
     }
 
     /** Does not ask whether the revert is recorded as done, because that happens only after the node has rejoined, which needs a quorum. */
@@ -81,7 +89,7 @@ record LostQuorum(RunContext context) {
     boolean isLossConfirmedAfterWait() {
         return !context.poller()
                         .timeout(QUORUM_RETURN_TIMEOUT)
-                        .until("an active controller", this::appearsLost, lost -> !lost)
+                        .until("an active controller", () -> appearsLost() && !isControllerActive(), lost -> !lost)
                         .isMet()
                 && hasNoOtherCause();
     }
@@ -101,6 +109,29 @@ record LostQuorum(RunContext context) {
         } catch (ClusterObservationException e) {
             return false;
         }
+    }
+
+    /** Only the active controller lists reassignments, so a list shows that there is one, even if the quorum cannot be described. */
+    private boolean isControllerActive() {
+        try {
+            ClusterState state = context.gateway().observe();
+            return state.quorum()
+                    .value()
+                    .map(quorum -> quorum.leadership().leaderId() >= 0)
+                    .orElseGet(() -> state.reassignments().value().isPresent());
+        } catch (ClusterObservationException e) {
+            return false;
+        }
+    }
+
+    /** For each broker, the number of partitions of which it is the only in-sync replica. Omits what cannot be read. */
+    Map<Integer, Integer> countOnlyInSyncReplicas() {
+        Map<Integer, Integer> counts = new HashMap<>();
+        RequiredReads.tryOnce(() -> context.gateway().observeReplicas().topics()).orElse(Map.of()).values().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .filter(partition -> partition.isr().size() == 1)
+                .forEach(partition -> counts.merge(partition.isr().get(0), 1, Integer::sum));
+        return counts;
     }
 
     /**

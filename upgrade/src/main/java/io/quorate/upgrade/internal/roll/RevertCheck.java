@@ -2,14 +2,18 @@
 package io.quorate.upgrade.internal.roll;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Observed;
+import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.text.Reasons;
 import io.quorate.upgrade.internal.roll.StorageCheck.Basis;
+import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunLogins;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.run.Stopwatch;
 import io.quorate.upgrade.plan.GateReason;
 import io.quorate.upgrade.plan.NodeStep;
+import io.quorate.upgrade.plan.SafetyLevel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +24,8 @@ import java.util.Set;
  * the quorum is lost. A failed node that still runs may hold replicas or a vote that the cluster cannot spare, so an unchecked revert could
  * cause an outage.
  *
- * <p>Normally the gate decides, as for every stop. The other nodes of the wave count as down until they are back. The exception is a
+ * <p>Normally the gate decides, as for every stop: several polls in a row must allow it, and no topic may be known to be hidden.
+ * The other nodes of the wave count as down until they are back. The exception is a
  * <em>blind</em> stop: if the node locks the run's client out, and the lifecycle reports every other node as running, what cannot be read
  * does not hold up the stop. What can be read still does, and an objection stands until a later read shows that it has passed. In both
  * cases the node must also pass the {@link StorageCheck}. An instance serves one decision.
@@ -50,6 +55,12 @@ final class RevertCheck {
     private boolean isFollowerRepair;
 
     private boolean isBlindStop;
+
+    /** How many polls in a row the gate has allowed the stop. */
+    private int agreeingPolls;
+
+    /** Whether the latest poll allowed the stop, but too few before it did. The timeout does not end the wait then. */
+    private boolean isAwaitingAgreement;
 
     /** Whether the run's own login fails, through no fault of the node. That ends the wait, and is no reason for a blind stop. */
     private boolean isOwnLoginFailing;
@@ -82,7 +93,8 @@ final class RevertCheck {
                         "a safe stop of failed nodes",
                         () -> pollGateAndStorage(basisWithoutGate),
                         found -> found.isEmpty()
-                                || waited.hasLasted(context.settings().gateTimeout())
+                                || (!isAwaitingAgreement
+                                        && waited.hasLasted(context.settings().gateTimeout()))
                                 || context.signals().isAborted()
                                 || isOwnLoginFailing)
                 .last()
@@ -103,6 +115,7 @@ final class RevertCheck {
     /** Returns the reason to go on waiting. If there is none, {@link #storageObstacle} decides. */
     private Optional<String> pollGateAndStorage(Basis basisWithoutGate) {
         StorageCheck storage = new StorageCheck(context, node);
+        isAwaitingAgreement = false;
         if (context.status(node).isStopped()) {
             // A node that is down needs no safe stop, only a start that discards no records.
             isFollowerRepair = false;
@@ -114,6 +127,13 @@ final class RevertCheck {
             return Optional.empty();
         }
         Optional<String> reasonToWait = pollForObstacle();
+        agreeingPolls = reasonToWait.isPresent() ? 0 : agreeingPolls + 1;
+        if (reasonToWait.isEmpty() && !isBlindStop) {
+            isAwaitingAgreement = agreeingPolls < context.settings().polling().agreeingPolls();
+            reasonToWait = isAwaitingAgreement
+                    ? Optional.of("too few polls in a row have allowed it.")
+                    : describeHiddenTopics();
+        }
         if (reasonToWait.isPresent()) {
             return reasonToWait;
         }
@@ -125,10 +145,27 @@ final class RevertCheck {
         // only just become blind or a repair, the storage must also pass the stricter rules for that.
         boolean wasFollowerRepair = isFollowerRepair;
         reasonToWait = pollForObstacle();
-        if (reasonToWait.isEmpty() && !wasFollowerRepair && (isBlindStop || isFollowerRepair)) {
+        if (reasonToWait.isPresent()) {
+            agreeingPolls = 0;
+        } else if (!wasFollowerRepair && (isBlindStop || isFollowerRepair)) {
             storageObstacle = checkStorage(basisWithoutGate);
         }
         return reasonToWait;
+    }
+
+    /** Only topics that are known to be hidden count, and only if the failed node cannot be the one that hides them. */
+    private Optional<String> describeHiddenTopics() {
+        if (context.plan().request().policy().level() == SafetyLevel.NONE
+                || (context.plan().brokerIds().contains(node)
+                        && LostQuorum.changesConnectionsOrSecurity(context, node))) {
+            return Optional.empty();
+        }
+        return RequiredReads.tryOnce(() ->
+                        Observed.present(context.gateway().observeVisibility().topicVisibility()))
+                .value()
+                .filter(visibility -> visibility.status() == TopicVisibility.Status.PARTIAL && !isUnreachableBroker())
+                .flatMap(TopicVisibility::gap)
+                .map(gap -> gap.cause() + ".");
     }
 
     private Optional<String> checkStorage(Basis basisWithoutGate) {

@@ -196,6 +196,10 @@
  * <tr><td>Parts of the cluster cannot be read, but the rest, or an earlier read, speaks against the stop</td><td>{@link RevertCheck},
  *     {@link LastKnownState}</td>
  *     <td>the same</td><td>{@code CarefulRevertTest.aLockedBrokerWithTheLastInSyncReplicaIsNotStopped}</td></tr>
+ * <tr><td>Too few polls in a row allow the stop</td><td>{@link RevertCheck}</td>
+ *     <td>the same, unless the stop is blind</td><td>{@code CarefulRevertTest.aRevertWaitsForSeveralPollsThatAllowItsStop}</td></tr>
+ * <tr><td>Topics are known to be hidden, and the failed node cannot be the cause</td><td>{@link RevertCheck}</td>
+ *     <td>the same</td><td>{@code CarefulRevertTest.hiddenTopicsPreventARevertUnlessTheChangeMayHideThem}</td></tr>
  * <tr><td>Several nodes of a wave have failed</td><td>{@link WaveFailures}, {@link NodeRevert}</td>
  *     <td>restores those that are down, then judges each other one at its
  *     turn</td><td>{@code CarefulRevertTest.theSecondNodeOfAWaveIsJudgedWhenItsTurnComes}</td></tr>
@@ -208,6 +212,8 @@
  * <tr><td>The reverted broker has unexpected values that delete records</td><td>{@link NextStartCheck}</td>
  *     <td>blocks; the next call restarts
  *     it</td><td>{@code RepeatedStartTest.aRevertNamesABrokerThatStartedWithAnEditAndIsDoneOnlyIfThatIsHarmless}</td></tr>
+ * <tr><td>The reverted broker newly ignores a dynamic config</td><td>{@link DynamicConfigsCheck}</td>
+ *     <td>blocks; the node stays interrupted</td><td>{@code CarefulRevertTest.aRevertNamesDynamicConfigsThatTheBrokerNoLongerUses}</td></tr>
  * <tr><td>The node's previous settings are unknown</td><td>{@link NodeRevert}</td>
  *     <td>puts back only its release, and
  *     blocks</td><td>{@code BadSettingsTest.aCorrectedPasswordBringsUpANodeThatCouldNotBeReverted}</td></tr>
@@ -221,7 +227,19 @@
  *     stop</td><td>{@code UndoInTroubleTest.withoutAQuorumNoBrokerIsRestartedWithAnEditThatDeletesRecords}</td></tr>
  * <tr><td>The quorum is lost, but nothing points to the run's change</td><td>{@link LostQuorum}</td>
  *     <td>reverts nothing, and blocks</td><td>{@code LostQuorumTest.nothingIsStoppedWithoutEvidence}</td></tr>
+ * <tr><td>The quorum cannot be described, but a controller lists the reassignments</td><td>{@link LostQuorum}</td>
+ *     <td>does not count the quorum as lost</td><td>{@code LostQuorumTest.nothingIsStoppedWithoutEvidence}</td></tr>
  * </table>
+ *
+ * <p>A revert leaves out three checks of a normal restart:
+ *
+ * <ul>
+ *   <li>The {@link PostStopCheck}. Its remedy is to start the node unchanged, which here means with the change that made it fail. The
+ *       previous release and settings are the surer way to end an outage.
+ *   <li>The comparison of the quorum's epoch between polls, because the failed controller may be the one that causes the elections.
+ *   <li>The {@link DynamicConfigsCheck} before the stop. The reverted broker is compared with the entry from before the change instead,
+ *       because the failed process may be unreadable, or may have lost the configs itself.
+ * </ul>
  *
  * <p>The remaining classes decide nothing: {@link ServerLog} extracts the cause of a failure from a node's log, {@link RecordedSettings} is
  * a journal entry with a node's static settings, and {@link NodeSteps} turns steps into node ids.
