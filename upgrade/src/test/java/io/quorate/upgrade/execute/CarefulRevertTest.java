@@ -20,6 +20,7 @@ import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.progress.UpgradeResult;
+import io.quorate.upgrade.version.KafkaVersion;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -215,6 +216,32 @@ class CarefulRevertTest {
         assertThat(cluster.node(2).installed).isEqualTo(isFinalizedOutsideTheRun ? Simulation.NEW : Simulation.OLD);
         assertThat(result.describe())
                 .contains(isFinalizedOutsideTheRun ? "present metadata.version" : "runs 3.9.2 again");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void noReleaseIsInstalledBesideANewerProtocol(boolean isFinalized) {
+        Simulation simulation = Simulation.withZooKeeper(now -> weather.blow(now));
+        SimulatedNode node = simulation.cluster().node(2);
+        KafkaVersion previous = node.installed;
+        UpgradePlan plan = UpgradePlanner.targeting(Simulation.careless(UpgradeRequest.to(Simulation.OLD))
+                        .change(ConfigChange.setting("num.io.threads", "9"))
+                        .build())
+                .plan(simulation.survey());
+        simulation.start(plan).requireSuccess();
+        if (isFinalized) {
+            simulation.run(coordinator -> coordinator.finalizeUpgrade(plan)).requireSuccess();
+        } else {
+            simulation.coordinator().build().abandon("to change a setting first");
+        }
+        simulation.start(simulation.restart("num.io.threads", "10")).requireSuccess();
+        // The repeated plan restarts node 2 to give it the setting back, and the node exits with it.
+        weather = now -> node.running &= !"9".equals(node.loaded.get("num.io.threads"));
+
+        UpgradeResult result = simulation.start(plan);
+
+        assertThat(node.installed).isEqualTo(isFinalized ? Simulation.OLD : previous);
+        assertThat(result.describe()).contains(isFinalized ? "protocol version" : "runs 3.5.2 again");
     }
 
     @ParameterizedTest
