@@ -109,13 +109,15 @@ final class HistoryJudge {
 
     /**
      * Without a quorum, a controller that has the run's change may be restarted without it. A lost quorum shows only in requests that time
-     * out, so one that has not responded for longer than an election takes counts as lost.
+     * out, so it counts as lost if it has not responded for longer than an election takes, and no controller lists the reassignments.
      */
     private boolean isRepairOfLostQuorum(SimulatedNode node) {
         long online = voters().stream()
                 .filter(voter -> voter.isOnline(cluster.nanos()))
                 .count();
-        boolean isLost = online <= voters().size() / 2 || troubles.hasBeenUnreadableFor(Section.QUORUM, LONG_ELECTION);
+        boolean isLost = online <= voters().size() / 2
+                || (troubles.hasBeenUnreadableFor(Section.QUORUM, LONG_ELECTION)
+                        && troubles.hasBeenUnreadableFor(Section.REASSIGNMENTS, Duration.ZERO));
         return isLost && node.role.isController() && node.loaded.containsKey(History.CHANGED_KEY);
     }
 

@@ -109,7 +109,7 @@ class UndoInTroubleTest {
         cluster.oldestRecords.put("t0", cluster.now().minus(Duration.ofDays(10)));
     }
 
-    /** The quorum does not respond for as long as any node runs with the change. */
+    /** No controller responds for as long as any node runs with the change. */
     private UpgradePlan restartAndLoseTheQuorum() {
         keepOldRecords();
         UpgradePlan plan = simulation.restart("ssl.client.auth", "required");
@@ -117,6 +117,8 @@ class UndoInTroubleTest {
         cluster.details =
                 state -> cluster.nodes.values().stream().anyMatch(node -> node.loaded.containsValue("required"))
                         ? state.quorum(Observed.unavailable(new Gap("quorum", Gap.Kind.UNREACHABLE, "timed out")))
+                                .reassignments(Observed.unavailable(
+                                        new Gap("reassignments", Gap.Kind.UNREACHABLE, "timed out")))
                         : state;
         return plan;
     }
