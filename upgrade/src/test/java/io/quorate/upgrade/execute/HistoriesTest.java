@@ -52,6 +52,16 @@ class HistoriesTest {
         }
     }
 
+    @Test
+    void aRepeatedRollbackStillNamesTheSettingsThatItCouldNotRestore() {
+        History history = new History(1517);
+
+        history.play();
+
+        assertThat(history.describe().lines().reduce((earlier, later) -> later).orElseThrow())
+                .contains("ROLLED_BACK", "The previous settings of node 2 cannot be restored");
+    }
+
     /** For each invariant, the seeds that break it, and the shortest of their histories. */
     private static String describe(Map<Invariant, List<History>> failures) {
         return failures.entrySet().stream()

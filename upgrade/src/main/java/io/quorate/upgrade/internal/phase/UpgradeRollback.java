@@ -411,6 +411,7 @@ public final class UpgradeRollback {
         }
         new NodeRoller(context, undoRoll, verifier).run(unchanged);
         completeDeferredStops(undoRoll, unchanged, deferred);
+        warnOfSettingsThatRemain(undoRoll);
         Membership membership = new Membership(context);
         membership.awaitAllUp();
         membership.requireAddedBrokersRunRelease(undoRoll.version(), "Repeat the call to roll it back too.");
@@ -435,6 +436,16 @@ public final class UpgradeRollback {
                 new NodeRoller(context, undoRoll, verifier).run(skippedNodes);
             }
         }
+    }
+
+    /** An earlier call may have rolled such a node back, so its warning is repeated in the result that reports the success. */
+    private void warnOfSettingsThatRemain(Roll undoRoll) {
+        undoRoll.steps().stream()
+                .map(NodeStep::nodeId)
+                .filter(node ->
+                        context.journal().hasResult(Action.SWAP, RunJournal.restartKey(Roll.Purpose.BACK.name(), node)))
+                .forEach(node ->
+                        new PreviousSettings(context, node).restoreObstacle().ifPresent(context.tracker()::warn));
     }
 
     /** Whether the journal has an intent to stop the node's present process, and no result. */
