@@ -3,12 +3,11 @@ package io.quorate.reassignment.durability;
 
 import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterState;
-import io.quorate.cluster.ConfigSet;
-import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.bugs.LogDefaultNotes;
 import io.quorate.internal.bugs.MinIsrReplay;
 import io.quorate.internal.bugs.RetentionPins;
+import io.quorate.reassignment.durability.internal.DefaultMinIsr;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,9 +22,6 @@ import java.util.OptionalInt;
  */
 record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
 
-    /** The level of {@code metadata.version} that Kafka 3.7 finalizes (3.7-IV4). */
-    private static final int METADATA_VERSION_3_7 = 19;
-
     static MinIsrRaise plan(DurabilityPolicy policy, ClusterState state) {
         List<DurabilityStep> steps = new ArrayList<>();
         List<DurabilityAdvice> advice = new ArrayList<>();
@@ -38,7 +34,7 @@ record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
             }
             if (policy.covers(topic.name())) {
                 steps.add(new DurabilityStep.RaiseMinIsr(topic.name(), topic.id(), now.getAsInt(), wanted));
-            } else if (wouldBeHarmed(policy, state, topic)) {
+            } else if (DefaultMinIsr.wouldHarm(state, topic, wanted)) {
                 harmed.add(topic.name());
             }
         }
@@ -78,27 +74,5 @@ record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
         MinIsrReplay.warningIfAffected(state)
                 .ifPresent(note -> notes.add("A restart may be unsafe, because " + note + "."));
         return notes;
-    }
-
-    /**
-     * Whether a topic outside the policy inherits the default, and with the raised default would reject writes after the loss of one
-     * broker.
-     */
-    private static boolean wouldBeHarmed(DurabilityPolicy policy, ClusterState state, Topic topic) {
-        ConfigSet configs = state.topicConfigs().orElse(Map.of()).getOrDefault(topic.name(), new ConfigSet(Map.of()));
-        ConfigValue value = configs.values().get(ElrImpact.CONFIG);
-        boolean inherited = value == null || value.source() != ConfigValue.Source.DYNAMIC_TOPIC;
-        // Since 3.7 the effective value is min(min.insync.replicas, replicas), so a partition with one replica is
-        // unaffected. Earlier releases reject its writes.
-        boolean capped = state.features()
-                        .value()
-                        .map(features -> features.level("metadata.version").orElse(0))
-                        .orElse(0)
-                >= METADATA_VERSION_3_7;
-        int maxUnaffectedFactor = capped ? 1 : 0;
-        return inherited
-                && topic.partitions().stream()
-                        .anyMatch(partition -> partition.targetReplicationFactor() > maxUnaffectedFactor
-                                && partition.targetReplicationFactor() <= policy.minInSyncReplicas());
     }
 }

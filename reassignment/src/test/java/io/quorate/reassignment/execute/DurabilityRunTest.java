@@ -119,6 +119,31 @@ class DurabilityRunTest {
     }
 
     @Test
+    void keepsTheDefaultMinIsrIfItWouldHarmATopicThatIsNewerThanThePlan() {
+        SimulatedCluster cluster = oneBrokerFullOfTopics();
+        DurabilityPlan plan = plan(cluster);
+        cluster.change(withTopic(cluster.truth(), "late", List.of(1, 2)));
+
+        DurabilityResult result = run(cluster, control(), plan);
+
+        assertThat(cluster.truth().minInSyncReplicas("late")).hasValue(1);
+        assertThat(result.failure().orElseThrow())
+                .isInstanceOf(StalePlanException.class)
+                .hasMessageContaining("topic late has too few replicas");
+        finishes(cluster, "a late topic");
+    }
+
+    @Test
+    void raisesTheDefaultMinIsrIfANewerTopicHasEnoughReplicas() {
+        SimulatedCluster cluster = oneBrokerFullOfTopics();
+        DurabilityPlan plan = plan(cluster);
+        cluster.change(withTopic(cluster.truth(), "late", List.of(1, 2, 3)));
+
+        assertThat(run(cluster, control(), plan).outcome()).isEqualTo(Outcome.COMPLETED);
+        assertThat(cluster.truth().minIsr().lowestDefault()).hasValue(2);
+    }
+
+    @Test
     void raisesWhatABrokerHasOfItsOwnToo() {
         SimulatedCluster cluster = new SimulatedCluster(
                 States.withOwnMinIsr(oneBrokerFullOfTopics().truth(), 2, 1));

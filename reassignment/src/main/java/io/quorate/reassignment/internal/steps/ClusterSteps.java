@@ -16,7 +16,9 @@ import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.durability.ForgetNode;
 import io.quorate.reassignment.durability.ReplaceVoter;
+import io.quorate.reassignment.durability.internal.DefaultMinIsr;
 import io.quorate.reassignment.internal.ending.Unregistration;
+import io.quorate.reassignment.internal.run.CallErrors;
 import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.RunControl;
@@ -203,8 +205,10 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         changes.keySet().removeAll(written);
         if (!changes.isEmpty()) {
             List<String> objections = objections(state, changes.keySet());
+            if (objections.isEmpty() && changes.keySet().stream().anyMatch(ClusterSteps::isDefault)) {
+                objections.addAll(requireNoHarmedTopics(state, steps, topics));
+            }
             if (objections.isEmpty()) {
-
                 gateway.setMinIsr(changes);
                 written.addAll(changes.keySet());
             }
@@ -220,7 +224,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
     private List<String> objections(ClusterState polled, Set<ConfigResource> resources) {
         List<String> objections =
                 new ArrayList<>(ClusterConditions.everyIsrFull(name -> true).missing(polled));
-        boolean clusterWide = resources.stream().anyMatch(resource -> resource.type() == ConfigResource.Type.BROKER);
+        boolean clusterWide = resources.stream().anyMatch(ClusterSteps::isDefault);
         if (clusterWide && !objections.isEmpty()) {
             return objections; // visibility is checked before the write, not in each poll
         }
@@ -230,6 +234,36 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
                 .distinct()
                 .forEach(objections::add);
         return objections;
+    }
+
+    private static boolean isDefault(ConfigResource resource) {
+        return resource.type() == ConfigResource.Type.BROKER;
+    }
+
+    /**
+     * Halts if the higher default would harm a topic that was created or changed after the plan was made. The {@code planned} topics get a
+     * value of their own. Returns what must be read first: without the features, a harmless topic with one replica looks harmed.
+     */
+    private static List<String> requireNoHarmedTopics(
+            ClusterState state, List<DurabilityStep> steps, Set<String> planned) {
+        int to = steps.stream()
+                .mapToInt(step -> step instanceof DurabilityStep.RaiseDefaultMinIsr raise ? raise.to() : 0)
+                .max()
+                .orElseThrow();
+        List<String> harmed = state.topics().orElse(Map.of()).values().stream()
+                .filter(topic -> !planned.contains(topic.name()))
+                .filter(topic -> state.minIsr().lowest(topic.name()).orElse(0) < to)
+                .filter(topic -> DefaultMinIsr.wouldHarm(state, topic, to))
+                .map(topic -> "topic " + topic.name() + " has too few replicas for a default " + MIN_ISR + " of " + to
+                        + ", so the default was not raised")
+                .toList();
+        if (harmed.isEmpty()) {
+            return List.of();
+        }
+        if (state.features().gaps().stream().anyMatch(gap -> !CallErrors.isFatal(gap))) {
+            return RunControl.describeGapsOrHalt(state.features());
+        }
+        throw HaltException.stalePlan(harmed);
     }
 
     private ClusterState requireAllTopics(ClusterState polled) {
