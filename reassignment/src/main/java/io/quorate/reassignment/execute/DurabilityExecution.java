@@ -75,13 +75,18 @@ public final class DurabilityExecution implements AutoCloseable {
      * Detaches from an unfinished run: moves in flight continue in Kafka, and no further step starts. To finish the remaining steps, make a
      * new plan and start it. Like {@link ReassignmentExecution#close}, this method blocks until the run has released its journal. Does
      * nothing if the run has ended.
+     *
+     * <p>After {@link #cancel()}, the run still cancels its moves in flight, and this method waits for that. If the cluster cannot be
+     * reached, the cancellation stays in the journal, and {@link DurabilityExecutor#resume()} finishes it.
      */
     @Override
     public void close() {
         if (!completion.isDone()) {
-            LOGGER.warn(
-                    "Detaching from an unfinished durability run; plan and run again to finish it (progress: {})",
-                    text());
+            if (!run.isCancelled()) {
+                LOGGER.warn(
+                        "Detaching from an unfinished durability run; plan and run again to finish it (progress: {})",
+                        text());
+            }
             run.stop(RunControl.Stop.DETACH);
             RunThread.awaitDetached(completion);
         }

@@ -121,7 +121,7 @@ public final class DurabilityExecutor {
         if (!losses.isEmpty()) {
             throw new PlanRejectedException(losses);
         }
-        return start(plan, UUID.randomUUID().toString(), plan.toJson());
+        return start(plan, UUID.randomUUID().toString(), plan.toJson(), Optional.empty());
     }
 
     /**
@@ -134,9 +134,13 @@ public final class DurabilityExecutor {
         return executor.unfinished().flatMap(run -> run.field(UnfinishedRun.DURABILITY)
                 .map(approved -> new DurabilityExecutor(executor.resuming(run), listener)
                         .start(
-                                planRemainingSteps(approved),
+                                DurabilityCancellation.isRecordedIn(
+                                                run.history().state())
+                                        ? planAgain(approved, executor.observeAll())
+                                        : planRemainingSteps(approved),
                                 run.field(UnfinishedRun.DURABILITY_RUN).orElseThrow(),
-                                approved)));
+                                approved,
+                                Optional.of(run))));
     }
 
     /**
@@ -147,7 +151,7 @@ public final class DurabilityExecutor {
         ClusterState state = executor.observeAll().toBuilder()
                 .topicVisibility(executor.leftovers().gateway().topicVisibility())
                 .build();
-        DurabilityPlan rest = DurabilityPlanner.following(approved).plan(state);
+        DurabilityPlan rest = planAgain(approved, state);
         Map<String, String> facts = StoredPlanJson.facts(approved);
         // Kafka reorders the replicas of a copy in flight, and the run may have rerouted it.
         Set<String> inFlight = state.reassignments().orElse(List.of()).stream()
@@ -165,6 +169,10 @@ public final class DurabilityExecutor {
         }
         var unused = requireStartable(rest);
         return rest;
+    }
+
+    private static DurabilityPlan planAgain(String approved, ClusterState state) {
+        return DurabilityPlanner.following(approved).plan(state);
     }
 
     /** The facts of approved moves whose receiver is offline. The run would have chosen another one if it had not been interrupted. */
@@ -206,7 +214,8 @@ public final class DurabilityExecutor {
         return state;
     }
 
-    private DurabilityExecution start(DurabilityPlan plan, String runId, String approved) {
+    private DurabilityExecution start(
+            DurabilityPlan plan, String runId, String approved, Optional<UnfinishedRun> interrupted) {
         RunClaims claims = new RunClaims(
                 executor.leftovers().gateway(),
                 "durability run: " + plan.policy().describe());
@@ -217,6 +226,7 @@ public final class DurabilityExecutor {
         var own = new ReassignmentExecutor(
                 executor, claims, Map.of(UnfinishedRun.DURABILITY, approved, UnfinishedRun.DURABILITY_RUN, runId));
         DurabilityRun run = new DurabilityRun(plan, own, executor.newControl(), listener);
+        interrupted.ifPresent(run::continueFrom);
         return new DurabilityExecution(
                 runId, run, RunThread.start("quorate-durability-" + plan.clusterId(), claims, run::run));
     }

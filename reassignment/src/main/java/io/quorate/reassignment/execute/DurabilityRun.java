@@ -2,6 +2,7 @@
 package io.quorate.reassignment.execute;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.claim.ClaimException;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.TopicVisibility;
@@ -26,6 +27,8 @@ import io.quorate.reassignment.internal.run.RunReporter;
 import io.quorate.reassignment.internal.steps.ClusterSteps;
 import io.quorate.reassignment.internal.steps.ReplicaSteps;
 import io.quorate.reassignment.internal.steps.StepMeter;
+import io.quorate.reassignment.journal.JournalOwnershipException;
+import io.quorate.reassignment.journal.PlanId;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.progress.DurabilityEvent;
 import io.quorate.reassignment.progress.DurabilityEvent.Position;
@@ -69,6 +72,15 @@ final class DurabilityRun {
     /** Checked once, after the last step. */
     private Optional<TopicVisibility> visibility = Optional.empty();
 
+    /** The id under which the latest step that moves replicas is journaled, by this process or by the one that it resumes. */
+    private Optional<String> stepPlanId = Optional.empty();
+
+    /** Whether the resumed run was cancelled. Then only the journal says which copies are its own. */
+    private boolean resumesCancellation;
+
+    /** Stays set if a detach overrides the request in {@code control}. */
+    private volatile boolean cancelled;
+
     private Optional<Position> current = Optional.empty();
     private volatile @Nullable DurabilityEvent lastEvent;
     private volatile Optional<RunReporter> moving = Optional.empty();
@@ -82,8 +94,22 @@ final class DurabilityRun {
         this.replicas = new ReplicaSteps(gateway, control, plan.policy().dataLossAllowedOn());
     }
 
+    /** Makes this run the continuation of an interrupted one. Must be called before {@link #run}. */
+    void continueFrom(UnfinishedRun interrupted) {
+        stepPlanId = Optional.of(interrupted.planId());
+        resumesCancellation =
+                DurabilityCancellation.isRecordedIn(interrupted.history().state());
+    }
+
     void stop(Stop stop) {
+        if (stop == Stop.ABANDON) {
+            cancelled = true;
+        }
         control.stop(stop);
+    }
+
+    boolean isCancelled() {
+        return cancelled || control.requested() == Stop.ABANDON;
     }
 
     Optional<DurabilityEvent> lastEvent() {
@@ -133,24 +159,39 @@ final class DurabilityRun {
     }
 
     private Outcome runSteps() {
+        var cancellation = new DurabilityCancellation(plan.clusterId(), executor.leftovers(), replicas);
+        if (resumesCancellation) {
+            cancellation.carryOut(List.of(), stepPlanId);
+            return Outcome.CANCELLED;
+        }
+        boolean isStopped = false;
+        boolean isCancelled;
         try {
             for (List<Position> group : groupSteps()) {
                 if (!runGroup(group)) {
-                    return control.requested() == Stop.DETACH ? Outcome.DETACHED : Outcome.CANCELLED;
+                    isStopped = true;
+                    break;
                 }
             }
-            // A throttle may be left by a step of this run, or by a run that was killed after its last move.
-            List<String> owed = executor.leftovers().settle(plan.clusterId(), Leftovers.Successor.none(), logged -> {});
-            if (!owed.isEmpty()) {
-                throw new OperationHaltedException("restoring throttles", owed, null);
+            if (!isStopped) {
+                // A throttle may be left by a step of this run, or by a run that was killed after its last move.
+                List<String> owed =
+                        executor.leftovers().settle(plan.clusterId(), Leftovers.Successor.none(), logged -> {});
+                if (!owed.isEmpty()) {
+                    throw new OperationHaltedException("restoring throttles", owed, null);
+                }
             }
-            return Outcome.COMPLETED;
         } finally {
             // A cancellation must leave no copy in flight, also after a failure, and also if an earlier run started it.
-            if (control.requested() == Stop.ABANDON) {
-                replicas.cancel(plan.steps());
+            isCancelled = isCancelled();
+            if (isCancelled) {
+                cancellation.carryOut(plan.steps(), stepPlanId);
             }
         }
+        if (!isStopped) {
+            return Outcome.COMPLETED;
+        }
+        return isCancelled ? Outcome.CANCELLED : Outcome.DETACHED;
     }
 
     /** Returns the steps in order, grouping consecutive steps that can run together. */
@@ -278,7 +319,14 @@ final class DurabilityRun {
     private ReassignmentResult runReassignment(ReassignmentPlan moves, ReassignmentListener meter) {
         ReassignmentRun run = executor.prepareStep(moves, control, meter);
         moving = Optional.of(run.context().reporter());
+        stepPlanId = Optional.of(PlanId.of(moves));
         ReassignmentResult result = run.run();
+        if (result.failure()
+                .filter(e -> e instanceof JournalOwnershipException || e instanceof ClaimException)
+                .isPresent()) {
+            // The journal may now be another process's, and opening it could take it away.
+            stepPlanId = Optional.empty();
+        }
         control.reportStallsTo(this::reportWaiting);
         // A durability run that continues does the step's pending cleanup at its end. One that ends here must report
         // it.
