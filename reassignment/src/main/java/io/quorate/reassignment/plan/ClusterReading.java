@@ -148,12 +148,7 @@ final class ClusterReading {
                 warnings.add(new PlanWarning(PlanWarning.Kind.SIZES, unread.describe()));
             }
         }
-        int inFlightCount = state.reassignments().orElse(List.of()).size();
-        if (inFlightCount > 0) {
-            warnings.add(new PlanWarning(
-                    PlanWarning.Kind.IN_FLIGHT,
-                    "Reassignments in flight: " + inFlightCount + ". The plan assumes that they complete."));
-        }
+        warnings.addAll(InFlightNotes.collectWarnings(plan, state));
         // Warn of a claim on one of the plan's brokers, or of unreadable claims. Either would stop the run.
         if (!state.claims().equals(Observed.present(List.of()))) {
             Set<Integer> brokers = StoredPlan.brokers(plan);
@@ -184,7 +179,7 @@ final class ClusterReading {
                     .filter(any -> request.goal() instanceof ReassignmentGoal.RelieveDisks
                             || CopyAdvice.advisesShorterRetention(plan))
                     .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.TIERED_STORAGE, text)));
-            return planWithElections.withWarnings(warnings);
+            return InFlightNotes.correctWhyEmpty(planWithElections, state).withWarnings(warnings);
         }
         problems.addAll(0, plan.problems());
         Placement failedPlacement = Placement.failed(plan.before(), List.of(), List.copyOf(problems));

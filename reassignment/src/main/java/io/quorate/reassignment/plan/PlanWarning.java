@@ -40,7 +40,10 @@ public record PlanWarning(Kind kind, String text) implements Finding {
         BUDGET,
         /** The request's {@linkplain ReassignmentRequest.Builder#traffic traffic rates} are incomplete, or were not used for balancing. */
         TRAFFIC,
-        /** Reassignments were in flight, and the plan assumes that they will complete. */
+        /**
+         * Reassignments were in flight, and the plan counts their partitions as already moved. If they belong to an interrupted run in the
+         * same journal, starting the plan cancels those that it does not need.
+         */
         IN_FLIGHT,
         /**
          * The plan would be refused if it were started now. Either another tool has a {@linkplain io.quorate.cluster.Claim claim} on a

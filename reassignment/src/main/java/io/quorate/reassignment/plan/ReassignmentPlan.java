@@ -262,6 +262,14 @@ public final class ReassignmentPlan implements Plan {
                 approved);
     }
 
+    ReassignmentPlan withWhyEmpty(String why) {
+        return new ReassignmentPlan(
+                this,
+                new Explanation(bound(), reasons(), logDirMoves(), warnings(), problems(), Optional.of(why)),
+                elections,
+                approved);
+    }
+
     ReassignmentPlan withElections(int[] partitions) {
         return new ReassignmentPlan(this, explanation, partitions, approved);
     }
