@@ -188,7 +188,8 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
         String text = done
                 + (copying.isEmpty()
                         ? ""
-                        : "\nThe reassignment continues: keep the connection open, and await reassignment().")
+                        : "\nThe reassignment continues: keep the connection open, and await reassignment()."
+                                + " To wait for it in the call itself, set or raise TopicReconciler.Builder.reassignWithin.")
                 + streamsWarnings().map(warning -> "\n" + warning).collect(Collectors.joining())
                 + leftOut
                 + (others.isEmpty() && !isSuccess()

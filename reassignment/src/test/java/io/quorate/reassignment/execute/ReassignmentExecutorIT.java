@@ -356,7 +356,11 @@ class ReassignmentExecutorIT extends LiveReassignments {
                 .as(begun.describe())
                 .containsExactly(StepResult.Outcome.REASSIGNING);
         assertThat(begun.describe())
-                .contains("The reassignment continues", "min.insync.replicas", "apply again after the reassignment")
+                .contains(
+                        "The reassignment continues",
+                        "reassignWithin",
+                        "min.insync.replicas",
+                        "apply again after the reassignment")
                 .doesNotContain("not started", "use mode reassign", "consent");
         assertThat(copies.progress().fraction()).isLessThan(1);
         copies.throttle(50_000_000);
