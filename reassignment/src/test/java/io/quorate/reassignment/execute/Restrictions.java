@@ -41,6 +41,7 @@ final class Restrictions {
             if (sections.contains(section)) {
                 switch (section) {
                     case LOG_DIRS -> seen.logDirs(Observed.of(Map.of(), List.of(gap)));
+                    case TOPIC_CONFIGS -> seen.topicConfigs(Observed.of(Map.of(), List.of(gap)));
                     case REASSIGNMENTS -> seen.reassignments(Observed.unavailable(gap));
                     default -> throw new IllegalArgumentException("Not modelled: " + section);
                 }

@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -49,6 +50,9 @@ final class ClusterView {
     private final ClusterGateway gateway;
     private final int pages;
     private final Map<String, Integer> minIsr = new HashMap<>();
+    /** The topics whose min ISR the last read of their configs has shown. For the others, {@code minIsr} may hold a guess. */
+    private final Set<String> topicsWithKnownMinIsr = new HashSet<>();
+
     private final Set<TopicPartition> underMinIsr = new HashSet<>();
     private final Set<TopicPartition> atMinIsr = new HashSet<>();
     private final Map<Section, Long> readAt = new EnumMap<>(Section.class);
@@ -127,8 +131,14 @@ final class ClusterView {
 
     private PolledCluster recordPoll(ClusterState state, Set<Section> sections, long nanos) {
         sections.forEach(section -> readAt.put(section, nanos));
+        if (sections.contains(Section.TOPIC_CONFIGS)) {
+            topicsWithKnownMinIsr.removeAll(state.topics().orElse(Map.of()).keySet());
+        }
         for (String topic : state.topicConfigs().orElse(Map.of()).keySet()) {
-            state.minInSyncReplicas(topic).ifPresent(value -> minIsr.put(topic, value));
+            state.minInSyncReplicas(topic).ifPresent(value -> {
+                minIsr.put(topic, value);
+                topicsWithKnownMinIsr.add(topic);
+            });
         }
         logDirs = state.logDirs().orElse(logDirs);
         if (sections.contains(Section.LOG_DIRS)) {
@@ -177,6 +187,11 @@ final class ClusterView {
             }
         }
         return gate.after(underMinIsr, atMinIsr, nanos);
+    }
+
+    /** Returns the min ISR of a topic; empty if this run has not read it yet, or its last read failed. */
+    OptionalInt knownMinIsr(String topic) {
+        return topicsWithKnownMinIsr.contains(topic) ? OptionalInt.of(minIsr(topic)) : OptionalInt.empty();
     }
 
     int minIsr(String topic) {

@@ -103,8 +103,9 @@ final class FutileReassignments {
         return List.copyOf(all);
     }
 
+    /** If {@code min.insync.replicas} cannot be read, all original replicas must be in sync. */
     private boolean mayBeCancelled(ObservedMove move) {
-        int minIsr = view.minIsr(move.name().topic());
+        int minIsr = view.knownMinIsr(move.name().topic()).orElse(Integer.MAX_VALUE);
         return Ongoing.mayBeCancelled(move.partition(), move.reassignment(), minIsr);
     }
 }
