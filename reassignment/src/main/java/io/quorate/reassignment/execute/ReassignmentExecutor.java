@@ -246,10 +246,15 @@ public final class ReassignmentExecutor {
     /**
      * Resumes the unfinished run using the plan that is stored in the journal. See {@link io.quorate.reassignment.Reassignments#resume()}.
      *
+     * <p>A rollback that ended {@code INCOMPLETE} is resumed too, once the original brokers of its remaining partitions are online. After
+     * it has ended {@code INCOMPLETE} three times, only {@link #start} with the same plan continues it.
+     *
      * @return the run; empty if there is none
      */
     public Optional<ReassignmentExecution> resume() {
-        Optional<UnfinishedRun> unfinished = unfinished();
+        String clusterId = observeBrokers().clusterId();
+        Optional<UnfinishedRun> unfinished = UnfinishedRun.find(leftovers.journal(), clusterId)
+                .or(() -> UnfinishedRun.findFinishableRollback(leftovers.journal(), clusterId, this::observeAll));
         if (unfinished.isEmpty()) {
             try {
                 leftovers.restoreAfterEndedRuns(observeBrokers());

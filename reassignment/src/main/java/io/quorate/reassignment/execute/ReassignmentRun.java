@@ -2,6 +2,7 @@
 package io.quorate.reassignment.execute;
 
 import io.quorate.claim.ClaimException;
+import io.quorate.cluster.OngoingReassignment;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.ClusterObservationException;
@@ -433,13 +434,7 @@ final class ReassignmentRun {
         cordons.rollBack();
         table = withLatecomers().forRollback();
         latecomers.clear();
-        // Copies that already lead back to the original replicas continue: an earlier process may have begun the
-        // rollback.
-        new InFlightCancellation(context.gateway(), context.control())
-                .run(
-                        table.topicIds(),
-                        found -> table.owns(found)
-                                && !table.route(table.find(found.partition())).includes(found));
+        new InFlightCancellation(context.gateway(), context.control()).run(table.topicIds(), this::selectForwardCopy);
         facts.addAll(logDirs.rollBack());
         if (context.control().requested() == Stop.DETACH
                 || !move(ReassignmentPhase.GOING_BACK, ProgressMeter.rollingBack(table, lastProgress))) {
@@ -455,12 +450,25 @@ final class ReassignmentRun {
         return Outcome.CANCELLED;
     }
 
+    /**
+     * Whether a rollback must cancel a reassignment; if so, notes which replicas that leaves. Copies that already lead back to the original
+     * replicas continue: an earlier process may have begun the rollback.
+     */
+    private boolean selectForwardCopy(OngoingReassignment found) {
+        if (!table.owns(found) || table.route(table.find(found.partition())).includes(found)) {
+            return false;
+        }
+        table.requests().recordCancellation(found.partition(), Route.without(found.replicas(), found.adding()));
+        return true;
+    }
+
     private MoveTable withLatecomers() {
         MoveTable all = table;
         for (MoveTable round : latecomers) {
             var routes =
                     IntStream.range(0, round.size()).boxed().collect(Collectors.toMap(round::partition, round::route));
             all = all.with(routes, round.topicIds(), context.plan().before());
+            all.requests().addAll(round.requests());
         }
         return all;
     }

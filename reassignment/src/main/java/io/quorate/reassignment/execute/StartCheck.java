@@ -101,6 +101,9 @@ record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean thr
                             ReassignmentInProgressException::new)));
         }
         refuseUnlessResumed(history, problems);
+        if (history.isEmpty()) {
+            Adoption.adoptStepsOfMoves(table, others);
+        }
         return new Result(planId, table, problems, unknownThrottles(plan, state, control));
     }
 

@@ -6,6 +6,7 @@ import io.quorate.error.KafkaOperationException;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.admission.ReplacementBrokers;
 import io.quorate.reassignment.internal.ending.Leftovers;
+import io.quorate.reassignment.internal.moves.Adoption;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.moves.Route;
@@ -104,6 +105,12 @@ final class Takeover {
         ClusterState state =
                 control.retryOnce(() -> leftovers.gateway().observe(Set.of(Section.REASSIGNMENTS), name -> false));
         Ongoing ongoing = Ongoing.in(state);
+        // The copies of earlier runs that are not cancelled below become this run's own.
+        Adoption.adoptStepsOfMoves(
+                table,
+                leftovers.inFlight(state).keySet().stream()
+                        .filter(table::continues)
+                        .toList());
         for (String other : earlier) {
             Inheritance inheritance;
             try (JournalSession session = leftovers.journal().open(clusterId, other)) {

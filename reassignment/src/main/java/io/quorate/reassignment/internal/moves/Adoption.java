@@ -8,6 +8,7 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +70,20 @@ public final class Adoption {
         MoveTable adopting = table.with(routes, topicIds, plan.before());
         steps.forEach(adopting::adopt);
         return adopting;
+    }
+
+    /**
+     * Adopts those of these reassignments that are steps of the table's moves. A run that lost its journal in a crash has no other way to
+     * recognize its copies, so only a new run may do this, and only at its start.
+     */
+    public static void adoptStepsOfMoves(MoveTable table, Collection<OngoingReassignment> inFlight) {
+        for (OngoingReassignment found : inFlight) {
+            int move = table.find(found.partition());
+            if (move >= 0 && !table.owns(found) && table.route(move).includes(found)) {
+                table.adopt(new PartitionMove(
+                        found.partition(), Route.without(found.replicas(), found.adding()), found.target()));
+            }
+        }
     }
 
     /** Selects the partitions that a request is about. */

@@ -58,6 +58,9 @@ public final class MoveTable {
     private final Map<Integer, String> details = new HashMap<>();
     private final Map<MoveState, Integer> counts = new EnumMap<>(MoveState.class);
 
+    private final RequestLog requests = new RequestLog();
+    private boolean isRollback;
+
     private MoveTable(List<PartitionMove> moves, Map<String, TopicMoves> topics, long[] sizes, BitSet repairs) {
         this.moves = moves;
         this.topics = topics;
@@ -96,6 +99,7 @@ public final class MoveTable {
 
         MoveTable table = of(List.copyOf(all.values()), ids, cluster);
         table.logDirs.putAll(logDirs);
+        table.requests.addAll(requests);
         for (int move = 0; move < table.size(); move++) {
             int before = find(table.partition(move));
             Route route = routes.get(table.partition(move));
@@ -114,18 +118,33 @@ public final class MoveTable {
     /** Marks a reassignment in flight, which an earlier process started, as this run's own. */
     void adopt(PartitionMove step) {
         adopted.put(find(step.partition()), step);
+        requests.recordReassignment(step.partition(), step.to());
     }
 
     public List<PartitionMove> adopted() {
         return List.copyOf(adopted.values());
     }
 
-    /** Whether a reassignment that an earlier run started is to continue. */
+    /** Returns what the run has requested so far, in this process and in earlier ones. */
+    public RequestLog requests() {
+        return requests;
+    }
+
+    /** Whether the run has requested or adopted a reassignment in flight. It must not cancel any other. */
+    public boolean owns(OngoingReassignment found) {
+        return find(found.partition()) >= 0 && requests.hasRequested(found);
+    }
+
+    /**
+     * Whether a run that is about to start has a use for a reassignment in flight, whoever requested it: the run has adopted it, or it
+     * leads to the final target of the partition's move. Such a reassignment is no conflict, and a takeover does not cancel it.
+     */
     public boolean continues(OngoingReassignment found) {
         int move = find(found.partition());
         return move >= 0 && (isAdopted(move, found) || route(move).endsAt(found.target()));
     }
 
+    /** Whether this is the reassignment that the run took over at its start. Its target need not lie on the move's route. */
     boolean isAdopted(int move, OngoingReassignment found) {
         PartitionMove step = adopted.get(move);
         return step != null && Route.same(step.to(), found.target());
@@ -190,6 +209,8 @@ public final class MoveTable {
             reversed.add(new PartitionMove(move.partition(), route(i).to(), move.from()));
         }
         MoveTable back = new MoveTable(reversed, topics, sizes, repairs);
+        back.isRollback = true;
+        back.requests.addAll(requests);
         for (int i = 0; i < states.length; i++) {
             back.routeOverrides.put(i, route(i).reversed());
             if (states[i] == MoveState.SKIPPED_DELETED
@@ -238,9 +259,8 @@ public final class MoveTable {
         return Route.of(planned.from(), planned.to());
     }
 
-    public boolean owns(OngoingReassignment ongoing) {
-        int move = find(ongoing.partition());
-        return move >= 0 && route(move).owns(ongoing);
+    boolean isRollback() {
+        return isRollback;
     }
 
     public void redirect(int move, List<Integer> target) {

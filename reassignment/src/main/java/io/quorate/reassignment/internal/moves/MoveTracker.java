@@ -75,6 +75,7 @@ public final class MoveTracker {
     public void markRequested(int move, List<Integer> target) {
         begun.set(move);
         requestedReplicas.put(move, target);
+        table.requests().recordReassignment(table.partition(move), target);
         setState(move, MoveState.IN_FLIGHT);
     }
 
@@ -82,6 +83,7 @@ public final class MoveTracker {
     public void markCancelling(int move, List<Integer> before) {
         begun.set(move);
         requestedReplicas.put(move, before);
+        table.requests().recordCancellation(table.partition(move), before);
     }
 
     /** Makes a move pending again, because the controller answered its request with an error. */
@@ -150,21 +152,20 @@ public final class MoveTracker {
             TopicPartition name = table.partition(move);
             if (!table.state(move).isSettled() && name.partition() < seen.partitionCount()) {
                 Partition partition = seen.partition(name.partition());
-                updateMove(new ObservedMove(move, name, table.route(move), partition, ongoing.of(name)), observation);
+                boolean isOwn = ongoing.of(name).filter(table::owns).isPresent();
+                updateMove(
+                        new ObservedMove(move, name, table.route(move), partition, ongoing.of(name), isOwn),
+                        observation);
             }
         }
     }
 
     private void updateMove(ObservedMove observed, Observation observation) {
         int move = observed.number();
-        Standing standing = observed.route().standing(observed.partition(), observed.ongoing());
-        // A reassignment that this run has taken over (see Adoption) is its own, wherever it leads.
-        if (standing == Standing.FOREIGN && table.isAdopted(move, observed.reassignment())) {
-            standing = Standing.IN_FLIGHT;
-        }
+        Standing standing = standing(observed);
         switch (standing) {
             case ARRIVED -> {
-                if (isInSync(observed) || confirmStable(move, standing, USUAL_LAG)) {
+                if (confirmArrival(observed)) {
                     observation.settled().add(settle(move, MoveState.DONE, ""));
                 }
             }
@@ -174,8 +175,7 @@ public final class MoveTracker {
                 }
             }
             case ON_THE_WAY -> {
-                if (!begun.get(move) && (hasExtraReplicas(observed) || lacksReplicas(observed))) {
-                    // No step of a route ends with these: the replication factor was changed after the plan was made.
+                if (wasChangedByAnotherClient(observed)) {
                     if (confirmStable(move, observed.partition().replicas(), BUSY_LAG)) {
                         observation.settled().add(settle(move, MoveState.DRIFTED, describeDrift(observed)));
                     }
@@ -197,6 +197,53 @@ public final class MoveTracker {
         }
     }
 
+    /** Classifies a partition by its route, and corrects that by who has requested its reassignment. */
+    private Standing standing(ObservedMove observed) {
+        Standing standing = observed.route().standing(observed.partition(), observed.ongoing());
+        if (observed.ongoing().isPresent() && table.isRollback() && !wasRequested(observed)) {
+            // There is nothing to undo, so the rollback does not wait for the other client.
+            return Standing.DRIFTED;
+        } else if (standing == Standing.IN_FLIGHT && !observed.isOwnReassignment()) {
+            return Standing.FOREIGN;
+        } else if (standing == Standing.FOREIGN && table.isAdopted(observed.number(), observed.reassignment())) {
+            // A reassignment that this run has taken over (see Adoption) is its own, wherever it leads.
+            return Standing.IN_FLIGHT;
+        }
+        return standing;
+    }
+
+    private boolean wasRequested(ObservedMove observed) {
+        return table.requests().latestReplicas(observed.name()).isPresent();
+    }
+
+    /** Whether an idle partition, which has replicas only on the brokers of its route, has a set of them that the run did not cause. */
+    private boolean wasChangedByAnotherClient(ObservedMove observed) {
+        if (table.isRollback()) {
+            List<Integer> seen = observed.partition().replicas();
+            // A cancelled copy leaves the original replicas, which are the target here, in another order.
+            boolean onlyOrderDiffers =
+                    wasRequested(observed) && observed.route().endsAt(seen);
+            return !onlyOrderDiffers && !table.requests().leadsTo(observed.name(), seen);
+        }
+        // No step of a route ends with these: the replication factor was changed after the plan was made.
+        return !begun.get(observed.number()) && (hasExtraReplicas(observed) || lacksReplicas(observed));
+    }
+
+    /**
+     * Whether a partition that shows its target replicas really has them. The target of a rollback is also what a broker shows that has not
+     * seen the forward move yet. So it counts at once only if the partition was never moved, or this rollback has just requested it.
+     */
+    private boolean confirmArrival(ObservedMove observed) {
+        int move = observed.number();
+        List<Integer> target = observed.route().to();
+        if (table.isRollback() && wasRequested(observed) && !target.equals(requestedReplicas.get(move))) {
+            boolean isExpected =
+                    table.requests().latestReplicas(observed.name()).equals(Optional.of(target));
+            return confirmStable(move, Standing.ARRIVED, isExpected ? USUAL_LAG : BUSY_LAG);
+        }
+        return isInSync(observed) || confirmStable(move, Standing.ARRIVED, USUAL_LAG);
+    }
+
     private static boolean hasExtraReplicas(ObservedMove observed) {
         Route route = observed.route();
         return observed.partition().replicas().size()
@@ -210,6 +257,10 @@ public final class MoveTracker {
     }
 
     private static String describeDrift(ObservedMove observed) {
+        if (observed.ongoing().isPresent()) {
+            return "another client is reassigning it to "
+                    + observed.reassignment().target();
+        }
         return "found replicas " + observed.partition().replicas() + ", but the plan expects "
                 + observed.route().from() + " -> " + observed.route().to();
     }

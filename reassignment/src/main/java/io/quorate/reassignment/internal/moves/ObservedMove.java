@@ -8,9 +8,18 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
-/** A move, by its number in the table, with its partition as one poll has shown it. */
+/**
+ * A move, by its number in the table, with its partition as one poll has shown it.
+ *
+ * @param isOwnReassignment whether a reassignment is in flight that the run has requested or adopted
+ */
 public record ObservedMove(
-        int number, TopicPartition name, Route route, Partition partition, Optional<OngoingReassignment> ongoing) {
+        int number,
+        TopicPartition name,
+        Route route,
+        Partition partition,
+        Optional<OngoingReassignment> ongoing,
+        boolean isOwnReassignment) {
     /** Returns the reassignment in flight; throws if the poll has shown none. */
     public OngoingReassignment reassignment() {
         return ongoing.orElseThrow();

@@ -2,6 +2,7 @@
 package io.quorate.reassignment.internal.run;
 
 import io.quorate.reassignment.internal.moves.MoveTable;
+import io.quorate.reassignment.internal.moves.RequestLog;
 import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
@@ -32,6 +33,8 @@ public final class RunHistory {
     private final Map<String, Uuid> plannedTopicIds = new HashMap<>();
     private final Map<TopicPartition, Route> amended = new HashMap<>();
     private final Map<String, Uuid> topicIds = new HashMap<>();
+    private final RequestLog requests = new RequestLog();
+    private int incompleteRollbacks;
 
     private RunHistory() {}
 
@@ -50,6 +53,8 @@ public final class RunHistory {
     private void accept(JournalRecord record) {
         if (record instanceof JournalRecord.PlanBegun) {
             Stream.of(planned, plannedTopicIds, amended, topicIds).forEach(Map::clear);
+            requests.clear();
+            incompleteRollbacks = 0;
         } else if (record instanceof JournalRecord.PlannedMoves part) {
             if (!part.topicId().equals(topicIds.put(part.topic(), part.topicId()))) {
                 amended.keySet().removeIf(name -> name.topic().equals(part.topic()));
@@ -69,13 +74,24 @@ public final class RunHistory {
             }
         } else if (record instanceof JournalRecord.Intent intent) {
             intent.moves().forEach(step -> route(step.partition()).ifPresent(route -> amendRouteFromStep(route, step)));
+            intent.moves().forEach(step -> recordRequest(intent.action(), step));
         }
+        boolean wasIncomplete = state.isIncomplete();
         state.accept(record);
-        if (record instanceof JournalRecord.PhaseEntered
-                && state.isIncomplete()
-                && !state.phase().equals(Optional.of(ReassignmentPhase.GOING_BACK.name()))) {
+        if (!wasIncomplete && state.isIncomplete() && isRollingBack()) {
+            incompleteRollbacks++;
+        }
+        if (record instanceof JournalRecord.PhaseEntered && state.isIncomplete() && !isRollingBack()) {
             // Planning again may give the same plan, which must not fail over a partition that it does not list.
             amended.keySet().retainAll(planned.keySet());
+        }
+    }
+
+    private void recordRequest(JournalRecord.Intent.Action action, PartitionMove step) {
+        if (action == JournalRecord.Intent.Action.REASSIGN) {
+            requests.recordReassignment(step.partition(), step.to());
+        } else {
+            requests.recordCancellation(step.partition(), step.to());
         }
     }
 
@@ -92,6 +108,20 @@ public final class RunHistory {
 
     public JournalState state() {
         return state;
+    }
+
+    public RequestLog requests() {
+        return requests;
+    }
+
+    /** Whether the run was cancelled, and has begun its rollback. */
+    public boolean isRollingBack() {
+        return state.phase().equals(Optional.of(ReassignmentPhase.GOING_BACK.name()));
+    }
+
+    /** Returns how often the run's rollback has ended {@code INCOMPLETE}. */
+    public int incompleteRollbacks() {
+        return incompleteRollbacks;
     }
 
     public List<PartitionMove> plannedMoves() {
@@ -114,6 +144,8 @@ public final class RunHistory {
 
     /** Returns the moves with which the run continues. */
     public MoveTable table(ReassignmentPlan plan) {
-        return MoveTable.of(plan).with(amended, topicIds, plan.before());
+        MoveTable table = MoveTable.of(plan).with(amended, topicIds, plan.before());
+        table.requests().addAll(requests);
+        return table;
     }
 }
