@@ -279,8 +279,9 @@ public final class Reassignments {
      * broker was offline, that move keeps its new destination. A run that was being cancelled continues its rollback. The run also keeps
      * its throttle and time window, unless this instance sets new ones. The {@linkplain #limits(AdmissionLimits) limits} always come from
      * this instance. To abandon the run instead, start a new plan with the same journal. This method does not resume a run that finished
-     * without reaching its goal ({@code INCOMPLETE}); to reach that goal, make a new plan. This method throws the same exceptions as
-     * {@link #start(ReassignmentPlan)}.
+     * without reaching its goal ({@code INCOMPLETE}); to reach that goal, make a new plan. The exception is an {@code INCOMPLETE} rollback,
+     * which is resumed once the brokers that it needs are online, until it has ended {@code INCOMPLETE} three times. This method throws the
+     * same exceptions as {@link #start(ReassignmentPlan)}.
      *
      * <p>If {@linkplain io.quorate.claim.Claims claims} (expiring locks) are enabled, a run claims its brokers, so that other Quorate tools
      * leave them alone. This method blocks until the claims of a killed process have expired, which takes up to 30 s by default. If the

@@ -267,9 +267,8 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
                 .forEach(found -> fates.put(found.partition(), Fate.CONTINUES));
         var left = new InFlightCancellation(gateway, new RunControl(time, STALL_TIMEOUT, POLL))
                 .run(history.topicIds(), found -> {
-                    boolean unwanted = history.route(found.partition())
-                                    .filter(route -> route.owns(found))
-                                    .isPresent()
+                    boolean unwanted = history.route(found.partition()).isPresent()
+                            && history.requests().hasRequested(found)
                             && !wanted.continues(found);
                     if (unwanted) {
                         fates.put(found.partition(), Fate.CANCELLED);

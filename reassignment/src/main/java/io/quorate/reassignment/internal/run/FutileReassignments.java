@@ -53,7 +53,7 @@ final class FutileReassignments {
         List<ObservedMove> cancel = new ArrayList<>();
         uncancelled.clear();
         for (ObservedMove move : seen.wedged()) {
-            boolean own = move.route().own().containsAll(move.reassignment().replicas());
+            boolean own = move.isOwnReassignment();
             if (reportedWedges.add(move.name())) {
                 reporter.report(new ReassignmentEvent.WedgeFound(move.name(), own));
             }
@@ -67,7 +67,7 @@ final class FutileReassignments {
         if (isGoingBack) {
             // A step of the forward run leads away from the rollback's target, so it was classified as foreign.
             List<ObservedMove> own = seen.foreign().stream()
-                    .filter(move -> move.route().owns(move.reassignment()))
+                    .filter(ObservedMove::isOwnReassignment)
                     .toList();
             seen.foreign().removeAll(own);
             own.stream().filter(this::mayBeCancelled).forEach(cancel::add);
