@@ -176,7 +176,9 @@ public final class MoveTracker {
             }
             case ON_THE_WAY -> {
                 if (wasChangedByAnotherClient(observed)) {
-                    if (confirmStable(move, observed.partition().replicas(), BUSY_LAG)) {
+                    // A broker cannot lag behind a request that was never sent.
+                    Duration lag = table.isRollback() && !wasRequested(observed) ? USUAL_LAG : BUSY_LAG;
+                    if (confirmStable(move, observed.partition().replicas(), lag)) {
                         observation.settled().add(settle(move, MoveState.DRIFTED, describeDrift(observed)));
                     }
                 } else if (!deferIfOutdated(observed)) {
