@@ -455,7 +455,8 @@ final class ReassignmentRun {
      * replicas continue: an earlier process may have begun the rollback.
      */
     private boolean selectForwardCopy(OngoingReassignment found) {
-        if (!table.owns(found) || table.route(table.find(found.partition())).includes(found)) {
+        if (!table.hasRequested(found)
+                || table.route(table.find(found.partition())).includes(found)) {
             return false;
         }
         table.requests().recordCancellation(found.partition(), Route.without(found.replicas(), found.adding()));
@@ -476,7 +477,7 @@ final class ReassignmentRun {
     private List<String> cancelInFlight() {
         MoveTable all = withLatecomers();
         Map<TopicPartition, String> left =
-                new InFlightCancellation(context.gateway(), context.control()).run(all.topicIds(), all::owns);
+                new InFlightCancellation(context.gateway(), context.control()).run(all.topicIds(), all::hasRequested);
         table.markCancelled(left.keySet());
         return Stream.concat(left.values().stream(), logDirs.cancel().stream()).toList();
     }

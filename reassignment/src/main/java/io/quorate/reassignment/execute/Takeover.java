@@ -109,7 +109,7 @@ final class Takeover {
         Adoption.adoptStepsOfMoves(
                 table,
                 leftovers.inFlight(state).keySet().stream()
-                        .filter(table::continues)
+                        .filter(table::wantsToKeep)
                         .toList());
         for (String other : earlier) {
             Inheritance inheritance;
@@ -119,7 +119,7 @@ final class Takeover {
                 logDirCopies.addAll(Leftovers.logDirCopies(JournalState.of(session)));
                 // Whether the new run carries on with any copy that may be in flight, between brokers or log dirs.
                 boolean continues = !table.adopted().isEmpty()
-                        || ongoing.all().stream().anyMatch(table::continues)
+                        || ongoing.all().stream().anyMatch(table::wantsToKeep)
                         || plan.logDirMoves().stream().anyMatch(logDirCopies::contains);
                 inheritance = inheritance(
                         session, state.onlineBrokers(), continues && (rate.isPresent() || control.hasWindow()));

@@ -44,7 +44,7 @@ public final class Preflight {
     /** Describes the reassignments of other clients that lead partitions of the plan elsewhere. */
     public static Optional<String> conflict(MoveTable table, List<OngoingReassignment> foreign) {
         List<OngoingReassignment> others = foreign.stream()
-                .filter(found -> table.find(found.partition()) >= 0 && !table.continues(found))
+                .filter(found -> table.find(found.partition()) >= 0 && !table.wantsToKeep(found))
                 .toList();
         return others.stream()
                 .findFirst()

@@ -263,13 +263,13 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
         RunHistory history = RunHistory.of(session);
         // Earlier releases did not record the topic ids of copies that a run had adopted, so those are not cancelled.
         inFlight(session, Ongoing.in(state)).keySet().stream()
-                .filter(found -> history.route(found.partition()).isEmpty() && !wanted.continues(found))
+                .filter(found -> history.route(found.partition()).isEmpty() && !wanted.wantsToKeep(found))
                 .forEach(found -> fates.put(found.partition(), Fate.CONTINUES));
         var left = new InFlightCancellation(gateway, new RunControl(time, STALL_TIMEOUT, POLL))
                 .run(history.topicIds(), found -> {
                     boolean unwanted = history.route(found.partition()).isPresent()
                             && history.requests().hasRequested(found)
-                            && !wanted.continues(found);
+                            && !wanted.wantsToKeep(found);
                     if (unwanted) {
                         fates.put(found.partition(), Fate.CANCELLED);
                     }

@@ -79,7 +79,7 @@ public final class Adoption {
     public static void adoptStepsOfMoves(MoveTable table, Collection<OngoingReassignment> inFlight) {
         for (OngoingReassignment found : inFlight) {
             int move = table.find(found.partition());
-            if (move >= 0 && !table.owns(found) && table.route(move).includes(found)) {
+            if (move >= 0 && !table.hasRequested(found) && table.route(move).includes(found)) {
                 table.adopt(new PartitionMove(
                         found.partition(), Route.without(found.replicas(), found.adding()), found.target()));
             }

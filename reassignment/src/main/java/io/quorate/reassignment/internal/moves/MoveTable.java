@@ -131,7 +131,7 @@ public final class MoveTable {
     }
 
     /** Whether the run has requested or adopted a reassignment in flight. It must not cancel any other. */
-    public boolean owns(OngoingReassignment found) {
+    public boolean hasRequested(OngoingReassignment found) {
         return find(found.partition()) >= 0 && requests.hasRequested(found);
     }
 
@@ -139,13 +139,13 @@ public final class MoveTable {
      * Whether a run that is about to start has a use for a reassignment in flight, whoever requested it: the run has adopted it, or it
      * leads to the final target of the partition's move. Such a reassignment is no conflict, and a takeover does not cancel it.
      */
-    public boolean continues(OngoingReassignment found) {
+    public boolean wantsToKeep(OngoingReassignment found) {
         int move = find(found.partition());
-        return move >= 0 && (isAdopted(move, found) || route(move).endsAt(found.target()));
+        return move >= 0 && (hasAdopted(move, found) || route(move).endsAt(found.target()));
     }
 
     /** Whether this is the reassignment that the run took over at its start. Its target need not lie on the move's route. */
-    boolean isAdopted(int move, OngoingReassignment found) {
+    boolean hasAdopted(int move, OngoingReassignment found) {
         PartitionMove step = adopted.get(move);
         return step != null && Route.same(step.to(), found.target());
     }

@@ -152,7 +152,7 @@ public final class MoveTracker {
             TopicPartition name = table.partition(move);
             if (!table.state(move).isSettled() && name.partition() < seen.partitionCount()) {
                 Partition partition = seen.partition(name.partition());
-                boolean isOwn = ongoing.of(name).filter(table::owns).isPresent();
+                boolean isOwn = ongoing.of(name).filter(table::hasRequested).isPresent();
                 updateMove(
                         new ObservedMove(move, name, table.route(move), partition, ongoing.of(name), isOwn),
                         observation);
@@ -207,7 +207,7 @@ public final class MoveTracker {
             return Standing.DRIFTED;
         } else if (standing == Standing.IN_FLIGHT && !observed.isOwnReassignment()) {
             return Standing.FOREIGN;
-        } else if (standing == Standing.FOREIGN && table.isAdopted(observed.number(), observed.reassignment())) {
+        } else if (standing == Standing.FOREIGN && table.hasAdopted(observed.number(), observed.reassignment())) {
             // A reassignment that this run has taken over (see Adoption) is its own, wherever it leads.
             return Standing.IN_FLIGHT;
         }
