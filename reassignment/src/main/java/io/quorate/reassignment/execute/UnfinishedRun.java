@@ -25,7 +25,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * An interrupted run, or an incomplete rollback, as its journal records it, from which the executors resume it.
  *
- * @param stored the rest of its plan, see {@link StoredPlan#forJournal}
+ * @param stored the rest of its plan, see {@code StoredPlan.forJournal}
  */
 record UnfinishedRun(String planId, String stored, RunHistory history) {
     // The fields that a durability run adds to the stored plan of each step.
