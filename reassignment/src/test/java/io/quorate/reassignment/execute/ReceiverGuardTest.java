@@ -65,7 +65,7 @@ class ReceiverGuardTest {
     }
 
     @Test
-    void rollsBackToABrokerThatKeepsLess() {
+    void rollsBackToALeaderThatKeepsLessIfTheLossIsAllowed() {
         cluster.retentionHours.put(1, "168");
         rig.on(event -> {
             if (!cluster.partition("orders", 0).replicas.contains(1)) {
@@ -73,7 +73,9 @@ class ReceiverGuardTest {
             }
         });
 
-        assertThat(rig.run(cluster, Plans.observed(cluster, REPLACE)).outcome()).isEqualTo(Outcome.CANCELLED);
+        var request = ReassignmentRequest.builder(REPLACE).allowDataLossOn(Set.of(1)).build();
+
+        assertThat(rig.run(cluster, Plans.observed(cluster, request)).outcome()).isEqualTo(Outcome.CANCELLED);
         assertThat(cluster.partition("orders", 0).leader).isEqualTo(1);
     }
 

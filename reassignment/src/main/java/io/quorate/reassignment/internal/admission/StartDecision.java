@@ -13,6 +13,7 @@ import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.moves.ProgressMeter;
 import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.internal.moves.Route.Pace;
+import io.quorate.reassignment.plan.internal.retention.Handover;
 import io.quorate.reassignment.progress.MoveState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,11 +25,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Decides at a poll which pending moves take their next step, and why others do not. It sends no request. If a receiver is lost or full, it
- * redirects the move to another broker in the table. {@code MoveLoop} calls it.
+ * Decides at a poll which pending moves take their next step, and why others do not. It changes nothing in the cluster. If a receiver is
+ * lost or full, it redirects the move to another broker in the table. Each step passes {@link StepCheck}. {@code MoveLoop} calls it.
  *
  * @param rollbackPatience present only in a rollback, which never redirects a move: how long it waits for an offline original broker
  */
@@ -38,6 +40,7 @@ public record StartDecision(
         BrokerWatch brokers,
         DiskWatch disks,
         ReplacementBrokers replacements,
+        StepCheck.Receivers receivers,
         Optional<Duration> rollbackPatience,
         Pace pace) {
     /** A large single replica is copied only from a broker that has been online for this long. */
@@ -76,6 +79,12 @@ public record StartDecision(
                 new LinkedHashSet<>(),
                 onlySingleReplicas);
         DiskLedger ledger = disks.ledgerWithout(idle);
+        if (rollbackPatience.isPresent()) {
+            // Asking about all moves together reads in a few requests what would take one for each partition below.
+            receivers.confirmedRefusals(view.state(), idle.stream()
+                    .flatMap(move -> StepCheck.leadHandovers(move, move.route().to(), table.bytes(move.number())))
+                    .toList());
+        }
         for (ObservedMove move : idle) {
             if (onlySingleReplicas || !isLargeSingleReplica(move.number())) {
                 addNextStep(move, view, ledger, found);
@@ -140,11 +149,13 @@ public record StartDecision(
         List<Integer> failed = brokers.failedDisks().lostReplicas(name, partition);
         Set<Integer> usable = failed.isEmpty() ? brokers.usable() : Set.copyOf(Route.without(brokers.usable(), failed));
         List<Integer> target = route.nextStep(
-                partition.replicas(), usable, isSmall(bytes) ? Pace.ALL_AT_ONCE : pace, replacements::countRacks);
+                partition.replicas(), usable, isSmall(bytes) ? Pace.ALL_AT_ONCE : pace, replacements::countRacks,
+ step -> receivers.acceptsAll(view.state(), StepCheck.leadHandovers(observed, step, bytes).toList()));
         List<Integer> adding = Route.without(target, partition.replicas());
-        Optional<String> impossible = adding.isEmpty()
-                ? Optional.empty()
-                : reasonImpossible(observed, adding, failed).or(() -> disks.reasonToGiveUp(name, adding));
+        Optional<String> impossible = (adding.isEmpty()
+                ? Optional.<String>empty()
+                : reasonImpossible(observed, adding, failed).or(() -> disks.reasonToGiveUp(name, adding)))
+                .or(() -> reasonToSkipRollback(observed, target, bytes, view));
         if (impossible.isPresent()) {
             found.impossible().put(move, impossible.get());
             return;
@@ -153,7 +164,8 @@ public record StartDecision(
                 .or(() -> target.stream()
                         .filter(brokers::awaitsUncordon)
                         .findFirst()
-                        .map(node -> name + " is waiting until the cordon of broker " + node + " can be lifted"));
+                        .map(node -> name + " is waiting until the cordon of broker " + node + " can be lifted"))
+                .or(() -> StepCheck.reasonToAwaitIsr(observed, target, view));
         if (refusal.isEmpty()) {
             Urgency urgency = urgency(partition, failed, view.minIsr().applyAsInt(name.topic()));
             found.start()
@@ -161,6 +173,24 @@ public record StartDecision(
         } else if (found.reasons().size() < MOST_REASONS) {
             found.reasons().add(refusal.get());
         }
+    }
+
+    /**
+     * A rollback leaves a partition where it is if its next or its last step would hand the lead to a broker that deletes records. A
+     * forward run halts instead, when {@code MoveLoop} is about to start such a step.
+     */
+    private Optional<String> reasonToSkipRollback(ObservedMove observed, List<Integer> step, long bytes, PolledCluster view) {
+        if (rollbackPatience.isEmpty()) {
+            return Optional.empty();
+        }
+        List<Integer> original = observed.route().to();
+        List<Handover> handovers = Stream.of(step, original)
+                .flatMap(target -> StepCheck.leadHandovers(observed, target, bytes))
+                .distinct()
+                .toList();
+        return receivers.confirmedRefusals(view.state(), handovers).stream()
+                .findFirst()
+                .map(refusal -> "not rolled back to " + original + ", because that would change its leader. " + refusal);
     }
 
     /** Adds a step to the ledger if it fits. */
@@ -244,10 +274,10 @@ public record StartDecision(
      */
     private Route reroute(ObservedMove observed, long bytes, PolledCluster view, DiskLedger ledger, Decision found) {
         Route route = observed.route();
-        List<Integer> receivers = Route.without(route.to(), observed.partition().replicas());
-        Set<Integer> toReplace = brokers.lost(receivers);
-        toReplace.addAll(brokers.failedDisks().lostCopies(observed.name(), receivers));
-        receivers.stream().filter(node -> disks.isFull(ledger, observed, node)).forEach(toReplace::add);
+        List<Integer> missing = Route.without(route.to(), observed.partition().replicas());
+        Set<Integer> toReplace = brokers.lost(missing);
+        toReplace.addAll(brokers.failedDisks().lostCopies(observed.name(), missing));
+        missing.stream().filter(node -> disks.isFull(ledger, observed, node)).forEach(toReplace::add);
         Optional<List<Integer>> other = toReplace.isEmpty() || rollbackPatience.isPresent()
                 ? Optional.empty()
                 : replacements.reroute(

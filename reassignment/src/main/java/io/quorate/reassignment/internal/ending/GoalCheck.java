@@ -22,7 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -180,10 +180,14 @@ public record GoalCheck(RunContext context, List<String> facts) {
 
     private void elect(Set<TopicPartition> partitions, MoveTable table) {
         if (!partitions.isEmpty()) {
-            // A rollback restores the leaders that there were.
-            BiConsumer<ClusterState, List<TopicPartition>> check =
+            // A leader that would delete records halts a forward run. A rollback skips it, and finishes the rest.
+            Map<TopicPartition, String> skipped = new LinkedHashMap<>();
+            BiFunction<ClusterState, List<TopicPartition>, List<TopicPartition>> check =
                     context.reporter().phase() == ReassignmentPhase.GOING_BACK
-                            ? (state, due) -> {}
+                            ? (state, due) -> {
+                                skipped.clear();
+                                return context.receivers().skipRefusedElections(state, due, skipped::put);
+                            }
                             : context.receivers()::checkElections;
             context.reporter().enter(ReassignmentPhase.ELECTING_LEADERS);
             Map<TopicPartition, List<Integer>> expected = new LinkedHashMap<>();
@@ -192,6 +196,12 @@ public record GoalCheck(RunContext context, List<String> facts) {
                             expected.put(name, table.route(table.find(name)).to()));
             new LeaderElection(context.gateway(), context.control(), check)
                     .run(partitions, expected).stream().limit(MAX_FACTS).forEach(facts::add);
+            skipped.entrySet().stream()
+                    .limit(MAX_FACTS)
+                    .forEach(entry -> facts.add("The preferred leader of " + entry.getKey() + " was not elected. " + entry.getValue()));
+            if (skipped.size() > MAX_FACTS) {
+                facts.add("Preferred leaders that were not elected, because they would delete records: " + skipped.size());
+            }
         }
     }
 }

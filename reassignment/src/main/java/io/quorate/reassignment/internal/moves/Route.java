@@ -11,7 +11,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 
 /**
  * The original and the target replicas of one partition. It classifies what a poll shows of the partition, and chooses its next step.
@@ -112,9 +114,10 @@ public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
      * end after any step.
      *
      * @param racks counts the racks of some brokers
+     * @param isSafe chooses among intermediate steps. If it accepts none, the usual step is returned, and the caller must refuse it.
      */
     public List<Integer> nextStep(
-            List<Integer> current, Set<Integer> usable, Pace pace, ToIntFunction<List<Integer>> racks) {
+            List<Integer> current, Set<Integer> usable, Pace pace, ToIntFunction<List<Integer>> racks, Predicate<List<Integer>> isSafe) {
         List<Integer> missing = new ArrayList<>(without(to, current));
         if (pace == Pace.ALL_AT_ONCE || missing.size() <= 1) {
             return to;
@@ -142,13 +145,18 @@ public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
             }
             Collections.rotate(leaving, -1);
         }
-        // The step that loses the fewest racks wins, then the one with the fewest unusable brokers, then the first.
+        // With the new replica first, a step that drops the leader hands the lead to that replica instead of an old one.
+        for (List<Integer> step : List.copyOf(steps)) {
+            List<Integer> adding = without(step, current);
+            steps.add(Stream.concat(adding.stream(), without(step, adding).stream()).toList());
+        }
+        // The safe step that loses the fewest racks wins, then the one with the fewest unusable brokers, then the first.
         // More racks than the current replicas or the target have give no advantage.
         int racksToKeep = Math.min(racks.applyAsInt(current), racks.applyAsInt(to));
-        return Collections.min(
-                steps,
+        steps.sort(
                 Comparator.comparing((List<Integer> step) -> -Math.min(racksToKeep, racks.applyAsInt(step)))
                         .thenComparing(step -> without(step, usable).size()));
+        return steps.stream().filter(isSafe).findFirst().orElse(steps.get(0));
     }
 
     public static List<Integer> without(Collection<Integer> some, Collection<Integer> others) {

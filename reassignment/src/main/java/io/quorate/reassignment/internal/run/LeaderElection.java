@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -21,10 +21,10 @@ import org.apache.kafka.common.TopicPartition;
  * Elects the preferred leaders that are in sync, and polls until they lead. A partition whose replicas or their order were changed keeps
  * its leader until an election (seen on 4.3.1). {@code GoalCheck} and {@code DurabilityRun} use it.
  *
- * @param check is given the elections that are due, and may throw
+ * @param check is given the elections that are due, and returns those that may be made; it may also throw
  */
 public record LeaderElection(
-        ClusterGateway gateway, RunControl control, BiConsumer<ClusterState, List<TopicPartition>> check) {
+        ClusterGateway gateway, RunControl control, BiFunction<ClusterState, List<TopicPartition>, List<TopicPartition>> check) {
     /** The number of polls after which it gives up, plus one for each full batch of elections. */
     private static final int MAX_POLLS = 50;
 
@@ -51,8 +51,7 @@ public record LeaderElection(
         try {
             ClusterState state = gateway.observe(Set.of(Section.TOPICS), topics::contains);
             List<String> missing = RunControl.describeGapsOrHalt(state.topics());
-            List<TopicPartition> due = PreferredLeaders.dueForElection(state, partitions);
-            check.accept(state, due);
+            List<TopicPartition> due = check.apply(state, PreferredLeaders.dueForElection(state, partitions));
             Map<TopicPartition, KafkaException> errors =
                     PreferredLeaders.electOneRound(due, gateway::electPreferredLeaders);
             errors.values().forEach(CallErrors::throwIfFatal);

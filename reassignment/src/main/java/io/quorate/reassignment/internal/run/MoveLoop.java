@@ -17,6 +17,7 @@ import io.quorate.reassignment.internal.admission.ReplacementBrokers;
 import io.quorate.reassignment.internal.admission.StartDecision;
 import io.quorate.reassignment.internal.admission.StartDecision.Decision;
 import io.quorate.reassignment.internal.admission.StartRate;
+import io.quorate.reassignment.internal.admission.StepCheck;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.MoveTracker;
 import io.quorate.reassignment.internal.moves.MoveTracker.Observation;
@@ -35,6 +36,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -111,6 +113,7 @@ public final class MoveLoop {
                 brokers,
                 disks,
                 shared.replacements(),
+                context.receivers(),
                 isGoingBack() ? Optional.of(context.control().stallTimeout()) : Optional.empty(),
                 context.limits().pace());
         this.requests = new ReassignmentRequests(context, table, tracker, disks);
@@ -223,7 +226,7 @@ public final class MoveLoop {
                 cheapPoll.isEmpty() ? Optional.of(cluster) : Optional.empty(),
                 holdReasons);
         List<Candidate> chosen = claimBrokers(admitted, inFlight);
-        checkReceivers(state, chosen, inFlight);
+        checkReceivers(state, chosen, observation.idle(), inFlight);
         holdReasons.addAll(context.claims().reasons());
         Optional<String> conflict = inFlight.isEmpty() ? throttleConflict(chosen, cluster) : Optional.empty();
         conflict.ifPresent(holdReasons::add);
@@ -281,16 +284,22 @@ public final class MoveLoop {
                 startRate.allowed(context.nanos()) > 0);
     }
 
-    /** Halts the run if a receiver would delete records. A rollback is not checked: it returns to the original brokers in any case. */
-    private void checkReceivers(ClusterState state, List<Candidate> chosen, List<ObservedMove> inFlight) {
+    /** Halts the run if a receiver would delete records. A rollback never halts for that: {@link StartDecision} has skipped such moves. */
+    private void checkReceivers(ClusterState state, List<Candidate> chosen, List<ObservedMove> idle, List<ObservedMove> inFlight) {
         if (!isGoingBack()) {
-            var starting =
-                    chosen.stream().flatMap(step -> Handover.forMove(state, table.move(step.move()), step.bytes()));
+            var observed = idle.stream().collect(Collectors.toMap(ObservedMove::number, move -> move));
+            var starting = chosen.stream()
+                    .flatMap(step -> handovers(state, Objects.requireNonNull(observed.get(step.move())), step.target(), step.bytes()));
             var copying = inFlight.stream()
-                    .map(ObservedMove::number)
-                    .flatMap(move -> Handover.forMove(state, table.move(move), table.bytes(move)));
+                    .flatMap(move -> handovers(state, move, move.reassignment().target(), table.bytes(move.number())));
             context.receivers().check(state, Stream.concat(starting, copying).toList());
         }
+    }
+
+    /** Returns the handovers of a whole move, and those of its present step. */
+    private Stream<Handover> handovers(ClusterState state, ObservedMove move, List<Integer> step, long bytes) {
+        return Stream.concat(
+                Handover.forMove(state, table.move(move.number()), bytes), StepCheck.leadHandovers(move, step, bytes));
     }
 
     /** Updates the run's claims to the brokers of these steps and copies, and returns the steps whose brokers it holds. */
@@ -441,12 +450,12 @@ public final class MoveLoop {
         List<String> missing = new ArrayList<>();
         inFlight.stream()
                 .limit(5)
-                .forEach(move -> missing.add(move.name() + " is being reassigned to "
-                        + move.reassignment().target()));
+                .forEach(move -> missing.add(StallWatch.describeReassignment(move)));
         List<String> untiered = context.receivers().lackingTiering(inFlight);
         missing.addAll(untiered);
         if (untiered.isEmpty()
                 && inFlight.stream()
+                        .filter(StallWatch::isCopying)
                         .anyMatch(move -> brokers.failedDisks().obstacle(move).isEmpty())) {
             missing.add(LostNodeRemedies.CORRUPT_SOURCE);
         }

@@ -6,7 +6,9 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.Tiering;
 import io.quorate.observe.Section;
+import io.quorate.reassignment.internal.admission.StepCheck;
 import io.quorate.reassignment.internal.moves.ObservedMove;
+import io.quorate.reassignment.internal.moves.ProgressMeter;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.internal.retention.Handover;
 import io.quorate.reassignment.plan.internal.retention.ReceiverRetention;
@@ -14,24 +16,27 @@ import io.quorate.reassignment.plan.internal.retention.ReceiverTiering;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a run from handing records to a broker that would delete them. It reads the configs of the brokers that it is asked about, and
- * anything else only where they differ. {@code StartCheck} asks it before a new run, and {@code MoveLoop} and {@code GoalCheck} before
- * copies and elections. Not thread-safe.
+ * anything else only where they differ. {@code StartCheck} asks it before a new run, and a run and its rollback before each step and
+ * election. Not thread-safe.
  */
-public final class ReceiverGuard {
+public final class ReceiverGuard implements StepCheck.Receivers {
     /** Settings change and records age during a long run. */
     private static final Duration READ_EVERY = Duration.ofMinutes(1);
 
@@ -42,6 +47,9 @@ public final class ReceiverGuard {
     private final Map<String, Optional<ConfigSet>> topics = new HashMap<>();
     private final Map<TopicPartition, Optional<Instant>> oldest = new HashMap<>();
     private long readAt;
+
+    /** The poll for which the configs were last read again, so that many refusals in one poll cost one reading. */
+    private @Nullable ClusterState confirmedFor;
 
     /** The {@code allowed} brokers may delete records. */
     public ReceiverGuard(ClusterGateway gateway, Time time, Set<Integer> allowed) {
@@ -76,22 +84,68 @@ public final class ReceiverGuard {
 
     /** Whether a broker may be chosen as a receiver. */
     public boolean accepts(ClusterState state, Handover handover) {
-        return refusals(state, List.of(handover)).isEmpty();
+        return acceptsAll(state, List.of(handover));
     }
 
-    /** Halts the run if a preferred leader would delete records. */
-    public void checkElections(ClusterState state, List<TopicPartition> partitions) {
-        check(state, Handover.forMovesAndElections(state, List.of(), partitions).toList());
+    @Override
+    public boolean acceptsAll(ClusterState state, List<Handover> handovers) {
+        return refusals(state, handovers).isEmpty();
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // Two polls with equal results are still two polls.
+    public List<String> confirmedRefusals(ClusterState state, List<Handover> handovers) {
+        if (acceptsAll(state, handovers)) {
+            return List.of();
+        }
+        // Brokers that were read before and after a change of the cluster's default only seem to differ.
+        if (confirmedFor != state) {
+            confirmedFor = state;
+            clearCaches();
+        }
+        return refusals(state, handovers);
+    }
+
+    /** Halts the run if a preferred leader would delete records. Otherwise it returns all of the partitions. */
+    public List<TopicPartition> checkElections(ClusterState state, List<TopicPartition> partitions) {
+        check(state, electionHandovers(state, partitions));
+        return partitions;
+    }
+
+    /** Returns the partitions whose preferred leader keeps their records, and passes the others to {@code skipped} with the reason. */
+    public List<TopicPartition> skipRefusedElections(
+            ClusterState state, List<TopicPartition> partitions, BiConsumer<TopicPartition, String> skipped) {
+        List<Handover> handovers = electionHandovers(state, partitions);
+        if (confirmedRefusals(state, handovers).isEmpty()) {
+            return partitions;
+        }
+        List<TopicPartition> accepted = new ArrayList<>();
+        for (Handover one : handovers) {
+            confirmedRefusals(state, List.of(one)).stream()
+                    .findFirst()
+                    .ifPresentOrElse(refusal -> skipped.accept(one.partition(), refusal), () -> accepted.add(one.partition()));
+        }
+        return accepted;
+    }
+
+    /** The polls of an election read no sizes. They are needed for {@code retention.bytes}, and so only where brokers differ. */
+    private List<Handover> electionHandovers(ClusterState state, List<TopicPartition> partitions) {
+        List<Handover> handovers = Handover.forMovesAndElections(state, List.of(), partitions).toList();
+        Set<Integer> involved = onlineBrokersOf(state, handovers);
+        forgetOutdated(state);
+        if (retention(involved).isUniform()) {
+            return handovers;
+        }
+        var dirs = gateway.observeOnly(Set.of(Section.LOG_DIRS), Set.of(), involved).logDirs().orElse(Map.of());
+        return handovers.stream()
+                .map(one -> new Handover(one.partition(), one.leader(), one.receiver(),
+                        ProgressMeter.replicaSize(dirs, one.leader(), one.partition())))
+                .toList();
     }
 
     /** Halts the run if a receiver would delete records. */
     void check(ClusterState state, List<Handover> handovers) {
-        if (refusals(state, handovers).isEmpty()) {
-            return;
-        }
-        // Brokers that were read before and after a change of the cluster's default only seem to differ.
-        clearCaches();
-        List<String> refusals = refusals(state, handovers);
+        List<String> refusals = confirmedRefusals(state, handovers);
         if (!refusals.isEmpty()) {
             throw new HaltException("checking the retention of brokers", refusals);
         }
@@ -111,17 +165,8 @@ public final class ReceiverGuard {
     }
 
     private List<String> refusals(ClusterState state, List<Handover> handovers) {
-        if (time.nanos() - readAt >= READ_EVERY.toNanos()) {
-            clearCaches();
-        }
-        Set<Integer> online = state.onlineBrokers();
-        // A broker may come back with another file.
-        brokers.keySet().retainAll(online);
-        Set<Integer> involved = handovers.stream()
-                .flatMap(one -> Stream.of(one.leader(), one.receiver()))
-                .filter(online::contains)
-                .collect(Collectors.toSet());
-        return retention(involved)
+        forgetOutdated(state);
+        return retention(onlineBrokersOf(state, handovers))
                 .judge(
                         state,
                         handovers.stream().filter(one -> !allowed.contains(one.receiver())),
@@ -131,6 +176,21 @@ public final class ReceiverGuard {
                 .filter(ReceiverRetention.Difference::refuses)
                 .map(ReceiverRetention.Difference::describe)
                 .toList();
+    }
+
+    private void forgetOutdated(ClusterState state) {
+        if (time.nanos() - readAt >= READ_EVERY.toNanos()) {
+            clearCaches();
+        }
+        // A broker may come back with another file.
+        brokers.keySet().retainAll(state.onlineBrokers());
+    }
+
+    private static Set<Integer> onlineBrokersOf(ClusterState state, List<Handover> handovers) {
+        return handovers.stream()
+                .flatMap(one -> Stream.of(one.leader(), one.receiver()))
+                .filter(state.onlineBrokers()::contains)
+                .collect(Collectors.toSet());
     }
 
     private ReceiverRetention retention(Set<Integer> nodes) {

@@ -117,6 +117,21 @@ final class StallWatch {
                         + " submit its target " + target + " again with Admin.alterPartitionReassignments");
     }
 
+    /** Whether a new replica has yet to join the ISR. A step that only removes replicas copies nothing. */
+    static boolean isCopying(ObservedMove move) {
+        return !move.partition().isr().containsAll(move.reassignment().adding());
+    }
+
+    /** Describes a reassignment in flight. If it has nothing to copy, it names the lagging replicas for which Kafka holds it. */
+    static String describeReassignment(ObservedMove move) {
+        List<Integer> target = move.reassignment().target();
+        List<Integer> lagging = Route.without(target, move.partition().isr());
+        return move.name() + " is being reassigned to " + target
+                + (isCopying(move) || lagging.isEmpty()
+                        ? ""
+                        : ", and waits for " + Text.named("broker", lagging) + " to join its ISR");
+    }
+
     /** Names the offline brokers that stay in partitions in flight. */
     static Optional<String> offlineReplicas(List<ObservedMove> inFlight, Set<Integer> online) {
         List<Integer> offline = inFlight.stream()

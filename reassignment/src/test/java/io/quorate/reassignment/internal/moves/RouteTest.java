@@ -21,21 +21,21 @@ class RouteTest {
 
     @Test
     void addsOneReplicaAtATimeAndDropsTheLeaderLast() {
-        assertThat(route.nextStep(List.of(1, 2, 3), ALL, Pace.ONE_REPLICA_AT_A_TIME, brokers -> 1))
+        assertThat(route.nextStep(List.of(1, 2, 3), ALL, Pace.ONE_REPLICA_AT_A_TIME, brokers -> 1, step -> true))
                 .containsExactly(1, 2, 4);
-        assertThat(route.nextStep(List.of(1, 2, 4), ALL, Pace.ONE_REPLICA_AT_A_TIME, brokers -> 1))
+        assertThat(route.nextStep(List.of(1, 2, 4), ALL, Pace.ONE_REPLICA_AT_A_TIME, brokers -> 1, step -> true))
                 .containsExactly(1, 4, 5);
-        assertThat(route.nextStep(List.of(1, 4, 5), ALL, Pace.ONE_REPLICA_AT_A_TIME, brokers -> 1))
+        assertThat(route.nextStep(List.of(1, 4, 5), ALL, Pace.ONE_REPLICA_AT_A_TIME, brokers -> 1, step -> true))
                 .containsExactly(4, 5, 6);
-        assertThat(route.nextStep(List.of(1, 2, 3), ALL, Pace.ALL_AT_ONCE, brokers -> 1))
+        assertThat(route.nextStep(List.of(1, 2, 3), ALL, Pace.ALL_AT_ONCE, brokers -> 1, step -> true))
                 .containsExactly(4, 5, 6);
     }
 
     @Test
     void replacesAllThatAreOfflineInOneStep() {
-        assertThat(route.nextStep(List.of(1, 2, 3), Set.of(2, 3, 5, 6), Pace.ONE_REPLICA_AT_A_TIME, brokers -> 1))
+        assertThat(route.nextStep(List.of(1, 2, 3), Set.of(2, 3, 5, 6), Pace.ONE_REPLICA_AT_A_TIME, brokers -> 1, step -> true))
                 .containsExactly(2, 3, 5);
-        assertThat(route.nextStep(List.of(1, 2, 3), Set.of(1, 4, 5, 6), Pace.ONE_REPLICA_AT_A_TIME, brokers -> 1))
+        assertThat(route.nextStep(List.of(1, 2, 3), Set.of(1, 4, 5, 6), Pace.ONE_REPLICA_AT_A_TIME, brokers -> 1, step -> true))
                 .containsExactly(1, 4, 5);
     }
 
@@ -43,9 +43,9 @@ class RouteTest {
     void dropsNothingWhileThePartitionHasFewerThanItShallHave() {
         Route growth = Route.of(List.of(1), List.of(1, 2, 3));
 
-        assertThat(growth.nextStep(List.of(1), ALL, Pace.ONE_REPLICA_AT_A_TIME, brokers -> 1))
+        assertThat(growth.nextStep(List.of(1), ALL, Pace.ONE_REPLICA_AT_A_TIME, brokers -> 1, step -> true))
                 .containsExactly(1, 2);
-        assertThat(growth.nextStep(List.of(1, 2), ALL, Pace.ONE_REPLICA_AT_A_TIME, brokers -> 1))
+        assertThat(growth.nextStep(List.of(1, 2), ALL, Pace.ONE_REPLICA_AT_A_TIME, brokers -> 1, step -> true))
                 .containsExactly(1, 2, 3);
     }
 
