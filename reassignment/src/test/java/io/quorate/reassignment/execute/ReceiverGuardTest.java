@@ -73,7 +73,8 @@ class ReceiverGuardTest {
             }
         });
 
-        var request = ReassignmentRequest.builder(REPLACE).allowDataLossOn(Set.of(1)).build();
+        var request =
+                ReassignmentRequest.builder(REPLACE).allowDataLossOn(Set.of(1)).build();
 
         assertThat(rig.run(cluster, Plans.observed(cluster, request)).outcome()).isEqualTo(Outcome.CANCELLED);
         assertThat(cluster.partition("orders", 0).leader).isEqualTo(1);

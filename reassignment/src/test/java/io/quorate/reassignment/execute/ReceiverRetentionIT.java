@@ -17,6 +17,8 @@ import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
+import io.quorate.reassignment.plan.TargetReplicas;
+import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.testkit.cluster.Layout;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
@@ -24,13 +26,19 @@ import io.quorate.testkit.cluster.TestClusterBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -127,6 +135,73 @@ class ReceiverRetentionIT {
                     .get();
             assertThat(moves.plan(MOVE).isExecutable()).isTrue();
         }
+    }
+
+    @Test
+    void neitherAStepNorARollbackHandsTheLeadToABrokerThatKeepsLess() throws Exception {
+        TestClusterBuilder four = TestCluster.builder()
+                .node(NodeSpec.combined(1))
+                .node(NodeSpec.broker(2))
+                .node(NodeSpec.broker(3))
+                .node(NodeSpec.broker(4))
+                .property("auto.leader.rebalance.enable", "false");
+        OldRecords.BROKER_PROPERTIES.forEach(four::property);
+        try (TestCluster cluster = four.start();
+                Quorate quorate = Quorate.connect(cluster.clientConfig())) {
+            OldRecords.on(cluster);
+            // Broker 1 leads, and broker 2 is preferred, as after its restart.
+            reassignAndAwait(cluster, List.of(1));
+            reassignAndAwait(cluster, List.of(2, 1));
+            setDynamically(cluster, "604800000");
+            List<Integer> firstReplicas = new CopyOnWriteArrayList<>();
+            CompletableFuture<ReassignmentExecution> running = new CompletableFuture<>();
+            Reassignments moves = Reassignments.of(quorate).listener(event -> {
+                if (event instanceof ReassignmentEvent.MovesStarted started) {
+                    started.moves().forEach(step -> firstReplicas.add(step.to().get(0)));
+                } else if (event instanceof ReassignmentEvent.MoveSettled) {
+                    running.join().cancel();
+                }
+            });
+            long tenDaysAgo = System.currentTimeMillis() - Duration.ofDays(10).toMillis();
+            // A partition that one fetch can copy would move in a single step.
+            try (var producer =
+                    new KafkaProducer<>(cluster.clientConfig(), new StringSerializer(), new StringSerializer())) {
+                for (int i = 0; i < 10; i++) {
+                    producer.send(new ProducerRecord<>(OldRecords.TOPIC, 0, tenDaysAgo, null, "x".repeat(500_000)))
+                            .get();
+                }
+            }
+
+            running.complete(moves.start(moves.plan(
+                    ReassignmentGoal.explicitTarget(TargetReplicas.of(OldRecords.TOPIC, 0, List.of(3, 4))))));
+
+            assertThat(running.join().await(LIMIT).describe()).contains("not rolled back to [2, 1]", "Broker 2");
+            assertThat(firstReplicas).containsExactly(1, 3);
+            var first = new TopicPartition(OldRecords.TOPIC, 0);
+            assertThat(cluster.admin()
+                            .listOffsets(Map.of(first, OffsetSpec.earliest()))
+                            .partitionResult(first)
+                            .get()
+                            .offset())
+                    .isZero();
+        }
+    }
+
+    /** Gives the first partition of the old records these replicas, and waits until all of them are in sync. */
+    private static void reassignAndAwait(TestCluster cluster, List<Integer> replicas) throws Exception {
+        var target = Optional.of(new NewPartitionReassignment(replicas));
+        cluster.admin()
+                .alterPartitionReassignments(Map.of(new TopicPartition(OldRecords.TOPIC, 0), target))
+                .all()
+                .get();
+        Await.until(() -> assertThat(cluster.admin()
+                        .describeTopics(List.of(OldRecords.TOPIC))
+                        .allTopicNames()
+                        .get()
+                        .values())
+                .flatMap(topic -> topic.partitions().get(0).isr())
+                .map(Node::id)
+                .containsExactlyInAnyOrderElementsOf(replicas));
     }
 
     /** Plans from a snapshot have seen no records, so they are refused only when they are restored or started. */

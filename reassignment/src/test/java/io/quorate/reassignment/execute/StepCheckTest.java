@@ -58,7 +58,8 @@ class StepCheckTest {
     void takesTheUsualStepIfTheLossIsAllowed() {
         orders(1, 1, 2).leader = 2;
         cluster.retentionHours.put(1, SEVEN_DAYS);
-        var request = ReassignmentRequest.builder(ReassignmentGoal.explicitTarget(TargetReplicas.of("orders", 0, List.of(3, 4))))
+        var request = ReassignmentRequest.builder(
+                        ReassignmentGoal.explicitTarget(TargetReplicas.of("orders", 0, List.of(3, 4))))
                 .allowDataLossOn(Set.of(1))
                 .build();
 
@@ -94,7 +95,8 @@ class StepCheckTest {
     @Test
     void aRollbackSkipsAStepThatWouldHandOverTheLeadAndFinishesTheRest() {
         cluster.topic("orders", 1, List.of(List.of(1, 2), List.of(2, 5)));
-        ReassignmentPlan plan = Plans.of(cluster, Map.of(ORDERS, List.of(3, 4), new TopicPartition("orders", 1), List.of(2, 4)));
+        ReassignmentPlan plan =
+                Plans.of(cluster, Map.of(ORDERS, List.of(3, 4), new TopicPartition("orders", 1), List.of(2, 4)));
         rig.on(event -> {
             if (cluster.partition("orders", 0).replicas.equals(List.of(3, 4))) {
                 cluster.retentionHours.put(1, SEVEN_DAYS);
@@ -151,7 +153,9 @@ class StepCheckTest {
 
         assertThat(cluster.submitted()).isZero();
         assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
-        assertThat(result.describe()).contains("orders-0 is waiting for broker 2 to join its ISR").doesNotContain("corrupt");
+        assertThat(result.describe())
+                .contains("orders-0 is waiting for broker 2 to join its ISR")
+                .doesNotContain("corrupt");
     }
 
     @Test
@@ -162,7 +166,8 @@ class StepCheckTest {
             if (event instanceof ReassignmentEvent.MoveSettled && !rig.control().wasCancelled()) {
                 stop(2);
                 rig.cancel();
-            } else if (event instanceof ReassignmentEvent.Holding holding && holding.reasons().toString().contains("broker 2 to join its ISR")) {
+            } else if (event instanceof ReassignmentEvent.Holding holding
+                    && holding.reasons().toString().contains("broker 2 to join its ISR")) {
                 assertThat(steps()).hasSize(1);
                 cluster.start(2);
             }
@@ -229,7 +234,8 @@ class StepCheckTest {
     private List<List<Integer>> steps() {
         return rig.events.stream()
                 .filter(ReassignmentEvent.MovesStarted.class::isInstance)
-                .map(event -> ((ReassignmentEvent.MovesStarted) event).moves().get(0).to())
+                .map(event ->
+                        ((ReassignmentEvent.MovesStarted) event).moves().get(0).to())
                 .toList();
     }
 }

@@ -81,9 +81,12 @@ public record StartDecision(
         DiskLedger ledger = disks.ledgerWithout(idle);
         if (rollbackPatience.isPresent()) {
             // Asking about all moves together reads in a few requests what would take one for each partition below.
-            receivers.confirmedRefusals(view.state(), idle.stream()
-                    .flatMap(move -> StepCheck.leadHandovers(move, move.route().to(), table.bytes(move.number())))
-                    .toList());
+            receivers.confirmedRefusals(
+                    view.state(),
+                    idle.stream()
+                            .flatMap(move ->
+                                    StepCheck.leadHandovers(move, move.route().to(), table.bytes(move.number())))
+                            .toList());
         }
         for (ObservedMove move : idle) {
             if (onlySingleReplicas || !isLargeSingleReplica(move.number())) {
@@ -149,12 +152,17 @@ public record StartDecision(
         List<Integer> failed = brokers.failedDisks().lostReplicas(name, partition);
         Set<Integer> usable = failed.isEmpty() ? brokers.usable() : Set.copyOf(Route.without(brokers.usable(), failed));
         List<Integer> target = route.nextStep(
-                partition.replicas(), usable, isSmall(bytes) ? Pace.ALL_AT_ONCE : pace, replacements::countRacks,
- step -> receivers.acceptsAll(view.state(), StepCheck.leadHandovers(observed, step, bytes).toList()));
+                partition.replicas(),
+                usable,
+                isSmall(bytes) ? Pace.ALL_AT_ONCE : pace,
+                replacements::countRacks,
+                step -> receivers.acceptsAll(
+                        view.state(),
+                        StepCheck.leadHandovers(observed, step, bytes).toList()));
         List<Integer> adding = Route.without(target, partition.replicas());
         Optional<String> impossible = (adding.isEmpty()
-                ? Optional.<String>empty()
-                : reasonImpossible(observed, adding, failed).or(() -> disks.reasonToGiveUp(name, adding)))
+                        ? Optional.<String>empty()
+                        : reasonImpossible(observed, adding, failed).or(() -> disks.reasonToGiveUp(name, adding)))
                 .or(() -> reasonToSkipRollback(observed, target, bytes, view));
         if (impossible.isPresent()) {
             found.impossible().put(move, impossible.get());
@@ -179,7 +187,8 @@ public record StartDecision(
      * A rollback leaves a partition where it is if its next or its last step would hand the lead to a broker that deletes records. A
      * forward run halts instead, when {@code MoveLoop} is about to start such a step.
      */
-    private Optional<String> reasonToSkipRollback(ObservedMove observed, List<Integer> step, long bytes, PolledCluster view) {
+    private Optional<String> reasonToSkipRollback(
+            ObservedMove observed, List<Integer> step, long bytes, PolledCluster view) {
         if (rollbackPatience.isEmpty()) {
             return Optional.empty();
         }
@@ -190,7 +199,8 @@ public record StartDecision(
                 .toList();
         return receivers.confirmedRefusals(view.state(), handovers).stream()
                 .findFirst()
-                .map(refusal -> "not rolled back to " + original + ", because that would change its leader. " + refusal);
+                .map(refusal ->
+                        "not rolled back to " + original + ", because that would change its leader. " + refusal);
     }
 
     /** Adds a step to the ledger if it fits. */

@@ -66,8 +66,7 @@ public final class StepCheck {
         // The ISR may still list a broker that has just stopped. That of an offline partition names who has its
         // records.
         List<Integer> inSync = partition.isr().stream()
-                .filter(node ->
-                        partition.isOffline() || online.contains(node))
+                .filter(node -> partition.isOffline() || online.contains(node))
                 .toList();
         List<Integer> lagging = target.stream()
                 .filter(node -> partition.replicas().contains(node) && !inSync.contains(node))

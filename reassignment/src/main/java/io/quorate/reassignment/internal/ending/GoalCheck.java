@@ -198,9 +198,11 @@ public record GoalCheck(RunContext context, List<String> facts) {
                     .run(partitions, expected).stream().limit(MAX_FACTS).forEach(facts::add);
             skipped.entrySet().stream()
                     .limit(MAX_FACTS)
-                    .forEach(entry -> facts.add("The preferred leader of " + entry.getKey() + " was not elected. " + entry.getValue()));
+                    .forEach(entry -> facts.add(
+                            "The preferred leader of " + entry.getKey() + " was not elected. " + entry.getValue()));
             if (skipped.size() > MAX_FACTS) {
-                facts.add("Preferred leaders that were not elected, because they would delete records: " + skipped.size());
+                facts.add("Preferred leaders that were not elected, because they would delete records: "
+                        + skipped.size());
             }
         }
     }

@@ -117,7 +117,11 @@ public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
      * @param isSafe chooses among intermediate steps. If it accepts none, the usual step is returned, and the caller must refuse it.
      */
     public List<Integer> nextStep(
-            List<Integer> current, Set<Integer> usable, Pace pace, ToIntFunction<List<Integer>> racks, Predicate<List<Integer>> isSafe) {
+            List<Integer> current,
+            Set<Integer> usable,
+            Pace pace,
+            ToIntFunction<List<Integer>> racks,
+            Predicate<List<Integer>> isSafe) {
         List<Integer> missing = new ArrayList<>(without(to, current));
         if (pace == Pace.ALL_AT_ONCE || missing.size() <= 1) {
             return to;
@@ -145,17 +149,19 @@ public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
             }
             Collections.rotate(leaving, -1);
         }
-        // With the new replica first, a step that drops the leader hands the lead to that replica instead of an old one.
+        // With the new replica first, a step that drops the leader hands the lead to that replica instead of an old
+        // one.
         for (List<Integer> step : List.copyOf(steps)) {
             List<Integer> adding = without(step, current);
-            steps.add(Stream.concat(adding.stream(), without(step, adding).stream()).toList());
+            steps.add(Stream.concat(adding.stream(), without(step, adding).stream())
+                    .toList());
         }
-        // The safe step that loses the fewest racks wins, then the one with the fewest unusable brokers, then the first.
+        // The safe step that loses the fewest racks wins, then the one with the fewest unusable brokers, then the
+        // first.
         // More racks than the current replicas or the target have give no advantage.
         int racksToKeep = Math.min(racks.applyAsInt(current), racks.applyAsInt(to));
-        steps.sort(
-                Comparator.comparing((List<Integer> step) -> -Math.min(racksToKeep, racks.applyAsInt(step)))
-                        .thenComparing(step -> without(step, usable).size()));
+        steps.sort(Comparator.comparing((List<Integer> step) -> -Math.min(racksToKeep, racks.applyAsInt(step)))
+                .thenComparing(step -> without(step, usable).size()));
         return steps.stream().filter(isSafe).findFirst().orElse(steps.get(0));
     }
 

@@ -24,7 +24,9 @@ import org.apache.kafka.common.TopicPartition;
  * @param check is given the elections that are due, and returns those that may be made; it may also throw
  */
 public record LeaderElection(
-        ClusterGateway gateway, RunControl control, BiFunction<ClusterState, List<TopicPartition>, List<TopicPartition>> check) {
+        ClusterGateway gateway,
+        RunControl control,
+        BiFunction<ClusterState, List<TopicPartition>, List<TopicPartition>> check) {
     /** The number of polls after which it gives up, plus one for each full batch of elections. */
     private static final int MAX_POLLS = 50;
 

@@ -285,11 +285,13 @@ public final class MoveLoop {
     }
 
     /** Halts the run if a receiver would delete records. A rollback never halts for that: {@link StartDecision} has skipped such moves. */
-    private void checkReceivers(ClusterState state, List<Candidate> chosen, List<ObservedMove> idle, List<ObservedMove> inFlight) {
+    private void checkReceivers(
+            ClusterState state, List<Candidate> chosen, List<ObservedMove> idle, List<ObservedMove> inFlight) {
         if (!isGoingBack()) {
             var observed = idle.stream().collect(Collectors.toMap(ObservedMove::number, move -> move));
             var starting = chosen.stream()
-                    .flatMap(step -> handovers(state, Objects.requireNonNull(observed.get(step.move())), step.target(), step.bytes()));
+                    .flatMap(step -> handovers(
+                            state, Objects.requireNonNull(observed.get(step.move())), step.target(), step.bytes()));
             var copying = inFlight.stream()
                     .flatMap(move -> handovers(state, move, move.reassignment().target(), table.bytes(move.number())));
             context.receivers().check(state, Stream.concat(starting, copying).toList());
@@ -448,9 +450,7 @@ public final class MoveLoop {
     /** Describes what the loop is waiting for, for the messages of a stall or a timeout. */
     private List<String> describeMissing(List<ObservedMove> inFlight, List<String> holding) {
         List<String> missing = new ArrayList<>();
-        inFlight.stream()
-                .limit(5)
-                .forEach(move -> missing.add(StallWatch.describeReassignment(move)));
+        inFlight.stream().limit(5).forEach(move -> missing.add(StallWatch.describeReassignment(move)));
         List<String> untiered = context.receivers().lackingTiering(inFlight);
         missing.addAll(untiered);
         if (untiered.isEmpty()

@@ -123,22 +123,29 @@ public final class ReceiverGuard implements StepCheck.Receivers {
         for (Handover one : handovers) {
             confirmedRefusals(state, List.of(one)).stream()
                     .findFirst()
-                    .ifPresentOrElse(refusal -> skipped.accept(one.partition(), refusal), () -> accepted.add(one.partition()));
+                    .ifPresentOrElse(
+                            refusal -> skipped.accept(one.partition(), refusal), () -> accepted.add(one.partition()));
         }
         return accepted;
     }
 
     /** The polls of an election read no sizes. They are needed for {@code retention.bytes}, and so only where brokers differ. */
     private List<Handover> electionHandovers(ClusterState state, List<TopicPartition> partitions) {
-        List<Handover> handovers = Handover.forMovesAndElections(state, List.of(), partitions).toList();
+        List<Handover> handovers =
+                Handover.forMovesAndElections(state, List.of(), partitions).toList();
         Set<Integer> involved = onlineBrokersOf(state, handovers);
         forgetOutdated(state);
         if (retention(involved).isUniform()) {
             return handovers;
         }
-        var dirs = gateway.observeOnly(Set.of(Section.LOG_DIRS), Set.of(), involved).logDirs().orElse(Map.of());
+        var dirs = gateway.observeOnly(Set.of(Section.LOG_DIRS), Set.of(), involved)
+                .logDirs()
+                .orElse(Map.of());
         return handovers.stream()
-                .map(one -> new Handover(one.partition(), one.leader(), one.receiver(),
+                .map(one -> new Handover(
+                        one.partition(),
+                        one.leader(),
+                        one.receiver(),
                         ProgressMeter.replicaSize(dirs, one.leader(), one.partition())))
                 .toList();
     }

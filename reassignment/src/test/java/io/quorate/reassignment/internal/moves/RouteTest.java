@@ -33,9 +33,11 @@ class RouteTest {
 
     @Test
     void replacesAllThatAreOfflineInOneStep() {
-        assertThat(route.nextStep(List.of(1, 2, 3), Set.of(2, 3, 5, 6), Pace.ONE_REPLICA_AT_A_TIME, brokers -> 1, step -> true))
+        assertThat(route.nextStep(
+                        List.of(1, 2, 3), Set.of(2, 3, 5, 6), Pace.ONE_REPLICA_AT_A_TIME, brokers -> 1, step -> true))
                 .containsExactly(2, 3, 5);
-        assertThat(route.nextStep(List.of(1, 2, 3), Set.of(1, 4, 5, 6), Pace.ONE_REPLICA_AT_A_TIME, brokers -> 1, step -> true))
+        assertThat(route.nextStep(
+                        List.of(1, 2, 3), Set.of(1, 4, 5, 6), Pace.ONE_REPLICA_AT_A_TIME, brokers -> 1, step -> true))
                 .containsExactly(1, 4, 5);
     }
 
