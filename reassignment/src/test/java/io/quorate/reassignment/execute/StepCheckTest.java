@@ -3,6 +3,7 @@ package io.quorate.reassignment.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.reassignment.execute.PartitionModel.Rules;
 import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
 import io.quorate.reassignment.plan.ReassignmentGoal;
@@ -200,6 +201,7 @@ class StepCheckTest {
                 .doesNotContain("corrupt");
     }
 
+    @CanIgnoreReturnValue
     private PartitionModel orders(int minIsr, Integer... replicas) {
         return cluster.topic("orders", minIsr, List.of(List.of(replicas))).partition("orders", 0);
     }
