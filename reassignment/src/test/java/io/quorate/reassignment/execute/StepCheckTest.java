@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.reassignment.execute.PartitionModel.Rules;
 import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
+import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentRequest;
@@ -141,6 +142,17 @@ class StepCheckTest {
 
         assertThat(result.outcome()).isEqualTo(Outcome.CANCELLED);
         assertThat(result.describe()).contains("The preferred leader of orders-0 was not elected", LOSS);
+        assertThat(orders.leader).isEqualTo(2);
+    }
+
+    @Test
+    void aRollbackLeavesTheLeaderOfAPartitionThatItNeverMoved() {
+        PartitionModel orders = orders(1, 1, 2);
+        orders.leader = 2;
+        rig.on(event -> rig.stop(RunControl.Stop.CANCEL));
+
+        assertThat(rig.run(cluster, planTo(2, 3)).outcome()).isEqualTo(Outcome.CANCELLED);
+        assertThat(cluster.submitted()).isZero();
         assertThat(orders.leader).isEqualTo(2);
     }
 

@@ -79,11 +79,14 @@ public record GoalCheck(RunContext context, List<String> facts) {
         electIfSupported(partitionsWithNewPreferredLeader(table), table);
     }
 
+    /** A rollback counts a partition that the run never moved as done, but must leave its leader alone. */
     private static Set<TopicPartition> partitionsWithNewPreferredLeader(MoveTable table) {
         Set<TopicPartition> elections = new HashSet<>();
         for (int move = 0; move < table.size(); move++) {
             Route route = table.route(move);
+            boolean wasRequested = table.requests().latestReplicas(table.partition(move)).isPresent();
             if (table.state(move) == MoveState.DONE
+                    && (wasRequested || !table.isRollback())
                     && !route.to().get(0).equals(route.from().get(0))) {
                 elections.add(table.partition(move));
             }

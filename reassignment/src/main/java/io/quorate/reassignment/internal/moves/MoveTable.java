@@ -259,7 +259,7 @@ public final class MoveTable {
         return Route.of(planned.from(), planned.to());
     }
 
-    boolean isRollback() {
+    public boolean isRollback() {
         return isRollback;
     }
 
