@@ -44,6 +44,19 @@ final class HeldConfigs {
         });
     }
 
+    /** Whether a receiver of the move was put on a list that has not been restored since. */
+    boolean hasListed(InFlightMove move) {
+        return findList(
+                        new ConfigResource(
+                                ConfigResource.Type.TOPIC, move.partition().topic()),
+                        ThrottleGateway.FOLLOWER_REPLICAS)
+                .filter(list -> list.isOwed()
+                        && move.adding().stream()
+                                .anyMatch(broker ->
+                                        list.hasListed(move.partition().partition(), broker)))
+                .isPresent();
+    }
+
     private Optional<HeldList> findList(ConfigResource resource, String key) {
         return Optional.ofNullable(held.getOrDefault(resource, Map.of()).get(key))
                 .filter(HeldList.class::isInstance)

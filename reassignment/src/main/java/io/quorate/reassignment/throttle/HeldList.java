@@ -46,6 +46,11 @@ final class HeldList extends HeldConfig {
         }
     }
 
+    /** Whether this lease, or an earlier one of the plan, has listed the replica. */
+    boolean hasListed(int partition, int broker) {
+        return everListed.contains(partition + ":" + broker);
+    }
+
     int size() {
         return own.size();
     }

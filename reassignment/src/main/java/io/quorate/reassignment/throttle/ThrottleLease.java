@@ -230,6 +230,16 @@ public final class ThrottleLease {
         return taken ? renew() : new ThrottleStatus(Map.of(), List.of());
     }
 
+    /**
+     * Selects the moves that this lease, or an earlier lease of the plan, has throttled.
+     *
+     * @param running moves that are in flight
+     * @return those with a receiver that was put on a throttled replica list which is not restored yet
+     */
+    public synchronized List<InFlightMove> throttledAmong(Collection<InFlightMove> running) {
+        return running.stream().filter(configs::hasListed).toList();
+    }
+
     /** {@return whether a throttle rate that this lease set may still be in place on a broker} */
     public synchronized boolean holdsRates() {
         return configs.owed().stream()

@@ -10,20 +10,27 @@ import io.quorate.reassignment.journal.JournalException;
 import io.quorate.reassignment.journal.JournalOwnershipException;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalState;
+import io.quorate.reassignment.journal.PlanRecords;
 import io.quorate.reassignment.progress.ReassignmentPhase;
 import io.quorate.reassignment.throttle.ThrottleUnsupportedException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Restores the throttles and the {@link Cordons} of a run that has ended, and records the end in the journal. The cordons of
  * {@code emptied} brokers are left in place, because those brokers are about to leave the cluster. {@code ReassignmentRun} calls it.
+ *
+ * @param copying the partitions whose copies may still be running. If there are any, the throttle stays set
  */
-public record Cleanup(RunContext context, Supplier<Set<Integer>> online, Set<Integer> emptied) {
+public record Cleanup(
+        RunContext context, Supplier<Set<Integer>> online, Set<Integer> emptied, Set<TopicPartition> copying) {
     private static final int MAX_ATTEMPTS = 20;
 
     /** {@code refused} means that another attempt cannot help. */
@@ -32,7 +39,11 @@ public record Cleanup(RunContext context, Supplier<Set<Integer>> online, Set<Int
     /** Returns a sentence for each thing that could not be cleaned up. Without an {@code end} the same plan can resume the run. */
     public List<String> run(Optional<JournalRecord.Ended.Outcome> end) {
         context.reporter().enter(ReassignmentPhase.CLEANING_UP);
+        boolean keepsThrottle = !copying.isEmpty() && throttlesReplicas(JournalState.of(context.journal()));
         List<String> pending = new ArrayList<>(retry("throttles may still be set", () -> {
+            if (keepsThrottle) {
+                return new Attempt(List.of(describeKeptThrottle(copying)), true);
+            }
             var status = context.throttle().release(online);
             return new Attempt(
                     ThrottleKeeper.describeUnrestored(status),
@@ -52,6 +63,12 @@ public record Cleanup(RunContext context, Supplier<Set<Integer>> online, Set<Int
         pending.addAll(cordons);
         // Last: FINISHED drops the previous values of cordons, which a run that resumes this one would need.
         end.ifPresent(outcome -> pending.addAll(retry("the end of the run is not recorded in the journal", () -> {
+            if (keepsThrottle) {
+                // After an Ended record the copies would count as another client's, and their throttle would refuse new
+                // plans.
+                PlanRecords.markIncomplete(context.journal(), context.now());
+                return new Attempt(List.of(), false);
+            }
             context.journal()
                     .append(
                             cordons.isEmpty()
@@ -60,6 +77,15 @@ public record Cleanup(RunContext context, Supplier<Set<Integer>> online, Set<Int
             return new Attempt(List.of(), false);
         })));
         return pending;
+    }
+
+    static boolean throttlesReplicas(JournalState run) {
+        return run.throttlesOwed().stream().anyMatch(image -> image.resource().type() == ConfigResource.Type.TOPIC);
+    }
+
+    static String describeKeptThrottle(Collection<TopicPartition> copying) {
+        return "the throttle of the run stays set, because replicas of " + Leftovers.names(copying)
+                + " may still be being copied. Once those copies have ended, call resume(), or remove it with ThrottleJanitor";
     }
 
     /**

@@ -34,13 +34,22 @@ public record InFlightCancellation(ClusterGateway gateway, RunControl control) {
     private static final String WHAT = "cancelling in-flight reassignments";
     private static final Set<Section> SECTIONS = Set.of(Section.TOPICS, Section.TOPIC_CONFIGS, Section.REASSIGNMENTS);
 
-    /** Cancels the run's own reassignments of topics with these ids. Returns those that must stay in flight, and why. */
+    /**
+     * Cancels the run's own reassignments of topics with these ids. Returns those that must stay in flight, and why.
+     * A detach or an interrupt cuts it short, and any of them may then still be in flight; {@link #runToEnd} tells that apart.
+     */
     public Map<TopicPartition, String> run(Map<String, Uuid> topics, Predicate<OngoingReassignment> mine) {
+        return runToEnd(topics, mine).orElse(Map.of());
+    }
+
+    /** The same as {@link #run}, but empty if the cancellation was cut short. */
+    public Optional<Map<TopicPartition, String>> runToEnd(
+            Map<String, Uuid> topics, Predicate<OngoingReassignment> mine) {
         Map<TopicPartition, String> left = new LinkedHashMap<>();
         // The run has usually been asked to stop already, so only a detach ends this wait early.
-        control.until(
+        boolean ended = control.until(
                 WHAT, missing -> {}, () -> pollAndCancel(topics, mine, left), () -> control.requested() == Stop.DETACH);
-        return left;
+        return ended ? Optional.of(left) : Optional.empty();
     }
 
     private PollResult pollAndCancel(

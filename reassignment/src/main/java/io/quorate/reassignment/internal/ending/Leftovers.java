@@ -3,6 +3,7 @@ package io.quorate.reassignment.internal.ending;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.OngoingReassignment;
+import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.moves.MoveTable;
@@ -10,6 +11,7 @@ import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.Cordons;
+import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.LogDirCancellation;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.internal.run.RunHistory;
@@ -79,7 +81,9 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
      */
     public List<String> settle(String clusterId, Successor wanted, Consumer<String> facts) {
         List<String> owed = new ArrayList<>();
-        for (String planId : journal.unfinished(clusterId)) {
+        List<String> unfinished = journal.unfinished(clusterId);
+        OverwrittenRates.correctPreImages(journal, clusterId, unfinished);
+        for (String planId : unfinished) {
             if (!planId.equals(wanted.planId())) {
                 try (JournalSession session = journal.open(clusterId, planId)) {
                     RunControl control = new RunControl(time, STALL_TIMEOUT, POLL);
@@ -95,25 +99,57 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
         return owed;
     }
 
-    /** Restores what runs that have ended still owe, such as the throttle of a broker that was offline then. Moves nothing. */
+    /**
+     * Restores what runs that have ended still owe, such as the throttle of a broker that was offline then. Moves nothing,
+     * and leaves the throttle of a run whose copies are still in flight.
+     */
     public void restoreAfterEndedRuns(ClusterState state) {
         restoreAfterEndedRuns(state, planId -> true).forEach(owed -> LOGGER.warn("Cleanup pending: {}", owed));
     }
 
-    /** The same for some plans. Returns what is still pending. */
+    /** See {@link OverwrittenRates}. Call it before previous values pass from one journal to another. */
+    public void correctPreImages(String clusterId) {
+        OverwrittenRates.correctPreImages(journal, clusterId, journal.unfinished(clusterId));
+    }
+
+    /** The same as {@link #restoreAfterEndedRuns(ClusterState)}, for some plans. Returns what is still pending. */
     public List<String> restoreAfterEndedRuns(ClusterState state, Predicate<String> plans) {
         List<String> pending = new ArrayList<>();
-        for (String planId :
-                journal.unfinished(state.clusterId()).stream().filter(plans).toList()) {
+        List<String> unfinished =
+                journal.unfinished(state.clusterId()).stream().filter(plans).toList();
+        OverwrittenRates.correctPreImages(journal, state.clusterId(), unfinished);
+        for (String planId : unfinished) {
             try (JournalSession session = journal.open(state.clusterId(), planId)) {
                 JournalState run = JournalState.of(session);
                 if (run.outcome().isPresent() || run.isIncomplete()) {
-                    pending.addAll(restore(session, state, LOGGER::warn));
+                    List<TopicPartition> copying = throttledCopies(session, run);
+                    if (copying.isEmpty()) {
+                        pending.addAll(restore(session, state, LOGGER::warn));
+                    } else {
+                        pending.add(Cleanup.describeKeptThrottle(copying));
+                        pending.addAll(restoreCordons(session, state, LOGGER::warn));
+                    }
                     forgetIfSettled(session);
                 }
             }
         }
         return pending;
+    }
+
+    /** Returns the partitions whose copies a run has left in flight under its throttle. */
+    private List<TopicPartition> throttledCopies(JournalSession session, JournalState run) {
+        if (run.outcome().isPresent() || !Cleanup.throttlesReplicas(run)) {
+            return List.of();
+        }
+        ClusterState state = new RunControl(time, STALL_TIMEOUT, POLL)
+                .retryOnce(() -> gateway.observe(Set.of(Section.REASSIGNMENTS), name -> false));
+        List<String> gaps = RunControl.describeGapsOrHalt(state.reassignments());
+        if (!gaps.isEmpty()) {
+            throw new HaltException("checking that no copy needs its throttle", gaps);
+        }
+        return inFlight(session, Ongoing.in(state)).keySet().stream()
+                .map(OngoingReassignment::partition)
+                .toList();
     }
 
     private static void reportFates(Map<TopicPartition, Fate> fates, Consumer<String> facts) {
@@ -189,9 +225,13 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
         dropUnregistered(session, state);
         List<String> owed = ThrottleKeeper.describeUnrestored(
                 ThrottleLease.restore(throttles.reportingTo(warnings), session, state.onlineBrokers()));
-        owed.addAll(Cordons.restore(gateway, session, broker -> true, state.onlineBrokers(), warnings)
-                .keySet());
+        owed.addAll(restoreCordons(session, state, warnings));
         return owed;
+    }
+
+    private Set<String> restoreCordons(JournalSession session, ClusterState state, Consumer<String> warnings) {
+        return Cordons.restore(gateway, session, broker -> true, state.onlineBrokers(), warnings)
+                .keySet();
     }
 
     /**
@@ -266,7 +306,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
                 .filter(found -> history.route(found.partition()).isEmpty() && !wanted.wantsToKeep(found))
                 .forEach(found -> fates.put(found.partition(), Fate.CONTINUES));
         var left = new InFlightCancellation(gateway, new RunControl(time, STALL_TIMEOUT, POLL))
-                .run(history.topicIds(), found -> {
+                .runToEnd(history.topicIds(), found -> {
                     boolean unwanted = history.route(found.partition()).isPresent()
                             && history.requests().hasRequested(found)
                             && !wanted.wantsToKeep(found);
@@ -274,7 +314,10 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
                         fates.put(found.partition(), Fate.CANCELLED);
                     }
                     return unwanted;
-                });
+                })
+                // Nobody else has this control, so only an interrupt cuts it short. The earlier run stays resumable.
+                .orElseThrow(
+                        () -> new OperationInterruptedException("the cancellation of an earlier run's reassignments"));
         left.keySet().forEach(partition -> fates.put(partition, Fate.CONTINUES));
     }
 }

@@ -11,6 +11,7 @@ import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.MoveTracker;
 import io.quorate.reassignment.internal.moves.MoveTracker.Settled;
 import io.quorate.reassignment.internal.moves.ObservedMove;
+import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.moves.ProgressMeter;
 import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.internal.run.ClusterGateway.FactorChange;
@@ -46,6 +47,9 @@ public final class ReassignmentRequests {
 
     /** When each cordon, named by Kafka's message, first caused a rejection. */
     private final Map<String, Long> cordonedSince = new HashMap<>();
+
+    /** The steps whose request got no clear answer, and which no poll has decided yet. Kafka may have started them. */
+    private final Map<TopicPartition, PartitionMove> unanswered = new HashMap<>();
 
     private final RunContext context;
     private final MoveTable table;
@@ -113,11 +117,12 @@ public final class ReassignmentRequests {
                 .toList();
     }
 
-    /** Starts steps, and makes the throttle fit these and what is in flight. */
-    Started start(List<Candidate> chosen, List<ObservedMove> inFlight, Set<Integer> online) {
+    /** Starts steps, and makes the throttle fit these and every copy of the run that may be running. */
+    Started start(List<Candidate> chosen, List<ObservedMove> inFlight, Ongoing ongoing, Set<Integer> online) {
         List<PartitionMove> steps = steps(chosen);
+        List<InFlightMove> running = mayBeRunning(inFlight, ongoing);
         if (steps.isEmpty()
-                && inFlight.isEmpty()
+                && running.isEmpty()
                 && context.control().closedWindow().isPresent()) {
             context.throttle().suspend(online);
             return new Started(0, List.of(), List.of());
@@ -126,8 +131,7 @@ public final class ReassignmentRequests {
         ThrottleStatus throttle = context.throttle()
                 .renew(
                         lease -> {
-                            List<InFlightMove> throttled = new ArrayList<>();
-                            inFlight.forEach(move -> throttled.add(InFlightMove.of(move.reassignment())));
+                            List<InFlightMove> throttled = new ArrayList<>(running);
                             steps.forEach(step -> throttled.add(InFlightMove.of(step)));
                             return lease.renew(throttled, online);
                         },
@@ -151,6 +155,25 @@ public final class ReassignmentRequests {
         return started;
     }
 
+    /**
+     * Returns the copies that need the throttle. Besides those {@code inFlight}, these are the steps without an answer, and the copies that
+     * Kafka still lists although the run does not wait for them: their cancellation may fail, or is not safe yet.
+     */
+    private List<InFlightMove> mayBeRunning(List<ObservedMove> inFlight, Ongoing ongoing) {
+        Map<TopicPartition, InFlightMove> running = new LinkedHashMap<>();
+        inFlight.forEach(move -> running.put(move.name(), InFlightMove.of(move.reassignment())));
+        var others = ongoing.all().stream()
+                .filter(found -> !running.containsKey(found.partition()))
+                .toList();
+        context.throttle().throttledAmong(others).forEach(move -> running.put(move.partition(), move));
+        unanswered
+                .keySet()
+                .removeIf(partition ->
+                        running.containsKey(partition) || table.state(table.find(partition)) != MoveState.IN_FLIGHT);
+        unanswered.forEach((partition, step) -> running.put(partition, InFlightMove.of(step)));
+        return List.copyOf(running.values());
+    }
+
     private Map<TopicPartition, KafkaException> request(List<PartitionMove> steps) {
         Map<FactorChange, Map<TopicPartition, Optional<List<Integer>>>> requests = new HashMap<>();
         for (PartitionMove step : steps) {
@@ -160,9 +183,14 @@ public final class ReassignmentRequests {
                     .put(step.partition(), Optional.of(step.to()));
             // Before the request: its answer may be lost.
             tracker.markRequested(table.find(step.partition()), step.to());
+            unanswered.put(step.partition(), step);
         }
         Map<TopicPartition, KafkaException> refused = new HashMap<>();
         requests.forEach((change, targets) -> refused.putAll(context.gateway().reassign(targets, change)));
+        steps.stream()
+                .map(PartitionMove::partition)
+                .filter(partition -> !refused.containsKey(partition))
+                .forEach(unanswered::remove);
         return refused;
     }
 
@@ -225,9 +253,13 @@ public final class ReassignmentRequests {
 
     private void handleRefusal(int move, KafkaException error, Started started) {
         CallErrors.throwIfFatal(error);
-        tracker.markRefused(move);
-        // After an unknown error the request may even have been applied. The next poll shows that.
-        if (CallErrors.isRetriable(error) || AdminErrors.isUnknownServerError(error) || mayBeUncordoned(error)) {
+        // After a lost reply or an unknown error the request may have been applied. The move stays in flight until
+        // polls show otherwise, so that a drain waits for it.
+        boolean mayBeApplied = CallErrors.isRetriable(error) || AdminErrors.isUnknownServerError(error);
+        if (!mayBeApplied) {
+            tracker.markRefused(move);
+        }
+        if (mayBeApplied || mayBeUncordoned(error)) {
             started.reasons()
                     .add("Kafka returned a retriable error: " + table.partition(move) + ": " + error.getMessage());
         } else {

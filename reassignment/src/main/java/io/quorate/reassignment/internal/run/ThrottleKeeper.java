@@ -12,6 +12,7 @@ import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.throttle.ConfigChange;
 import io.quorate.reassignment.throttle.DataRate;
+import io.quorate.reassignment.throttle.InFlightMove;
 import io.quorate.reassignment.throttle.ThrottleEvent;
 import io.quorate.reassignment.throttle.ThrottleGateway;
 import io.quorate.reassignment.throttle.ThrottleLease;
@@ -72,6 +73,9 @@ public final class ThrottleKeeper {
     /** Whether the last suspension restored everything, and nothing was set since. */
     private boolean suspended;
 
+    /** Whether an earlier process has left a throttle, which must go if this one has no rate. */
+    private boolean inherited;
+
     private Optional<KafkaException> fatal = Optional.empty();
 
     /** Takes no throttle yet; without a rate, only outside the time window. */
@@ -103,6 +107,7 @@ public final class ThrottleKeeper {
 
     /** Continues a run with this process's rates, and warns if that lifts a limit. */
     public void resume(JournalState run) {
+        inherited = !run.throttlesOwed().isEmpty();
         RunRates.of(run).flatMap(recorded::dropped).ifPresent(warning -> {
             LOGGER.warn("{}", warning);
             reporter.warn(warning);
@@ -152,6 +157,8 @@ public final class ThrottleKeeper {
             if (control.hasWindow()) {
                 // The rate of the closed window goes, also if a killed process has set it.
                 suspend(online);
+            } else if (inherited) {
+                dropInherited(online);
             }
             return new ThrottleStatus(Map.of(), List.of());
         }
@@ -163,6 +170,23 @@ public final class ThrottleKeeper {
         suspended = false;
         releasing = false;
         return reportAndThrowIfFatal(renewal.apply(held));
+    }
+
+    /** A refusal does not end the run, whose copies are only slower than it wants. */
+    private void dropInherited(Set<Integer> online) {
+        ThrottleStatus status = release(() -> online);
+        inherited = !status.isComplete() && fatal.isEmpty();
+        fatal.ifPresent(error -> reporter.warn(
+                "The earlier throttle could not be removed, so it still applies to the copies: " + error.getMessage()));
+        fatal = Optional.empty();
+    }
+
+    /** Selects the reassignments whose copies the run has throttled, also in an earlier process. None if it has no rate now. */
+    List<InFlightMove> throttledAmong(List<OngoingReassignment> running) {
+        return rate().filter(any -> !running.isEmpty())
+                .map(rate -> lease(rate)
+                        .throttledAmong(running.stream().map(InFlightMove::of).toList()))
+                .orElse(List.of());
     }
 
     /** Restores the previous values until the next renewal. A run that waits for hours must leave the brokers' rates to others. */
