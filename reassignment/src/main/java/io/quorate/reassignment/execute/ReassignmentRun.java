@@ -94,6 +94,9 @@ final class ReassignmentRun {
     /** Drained brokers that host nothing at all. The others stay in use. */
     private final Set<Integer> emptied = new HashSet<>();
 
+    /** The partitions whose copies may still be running after the last cancellation. They keep their throttle. */
+    private Set<TopicPartition> uncancelled = Set.of();
+
     private MoveTable table;
 
     /** Moves of partitions that landed on a drained broker after the plan was made, a table for each round. */
@@ -215,10 +218,17 @@ final class ReassignmentRun {
                     // The cluster cannot be read, but the copies may be healthy, so they are left running. Check the
                     // claim first: a suspended process sees a timeout, but its user must learn that the claim is lost.
                     context.claims().requireHeld();
+                    recordRequestsAfterFailure();
                     return new Ending(Outcome.FAILED, LEFT_RUNNING, failure);
                 }
                 context.control().setCopying(false);
+                // Before and after: the cancellation can take long, and the process may be killed meanwhile.
+                recordRequestsAfterFailure();
                 boolean allCancelled = cancelInFlightAfterFailure();
+                recordRequestsAfterFailure();
+                if (!allCancelled && context.control().requested() == Stop.DETACH) {
+                    return new Ending(Outcome.FAILED, LEFT_RUNNING, failure);
+                }
                 // A deliberate halt that leaves nothing in flight is INCOMPLETE. Everything else is FAILED.
                 outcome = allCancelled && e instanceof HaltException ? Outcome.INCOMPLETE : Outcome.FAILED;
             }
@@ -231,6 +241,7 @@ final class ReassignmentRun {
             // Another process has taken over the journal, and with it the cleanup, including the throttle.
             return new Ending(Outcome.FAILED, List.of(), Optional.of(e));
         } catch (ClaimException e) {
+            recordRequestsAfterFailure();
             return new Ending(Outcome.FAILED, LEFT_RUNNING, Optional.of(e));
         }
     }
@@ -240,11 +251,7 @@ final class ReassignmentRun {
      * process.
      */
     private Ending endAfterFailedLogin(String reason) {
-        try {
-            recordRequests();
-        } catch (JournalException e) {
-            facts.add("Repeat your last request to the resumed run, because it was not recorded: " + e.getMessage());
-        }
+        recordRequestsAfterFailure();
         return context.control().requested() == Stop.DETACH
                 ? new Ending(Outcome.DETACHED, List.of(), Optional.empty())
                 : new Ending(
@@ -253,11 +260,29 @@ final class ReassignmentRun {
                         Optional.of(new OperationHaltedException("running a reassignment", List.of(reason), null)));
     }
 
-    /** The caller may have changed the throttle, or cancelled, just before it detached. The next process must know. */
+    private void recordRequestsAfterFailure() {
+        try {
+            recordRequests();
+        } catch (JournalException | JournalOwnershipException e) {
+            context.reporter()
+                    .warn("Repeat your last request to the resumed run, because it was not recorded: "
+                            + e.getMessage());
+        }
+    }
+
+    /** The caller may have changed the throttle, or cancelled, just before the run detached or failed. The next process must know. */
     private void recordRequests() {
-        context.throttle().journalChangedRates();
-        if (context.control().wasCancelled()) {
-            enter(ReassignmentPhase.GOING_BACK);
+        // A journal may refuse the writes of an interrupted thread.
+        boolean interrupted = Thread.interrupted();
+        try {
+            context.throttle().journalChangedRates();
+            if (context.control().wasCancelled()) {
+                enter(ReassignmentPhase.GOING_BACK);
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 
@@ -319,8 +344,9 @@ final class ReassignmentRun {
     private Optional<Outcome> carryOutStopRequest() {
         Stop requested = context.control().requested();
         if (requested == Stop.ABANDON) {
-            facts.addAll(cancelInFlight());
-            return Optional.of(Outcome.CANCELLED);
+            Optional<List<String>> left = cancelInFlight();
+            left.ifPresent(facts::addAll);
+            return Optional.of(left.isPresent() ? Outcome.CANCELLED : Outcome.DETACHED);
         }
         return requested == Stop.DETACH
                 ? Optional.of(Outcome.DETACHED)
@@ -474,21 +500,33 @@ final class ReassignmentRun {
         return all;
     }
 
-    private List<String> cancelInFlight() {
+    /** Returns a sentence for each copy that continues. Empty if a detach or an interrupt has cut the cancellation short. */
+    private Optional<List<String>> cancelInFlight() {
         MoveTable all = withLatecomers();
-        Map<TopicPartition, String> left =
-                new InFlightCancellation(context.gateway(), context.control()).run(all.topicIds(), all::hasRequested);
-        table.markCancelled(left.keySet());
-        return Stream.concat(left.values().stream(), logDirs.cancel().stream()).toList();
+        // If the cancellation throws, any move that is not settled may have a copy running.
+        uncancelled = IntStream.range(0, all.size())
+                .filter(move -> !all.state(move).isSettled())
+                .mapToObj(all::partition)
+                .collect(Collectors.toSet());
+        return new InFlightCancellation(context.gateway(), context.control())
+                .runToEnd(all.topicIds(), all::hasRequested)
+                .map(left -> {
+                    uncancelled = left.keySet();
+                    table.markCancelled(uncancelled);
+                    return Stream.concat(left.values().stream(), logDirs.cancel().stream())
+                            .toList();
+                });
     }
 
     /**
-     * Cancels the moves in flight, which would otherwise continue unthrottled or hang. Each partition returns to its replicas before its
+     * Cancels the moves in flight, which would otherwise continue unwatched or hang. Each partition returns to its replicas before its
      * last step. Returns whether all were cancelled.
      */
     private boolean cancelInFlightAfterFailure() {
         try {
-            List<String> left = cancelInFlight();
+            List<String> left = cancelInFlight()
+                    .orElse(List.of(
+                            "The run was closed or interrupted before its reassignments in flight were cancelled."));
             facts.addAll(left);
             return left.isEmpty();
         } catch (RuntimeException e) {
@@ -500,7 +538,7 @@ final class ReassignmentRun {
 
     private List<String> cleanUp(Outcome outcome) {
         Set<Integer> retired = outcome == Outcome.COMPLETED ? emptied : Set.of();
-        Cleanup cleanup = new Cleanup(context, this::online, retired);
+        Cleanup cleanup = new Cleanup(context, this::online, retired, uncancelled);
         List<String> pending =
                 switch (outcome) {
                     case DETACHED -> List.of();

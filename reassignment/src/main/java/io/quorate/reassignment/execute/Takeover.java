@@ -102,6 +102,7 @@ final class Takeover {
         if (earlier.isEmpty()) {
             return;
         }
+        leftovers.correctPreImages(clusterId);
         ClusterState state =
                 control.retryOnce(() -> leftovers.gateway().observe(Set.of(Section.REASSIGNMENTS), name -> false));
         Ongoing ongoing = Ongoing.in(state);

@@ -231,7 +231,8 @@ public final class MoveLoop {
         Optional<String> conflict = inFlight.isEmpty() ? throttleConflict(chosen, cluster) : Optional.empty();
         conflict.ifPresent(holdReasons::add);
         disks.recordStarting(chosen);
-        Started started = requests.start(conflict.isPresent() ? List.of() : chosen, inFlight, brokers.online());
+        Started started = requests.start(
+                conflict.isPresent() ? List.of() : chosen, inFlight, cluster.ongoing(), brokers.online());
         startRate.recordStarts(started.count());
         started.refused().forEach(this::reportSettled);
         holdReasons.addAll(started.reasons());
