@@ -11,6 +11,7 @@ import io.quorate.reassignment.execute.ReassignmentResult.Unfinished;
 import io.quorate.reassignment.internal.admission.BrokerWatch;
 import io.quorate.reassignment.internal.admission.ReplacementBrokers;
 import io.quorate.reassignment.internal.ending.BrokerDrain;
+import io.quorate.reassignment.internal.ending.CallerRequests;
 import io.quorate.reassignment.internal.ending.Cleanup;
 import io.quorate.reassignment.internal.ending.GoalCheck;
 import io.quorate.reassignment.internal.ending.InFlightCancellation;
@@ -29,7 +30,6 @@ import io.quorate.reassignment.internal.run.ReassignmentRequests;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
 import io.quorate.reassignment.internal.run.RunHistory;
-import io.quorate.reassignment.journal.JournalException;
 import io.quorate.reassignment.journal.JournalOwnershipException;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
@@ -202,7 +202,7 @@ final class ReassignmentRun {
             try {
                 outcome = carryOut();
                 if (outcome == Outcome.DETACHED) {
-                    recordRequests();
+                    CallerRequests.journal(context);
                 }
             } catch (JournalOwnershipException | ClaimException e) {
                 // If the run has given up on a failed login, report that as the cause. Otherwise rethrow to the
@@ -218,14 +218,14 @@ final class ReassignmentRun {
                     // The cluster cannot be read, but the copies may be healthy, so they are left running. Check the
                     // claim first: a suspended process sees a timeout, but its user must learn that the claim is lost.
                     context.claims().requireHeld();
-                    recordRequestsAfterFailure();
+                    CallerRequests.journalAfterFailure(context);
                     return new Ending(Outcome.FAILED, LEFT_RUNNING, failure);
                 }
                 context.control().setCopying(false);
                 // Before and after: the cancellation can take long, and the process may be killed meanwhile.
-                recordRequestsAfterFailure();
+                CallerRequests.journalAfterFailure(context);
                 boolean allCancelled = cancelInFlightAfterFailure();
-                recordRequestsAfterFailure();
+                CallerRequests.journalAfterFailure(context);
                 if (!allCancelled && context.control().requested() == Stop.DETACH) {
                     return new Ending(Outcome.FAILED, LEFT_RUNNING, failure);
                 }
@@ -241,7 +241,7 @@ final class ReassignmentRun {
             // Another process has taken over the journal, and with it the cleanup, including the throttle.
             return new Ending(Outcome.FAILED, List.of(), Optional.of(e));
         } catch (ClaimException e) {
-            recordRequestsAfterFailure();
+            CallerRequests.journalAfterFailure(context);
             return new Ending(Outcome.FAILED, LEFT_RUNNING, Optional.of(e));
         }
     }
@@ -251,39 +251,13 @@ final class ReassignmentRun {
      * process.
      */
     private Ending endAfterFailedLogin(String reason) {
-        recordRequestsAfterFailure();
+        CallerRequests.journalAfterFailure(context);
         return context.control().requested() == Stop.DETACH
                 ? new Ending(Outcome.DETACHED, List.of(), Optional.empty())
                 : new Ending(
                         Outcome.FAILED,
                         LEFT_RUNNING,
                         Optional.of(new OperationHaltedException("running a reassignment", List.of(reason), null)));
-    }
-
-    private void recordRequestsAfterFailure() {
-        try {
-            recordRequests();
-        } catch (JournalException | JournalOwnershipException e) {
-            context.reporter()
-                    .warn("Repeat your last request to the resumed run, because it was not recorded: "
-                            + e.getMessage());
-        }
-    }
-
-    /** The caller may have changed the throttle, or cancelled, just before the run detached or failed. The next process must know. */
-    private void recordRequests() {
-        // A journal may refuse the writes of an interrupted thread.
-        boolean interrupted = Thread.interrupted();
-        try {
-            context.throttle().journalChangedRates();
-            if (context.control().wasCancelled()) {
-                enter(ReassignmentPhase.GOING_BACK);
-            }
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
     }
 
     private Outcome carryOut() {
@@ -504,10 +478,7 @@ final class ReassignmentRun {
     private Optional<List<String>> cancelInFlight() {
         MoveTable all = withLatecomers();
         // If the cancellation throws, any move that is not settled may have a copy running.
-        uncancelled = IntStream.range(0, all.size())
-                .filter(move -> !all.state(move).isSettled())
-                .mapToObj(all::partition)
-                .collect(Collectors.toSet());
+        uncancelled = InFlightCancellation.unsettled(all);
         return new InFlightCancellation(context.gateway(), context.control())
                 .runToEnd(all.topicIds(), all::hasRequested)
                 .map(left -> {

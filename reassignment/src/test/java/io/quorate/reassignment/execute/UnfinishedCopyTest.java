@@ -122,7 +122,7 @@ class UnfinishedCopyTest {
             @Override
             @SuppressWarnings("unchecked")
             public <T> T apply(Effect<T> effect, Map<TopicPartition, KafkaException> refusals) {
-                effect.run();
+                var unused = effect.run();
                 rig.drain();
                 return (T) Map.of(ORDERS, new TimeoutException("no answer"));
             }

@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.Section;
+import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.run.CallErrors;
 import io.quorate.reassignment.internal.run.ClusterGateway;
@@ -19,6 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -50,6 +53,14 @@ public record InFlightCancellation(ClusterGateway gateway, RunControl control) {
         boolean ended = control.until(
                 WHAT, missing -> {}, () -> pollAndCancel(topics, mine, left), () -> control.requested() == Stop.DETACH);
         return ended ? Optional.of(left) : Optional.empty();
+    }
+
+    /** Returns the partitions that may have a copy running, as far as the table knows. */
+    public static Set<TopicPartition> unsettled(MoveTable table) {
+        return IntStream.range(0, table.size())
+                .filter(move -> !table.state(move).isSettled())
+                .mapToObj(table::partition)
+                .collect(Collectors.toSet());
     }
 
     private PollResult pollAndCancel(
