@@ -84,7 +84,8 @@ public record GoalCheck(RunContext context, List<String> facts) {
         Set<TopicPartition> elections = new HashSet<>();
         for (int move = 0; move < table.size(); move++) {
             Route route = table.route(move);
-            boolean wasRequested = table.requests().latestReplicas(table.partition(move)).isPresent();
+            boolean wasRequested =
+                    table.requests().latestReplicas(table.partition(move)).isPresent();
             if (table.state(move) == MoveState.DONE
                     && (wasRequested || !table.isRollback())
                     && !route.to().get(0).equals(route.from().get(0))) {
