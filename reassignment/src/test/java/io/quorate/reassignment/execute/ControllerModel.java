@@ -18,6 +18,8 @@ import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.States;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -70,6 +72,7 @@ final class ControllerModel implements ModelGateway {
     final LogDirModel logDirs = new LogDirModel();
     final ThrottleModel throttles;
     final Restrictions restrictions = new Restrictions();
+    final HarmModel harms = new HarmModel(this);
     private final Set<TopicPartition> meddled = new HashSet<>();
     private final CordonModel cordons = new CordonModel(cordoned);
     private final PartitionModel.Rules rules;
@@ -80,6 +83,9 @@ final class ControllerModel implements ModelGateway {
 
     /** How often all topics were listed. */
     int listings;
+
+    /** The next request to reassign or cancel is carried out, and times out. */
+    boolean losesNextReply;
 
     private int calls;
     private int mostAdding = 1;
@@ -239,9 +245,10 @@ final class ControllerModel implements ModelGateway {
             if (sections.contains(Section.REASSIGNMENTS)) {
                 seen.reassignments(Observed.present(ongoing()));
             }
+            Map<String, Topic> some = new HashMap<>();
             if (sections.contains(Section.TOPICS)) {
                 listings++;
-                Map<String, Topic> some = new HashMap<>(outdated.isEmpty() ? known : outdated.remove(0));
+                some.putAll(outdated.isEmpty() ? known : outdated.remove(0));
                 some.keySet().removeIf(wanted.negate());
                 seen.topics(Observed.present(some));
             }
@@ -266,6 +273,7 @@ final class ControllerModel implements ModelGateway {
                 });
                 seen.logDirs(Observed.present(dirs));
             }
+            harms.recordLook(some);
             known = topics();
             copy();
             return restrictions.apply(seen.build(), sections);
@@ -285,6 +293,14 @@ final class ControllerModel implements ModelGateway {
         return asked.stream().collect(Collectors.toMap(node -> node, node -> {
             var hours = new ConfigValue(retentionHours.getOrDefault(node, "720"), ConfigValue.Source.STATIC_BROKER);
             return new BrokerSettings(Map.of("log.retention.hours", List.of(hours)));
+        }));
+    }
+
+    @Override
+    public Map<TopicPartition, Instant> oldestRecords(Set<TopicPartition> asked) {
+        return asked.stream().filter(partitions::containsKey).collect(Collectors.toMap(name -> name, name -> {
+            boolean isOld = partition(name.topic(), name.partition()).hasOldRecords;
+            return States.NOW.minus(Duration.ofDays(isOld ? 10 : 0));
         }));
     }
 
@@ -315,12 +331,17 @@ final class ControllerModel implements ModelGateway {
             Map<TopicPartition, Optional<List<Integer>>> targets, FactorChange factorChange) {
         assertThat(targets).as("a request for nothing").isNotEmpty();
         submitted += targets.size();
+        harms.recordAttempt(targets);
         Map<TopicPartition, KafkaException> refusals = new HashMap<>();
         targets.keySet().forEach(partition -> refusals.put(partition, new KafkaException("refused")));
         return call(refusals, () -> {
             Map<TopicPartition, KafkaException> refused = new HashMap<>();
             targets.forEach((name, target) ->
                     reassign(name, target, factorChange).ifPresent(error -> refused.put(name, error)));
+            if (losesNextReply) {
+                losesNextReply = false;
+                CallFault.timeout().run();
+            }
             return refused;
         });
     }
@@ -338,6 +359,7 @@ final class ControllerModel implements ModelGateway {
             if (!partition.adding.isEmpty() && left.isEmpty()) {
                 return Optional.of(new InvalidReplicaAssignmentException(name + " would need an unclean election"));
             }
+            harms.beforeCancellation(name, partition);
             return partition.cancel(online)
                     ? Optional.empty()
                     : Optional.of(new NoReassignmentInProgressException("nothing goes on"));
@@ -354,6 +376,7 @@ final class ControllerModel implements ModelGateway {
             target.get().stream()
                     .filter(node -> !partition.replicas.contains(node))
                     .forEach(node -> logDirs.create(name, node));
+            harms.beforeReassignment(name, partition, target.get());
             partition.reassign(target.get(), rules, online);
         }
         return rejection;
@@ -370,6 +393,7 @@ final class ControllerModel implements ModelGateway {
             for (TopicPartition name : elections) {
                 PartitionModel partition = partitions.get(name);
                 if (partition != null && partition.isr.contains(partition.replicas.get(0))) {
+                    harms.beforeElection(name, partition);
                     partition.leader = partition.replicas.get(0);
                 }
             }
@@ -448,6 +472,7 @@ final class ControllerModel implements ModelGateway {
             CallFault fault = faults.get(calls);
             return (fault == null ? weather.get() : fault).apply(effect, refusals);
         } finally {
+            harms.afterCall();
             checkWhatMustAlwaysHold();
         }
     }

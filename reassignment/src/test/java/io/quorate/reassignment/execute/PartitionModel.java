@@ -22,6 +22,8 @@ import org.apache.kafka.common.TopicPartition;
 final class PartitionModel {
     /** Which controllers it is that decides when a reassignment is complete. */
     enum Rules {
+        /** The new replicas must be in the ISR, however few others are, as in {@code PartitionReassignmentReplicas} of 3.6.2. */
+        LIKE_3_6,
         /** The whole target must be in the ISR. */
         UP_TO_4_2,
         /** The new replicas must be (KAFKA-19975), and the whole target only if it is smaller than what was. */
@@ -39,6 +41,12 @@ final class PartitionModel {
 
     /** The brokers that have this partition in a failed log dir. */
     final Set<Integer> failed = new HashSet<>();
+
+    /** The replicas that do not catch up, although their brokers are online. */
+    final Set<Integer> lagging = new HashSet<>();
+
+    /** Whether its records of ten days ago are still there. */
+    boolean hasOldRecords = true;
 
     long size;
     int leader;
@@ -90,7 +98,7 @@ final class PartitionModel {
         List<Integer> target = Route.without(replicas, removing);
         List<Integer> targetIsr = Route.without(isr, removing);
         boolean shrinks = target.size() < replicas.size() - adding.size();
-        boolean whole = rules == Rules.UP_TO_4_2 || shrinks;
+        boolean whole = rules == Rules.UP_TO_4_2 || (rules == Rules.FROM_4_3 && shrinks);
         boolean added = rules == Rules.UP_TO_4_2 || targetIsr.containsAll(adding);
         if (!targetIsr.isEmpty() && added && (!whole || targetIsr.containsAll(target))) {
             removing.forEach(copied::remove);
@@ -116,6 +124,7 @@ final class PartitionModel {
         if (leader != Partition.NO_LEADER
                 && online.contains(node)
                 && !failed.contains(node)
+                && !lagging.contains(node)
                 && !isr.contains(node)
                 && replicas.contains(node)) {
             copied.put(node, Math.min(size, copied.getOrDefault(node, 0L) + piece));

@@ -33,29 +33,39 @@ class PartitionModelTest {
     }
 
     @Test
-    void waitsForAKeptReplicaThatIsDownUpTo42AndNotFrom43() {
+    void waitsForAKeptReplicaThatIsDownOnlyByTheRulesUpTo42() {
         Set<Integer> online = Set.of(1, 3, 4, 5);
         for (Rules rules : Rules.values()) {
             PartitionModel moved = new PartitionModel(List.of(1, 2, 3), 100);
             moved.lost(2, online);
             moved.reassign(List.of(1, 2, 4), rules, online);
             moved.copy(4, 100, rules, online);
-            assertThat(moved.adding.isEmpty()).as(rules.name()).isEqualTo(rules == Rules.FROM_4_3);
+            assertThat(moved.adding.isEmpty()).as(rules.name()).isEqualTo(rules != Rules.UP_TO_4_2);
         }
     }
 
     @Test
-    void neverEndsFrom43WhenTheOriginalIsSubmittedInFlight() {
+    void neverEndsIfItAwaitsTheNewReplicasAndTheOriginalIsSubmittedInFlight() {
         for (Rules rules : Rules.values()) {
             PartitionModel moved = new PartitionModel(List.of(1, 2, 3), 100);
             moved.reassign(List.of(1, 2, 4), rules, ALL);
             moved.reassign(List.of(1, 2, 3), rules, ALL);
             moved.copy(4, 100, rules, ALL);
-            assertThat(moved.isWedged()).as(rules.name()).isEqualTo(rules == Rules.FROM_4_3);
-            if (rules == Rules.FROM_4_3) {
+            assertThat(moved.isWedged()).as(rules.name()).isEqualTo(rules != Rules.UP_TO_4_2);
+            if (rules != Rules.UP_TO_4_2) {
                 assertThat(moved.cancel(ALL)).isTrue();
             }
             assertThat(moved.replicas).containsExactly(1, 2, 3);
+        }
+    }
+
+    @Test
+    void dropsAnInSyncReplicaBesideOneThatLagsOnlyOn36() {
+        for (Rules rules : Rules.values()) {
+            PartitionModel shrunk = new PartitionModel(List.of(1, 2, 3), 100);
+            shrunk.lost(2, ALL);
+            shrunk.reassign(List.of(1, 2), rules, ALL);
+            assertThat(shrunk.isr).as(rules.name()).isEqualTo(rules == Rules.LIKE_3_6 ? List.of(1) : List.of(1, 3));
         }
     }
 
@@ -106,7 +116,7 @@ class PartitionModelTest {
         "0 1 2 3 4, 2 3 4 5, 0 1 2 3 4, false, false"
     })
     void completesAsKafkaDoes(String from, String to, String isr, boolean upTo42, boolean from43) {
-        for (Rules rules : Rules.values()) {
+        for (Rules rules : List.of(Rules.UP_TO_4_2, Rules.FROM_4_3)) {
             PartitionModel moved = new PartitionModel(nodes(from), 100);
             moved.isr.clear();
             moved.reassign(nodes(to), rules, ALL);

@@ -2,6 +2,7 @@
 package io.quorate.reassignment.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.reassignment.execute.PartitionModel.Rules;
@@ -10,11 +11,13 @@ import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
+import io.quorate.reassignment.plan.TargetReplicas;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.throttle.ThrottleGateway;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +32,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import org.apache.kafka.common.KafkaException;
@@ -38,7 +42,8 @@ import org.apache.kafka.common.config.ConfigResource;
 /**
  * Whatever happens to the cluster and to the process: a run ends, no partition loses its data, nobody's reassignment is
  * left in flight, no throttle stays, the journal is clean, and a run that was cancelled leaves the ordered originals. No partition loses a
- * rack that its plan keeps, and a run is incomplete only if another client or a long outage has caused that.
+ * rack that its plan keeps, and a run is incomplete only if another client or a long outage has caused that. No request of a run does
+ * one of the harms of {@link HarmModel}, also if the cluster is degraded from the start.
  */
 @Tag("sweep")
 class ReassignmentRunProperties {
@@ -57,16 +62,7 @@ class ReassignmentRunProperties {
         Weather weather = new Weather(cluster, rig, events);
         cluster.under(weather::next);
 
-        Optional<ReassignmentResult> result = Optional.empty();
-        for (int runs = 0; runs < 12 && result.isEmpty(); runs++) {
-            result = run(rig, cluster, plan);
-            if (result.filter(ReassignmentRunProperties::goesOn).isPresent()) {
-                result = Optional.empty();
-            }
-            if (runs == 6) {
-                weather.calm();
-            }
-        }
+        Optional<ReassignmentResult> result = runToTheEnd(rig, cluster, plan, weather);
 
         assertThat(result).as("the end of the last run").isPresent();
         check(result.get(), cluster, plan, originals, weather, rig);
@@ -81,6 +77,42 @@ class ReassignmentRunProperties {
                 node -> assertThat(partition.copied).as("what %s has", name).containsEntry(node, partition.size)));
         assertThat(cluster.throttles.set().getOrDefault(BROKER_1, Map.of()))
                 .isEqualTo(Map.of(ThrottleGateway.LEADER_RATE, "123456789"));
+        assertNoThrottleOfOurs(cluster);
+    }
+
+    /** Brokers may differ in retention, and the cluster is hurt before the plan is made and again before it is run. */
+    @Property(tries = 600, shrinking = ShrinkingMode.OFF)
+    void harmsNoClusterThatIsAlreadyHurt(@ForAll Rules rules, @ForAll long seed) {
+        Random random = new Random(seed);
+        ControllerModel cluster = cluster(rules).topic("stock", 2, List.of(List.of(1, 2), List.of(3, 4)));
+        if (random.nextBoolean()) {
+            cluster.racks.clear();
+        }
+        // A preferred leader need not lead, as after a restart of its broker.
+        cluster.partitions.values().forEach(found -> found.leader = oneOf(found.isr, random));
+        random.ints(random.nextInt(3), 1, 7).forEach(node -> cluster.retentionHours.put(node, "1"));
+        Rig rig = new Rig().with(builder -> seed % 2 == 0 ? builder.reroutingExplicitTargets() : builder);
+        Weather weather = new Weather(cluster, rig, eventsOfARun(random));
+        degrade(weather, random);
+        weather.recordPlanning();
+        ReassignmentPlan plan = Plans.observed(cluster, goal(cluster, random));
+        Map<TopicPartition, List<Integer>> originals = cluster.replicas();
+        degrade(weather, random);
+        cluster.under(weather::next);
+
+        Optional<ReassignmentResult> result = runToTheEnd(rig, cluster, plan, weather);
+
+        assertThat(cluster.harms.found()).as("harms done by %s", plan.moves()).isEmpty();
+        if (result.isEmpty()) {
+            assertThatThrownBy(() -> rig.run(cluster, plan)).isInstanceOf(PlanRejectedException.class);
+            assertThat(cluster.submitted()).as("requests of a refused plan").isZero();
+            return;
+        }
+        check(result.get(), cluster, plan, originals, weather, rig);
+        weather.calm();
+        ReassignmentResult next = new Rig(rig.journal).run(cluster, Plans.of(cluster, Map.of()));
+        assertThat(next.isSuccess()).as(next.describe()).isTrue();
+        assertThat(cluster.harms.found()).as("harms done by the next run").isEmpty();
         assertNoThrottleOfOurs(cluster);
     }
 
@@ -103,15 +135,8 @@ class ReassignmentRunProperties {
         Weather weather = new Weather(cluster, rig, events);
         cluster.under(weather::next);
 
-        Optional<ReassignmentResult> result = Optional.empty();
-        for (int runs = 0; runs < 12 && result.isEmpty(); runs++) {
-            result = run(rig, cluster, plan).filter(found -> !goesOn(found));
-            if (runs == 6) {
-                weather.calm();
-            }
-        }
+        ReassignmentResult end = runToTheEnd(rig, cluster, plan, weather).orElseThrow();
 
-        ReassignmentResult end = result.orElseThrow();
         check(end, cluster, plan, originals, weather, rig);
         boolean completed = end.outcome() == Outcome.COMPLETED;
         if (completed) {
@@ -166,6 +191,7 @@ class ReassignmentRunProperties {
             Map<TopicPartition, List<Integer>> originals,
             Weather weather,
             Rig rig) {
+        assertThat(cluster.harms.found()).as("harms done by %s", plan.moves()).isEmpty();
         Set<TopicPartition> redirected = rig.events.stream()
                 .filter(ReassignmentEvent.Redirected.class::isInstance)
                 .map(event -> ((ReassignmentEvent.Redirected) event).move().partition())
@@ -197,8 +223,42 @@ class ReassignmentRunProperties {
         }
     }
 
+    /** A copy that outlives its run keeps its throttle, and only a result that is to be resumed need not name it. */
+    private static void checkCopiesLeftRunning(ReassignmentResult result, ControllerModel cluster, Weather weather) {
+        for (TopicPartition name : cluster.harms.copiesOfTheRun()) {
+            if (!goesOn(result)) {
+                assertThat(result.outcome()).as("with %s in flight: %s", name, result.describe()).isEqualTo(Outcome.INCOMPLETE);
+                assertThat(result.describe()).contains(name.toString());
+            }
+            if (weather.sparedThrottleOf(name)) {
+                String throttled = cluster.throttles
+                        .set()
+                        .getOrDefault(new ConfigResource(ConfigResource.Type.TOPIC, name.topic()), Map.of())
+                        .getOrDefault(ThrottleGateway.FOLLOWER_REPLICAS, "");
+                cluster.partition(name.topic(), name.partition()).adding.forEach(node -> assertThat(throttled.split(",", -1))
+                        .as("throttled followers of %s after %s", name, result.describe())
+                        .contains(name.partition() + ":" + node));
+            }
+        }
+    }
+
     private static long racks(ControllerModel cluster, List<Integer> brokers) {
         return brokers.stream().map(cluster.racks::get).distinct().count();
+    }
+
+    /** Starts the plan in one process after the other; empty if none of them comes to an end. */
+    private static Optional<ReassignmentResult> runToTheEnd(
+            Rig rig, ControllerModel cluster, ReassignmentPlan plan, Weather weather) {
+        Optional<ReassignmentResult> result = Optional.empty();
+        for (int runs = 0; runs < 12 && result.isEmpty(); runs++) {
+            result = run(rig, cluster, plan);
+            result.ifPresent(found -> checkCopiesLeftRunning(found, cluster, weather));
+            result = result.filter(found -> !goesOn(found));
+            if (runs == 6) {
+                weather.calm();
+            }
+        }
+        return result;
     }
 
     /** Runs once; empty if the process died or could not begin. */
@@ -255,6 +315,51 @@ class ReassignmentRunProperties {
             }
         });
         return targets;
+    }
+
+    /** Random targets. Most of them avoid what the check before the start refuses, because such a plan tests no run. */
+    private static ReassignmentGoal goal(ControllerModel cluster, Random random) {
+        List<TargetReplicas> targets = new ArrayList<>();
+        cluster.partitions.forEach((name, partition) -> {
+            List<Integer> nodes = new ArrayList<>(cluster.brokers);
+            if (random.nextInt(30) > 0) {
+                nodes.removeIf(node -> !partition.replicas.contains(node)
+                        && (cluster.retentionHours.containsKey(node) || !cluster.online.contains(node)));
+            }
+            Collections.shuffle(nodes, random);
+            if (random.nextBoolean()) {
+                // Most real moves keep the replicas that they can.
+                nodes.sort(Comparator.comparing(node -> !partition.replicas.contains(node)));
+            }
+            if (!name.topic().equals("untouched") && !cluster.retentionHours.containsKey(nodes.get(0))) {
+                int factor = Math.min(nodes.size(), 2 + random.nextInt(2));
+                targets.add(TargetReplicas.of(name.topic(), name.partition(), nodes.subList(0, factor)));
+            }
+        });
+        return new ReassignmentGoal.ExplicitTarget(targets);
+    }
+
+    private static void degrade(Weather weather, Random random) {
+        for (int left = random.nextInt(3); left > 0; left--) {
+            Weather.Kind kind = random.nextInt(3) == 0 ? Weather.Kind.BROKER_DIES : Weather.Kind.REPLICA_LAGS;
+            weather.strike(new Weather.Event(0, kind, random.nextInt(10_000)));
+        }
+    }
+
+    /** Any events, and more often than by chance a cancellation and the moves of another client. */
+    private static List<Weather.Event> eventsOfARun(Random random) {
+        List<Weather.Kind> frequent =
+                List.of(Weather.Kind.CANCELLED, Weather.Kind.OTHERS_COPY_SLOWLY, Weather.Kind.OTHERS_COPY_AT_ONCE);
+        List<Weather.Event> events = new ArrayList<>();
+        for (int left = random.nextInt(9); left > 0; left--) {
+            Weather.Kind kind = oneOf(random.nextBoolean() ? frequent : List.of(Weather.Kind.values()), random);
+            events.add(new Weather.Event(random.nextInt(14), kind, random.nextInt(10_000)));
+        }
+        return events;
+    }
+
+    private static <T> T oneOf(List<T> all, Random random) {
+        return all.get(random.nextInt(all.size()));
     }
 
     @Provide

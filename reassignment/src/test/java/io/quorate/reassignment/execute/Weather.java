@@ -3,7 +3,6 @@ package io.quorate.reassignment.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.throttle.ThrottleGateway;
@@ -42,7 +41,12 @@ final class Weather {
         DRAINED,
         DETACHED,
         OTHERS_LIST_A_REPLICA,
-        THROTTLE_IS_REVERTED
+        THROTTLE_IS_REVERTED,
+        REPLICA_LAGS,
+        LEADER_CHANGES,
+        OTHERS_COPY_SLOWLY,
+        OTHERS_COPY_AT_ONCE,
+        REPLY_TO_A_REQUEST_IS_LOST
     }
 
     /**
@@ -68,15 +72,18 @@ final class Weather {
     private final Set<TopicPartition> touched = new HashSet<>();
 
     private final Set<String> replaced = new HashSet<>();
+    private final Set<String> unthrottled = new HashSet<>();
+    private final Set<Integer> goneAtPlanning = new HashSet<>();
     private int calls;
     private boolean refused;
 
-    /** Whether a broker was taken down for longer than a run waits. */
+    /** Whether a broker was taken down, or a replica held back, for longer than a run waits. */
     private boolean outlastedPatience;
 
     Weather(ControllerModel cluster, Rig rig, List<Event> events) {
         this.cluster = cluster;
         this.rig = rig;
+        cluster.harms.watch();
         int call = 1;
         for (Event event : events) {
             call += event.after();
@@ -91,6 +98,9 @@ final class Weather {
     /** Whether anything happened that a run cannot overcome. A lost answer, a restart of the tool or a cancellation is no such cause. */
     boolean explains(ReassignmentResult incomplete) {
         List<ReassignmentResult.Unfinished> left = incomplete.unfinished();
+        if (!cluster.retentionHours.isEmpty() && incomplete.describe().contains("it would delete records")) {
+            return true;
+        }
         if (left.isEmpty() || incomplete.failure().isPresent()) {
             return outlastedPatience
                     || !touched.isEmpty()
@@ -100,7 +110,28 @@ final class Weather {
         return left.stream()
                 .allMatch(move -> isTouched(move.partition())
                         || (refused && move.detail().endsWith(REFUSAL))
-                        || (outlastedPatience && move.state() == MoveState.IMPOSSIBLE));
+                        || (move.state() == MoveState.IMPOSSIBLE
+                                && (outlastedPatience || blamesBrokerGoneAtPlanning(move.detail()))));
+    }
+
+    /** A run does not wait for the brokers that are offline now, because its plan takes them for lost. */
+    void recordPlanning() {
+        goneAtPlanning.addAll(cluster.brokers);
+        goneAtPlanning.removeAll(cluster.online);
+    }
+
+    private boolean blamesBrokerGoneAtPlanning(String detail) {
+        return goneAtPlanning.stream().anyMatch(node -> detail.matches(".*offline brokers? [^.]*" + node + ".*"));
+    }
+
+    /** Whether nobody but the run has changed the partition or its list of throttled followers. */
+    boolean sparedThrottleOf(TopicPartition partition) {
+        return !isTouched(partition) && !unthrottled.contains(partition.topic());
+    }
+
+    /** Lets something happen to the cluster at once, while no run calls it. */
+    void strike(Event event) {
+        CallFault unused = happen(event, CallFault.none());
     }
 
     CallFault next() {
@@ -119,6 +150,7 @@ final class Weather {
     /** All that would pass some day has passed, and nothing more happens. */
     void calm() {
         coming.clear();
+        cluster.losesNextReply = false;
         passing.values().forEach(all -> all.forEach(Runnable::run));
         passing.clear();
     }
@@ -129,11 +161,22 @@ final class Weather {
             case BROKER_DIES -> {
                 int node = new ArrayList<>(cluster.brokers).get(pick % cluster.brokers.size());
                 cluster.kill(node);
-                boolean forLong = pick % 11 == 10;
-                outlastedPatience |= forLong;
-                passing.computeIfAbsent(calls + 1 + (forLong ? 2_500 : pick % 400), any -> new ArrayList<>())
-                        .add(() -> cluster.start(node));
+                cluster.harms.disturbAll();
+                laterOrMuchLater(pick, () -> {
+                    cluster.start(node);
+                    cluster.harms.disturbAll();
+                });
             }
+            case REPLICA_LAGS -> partition(pick, name -> holdBackFollower(name, pick));
+            case LEADER_CHANGES ->
+                partition(pick, name -> {
+                    PartitionModel found = cluster.partition(name.topic(), name.partition());
+                    found.leader = found.isr.get(new Random(pick).nextInt(found.isr.size()));
+                    found.elect(cluster.online);
+                    cluster.harms.disturb(name);
+                });
+            case OTHERS_COPY_SLOWLY, OTHERS_COPY_AT_ONCE -> partition(pick, name -> othersReplaceAReplica(name, pick, event.kind()));
+            case REPLY_TO_A_REQUEST_IS_LOST -> cluster.losesNextReply = true;
             case TOPIC_DELETED -> topic(pick, this::delete);
             case TOPIC_RECREATED ->
                 topic(pick, name -> {
@@ -148,12 +191,13 @@ final class Weather {
             case ORIGINAL_IS_SUBMITTED ->
                 partition(pick, name -> {
                     PartitionModel found = cluster.partition(name.topic(), name.partition());
-                    othersReassign(name, Route.without(found.replicas, found.adding), pick);
+                    othersReassign(name, withoutAdding(found, found.replicas), pick);
                 });
             case MIN_ISR_RISES ->
                 topic(pick, name -> {
                     int before = cluster.minIsr.getOrDefault(name, 1);
                     cluster.minIsr.put(name, before + 1);
+                    cluster.harms.disturbAll();
                     later(pick, () -> cluster.minIsr.put(name, before));
                 });
             case NO_ANSWER -> {
@@ -177,7 +221,10 @@ final class Weather {
             case DETACHED -> rig.stop(RunControl.Stop.DETACH);
             case OTHERS_LIST_A_REPLICA -> topic(pick, name -> list(name, (50 + pick % 7) + ":" + (100 + pick % 5)));
             case THROTTLE_IS_REVERTED ->
-                topic(pick, name -> cluster.throttles.change(resource(name), ThrottleGateway.FOLLOWER_REPLICAS, ""));
+                topic(pick, name -> {
+                    unthrottled.add(name);
+                    cluster.throttles.change(resource(name), ThrottleGateway.FOLLOWER_REPLICAS, "");
+                });
         }
         return otherwise;
     }
@@ -187,18 +234,62 @@ final class Weather {
                 .add(end);
     }
 
+    private void laterOrMuchLater(int pick, Runnable end) {
+        boolean forLong = pick % 11 == 10;
+        outlastedPatience |= forLong;
+        passing.computeIfAbsent(calls + 1 + (forLong ? 2_500 : pick % 400), any -> new ArrayList<>())
+                .add(end);
+    }
+
+    /** Another client replaces one replica. Its copy either lasts until that client gives up, or is done with the next look. */
+    private void othersReplaceAReplica(TopicPartition name, int pick, Kind kind) {
+        PartitionModel found = cluster.partition(name.topic(), name.partition());
+        int receiver = replicas(pick).get(0);
+        if (found.replicas.contains(receiver)) {
+            return;
+        }
+        List<Integer> target = new ArrayList<>(withoutAdding(found, found.replicas));
+        target.set(pick / 7 % target.size(), receiver);
+        othersReassign(name, target, pick);
+        if (kind == Kind.OTHERS_COPY_AT_ONCE) {
+            found.copied.put(receiver, found.size);
+        } else {
+            found.lagging.add(receiver);
+            later(pick, () -> found.lagging.remove(receiver));
+        }
+    }
+
+    private void holdBackFollower(TopicPartition name, int pick) {
+        PartitionModel found = cluster.partition(name.topic(), name.partition());
+        int node = found.replicas.get(new Random(pick).nextInt(found.replicas.size()));
+        if (node != found.leader) {
+            found.lagging.add(node);
+            found.lost(node, cluster.online);
+            cluster.harms.disturb(name);
+            laterOrMuchLater(pick, () -> found.lagging.remove(node));
+        }
+    }
+
+    private static List<Integer> withoutAdding(PartitionModel partition, List<Integer> nodes) {
+        return nodes.stream().filter(node -> !partition.adding.contains(node)).toList();
+    }
+
     private void delete(String topic) {
+        cluster.harms.forget(topic);
         cluster.delete(topic);
         replaced.add(topic);
     }
 
     private void othersReassign(TopicPartition name, List<Integer> target, int pick) {
         touched.add(name);
+        cluster.harms.recordOthersRequest(name, target);
         cluster.meddle(name.topic(), name.partition(), target);
         later(pick, () -> {
             PartitionModel found = cluster.partitions.get(name);
-            if (found != null && !Route.without(found.isr, found.adding).isEmpty()) {
-                found.cancel(cluster.online);
+            if (found != null && !withoutAdding(found, found.isr).isEmpty()) {
+                if (found.cancel(cluster.online)) {
+                    cluster.harms.recordOthersCancellation(name);
+                }
             }
         });
     }
