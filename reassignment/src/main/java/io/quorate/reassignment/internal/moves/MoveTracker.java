@@ -33,7 +33,7 @@ public final class MoveTracker {
     private final MoveTable table;
     private final StableObservations<Integer> moves = new StableObservations<>();
     private final StableObservations<String> topics = new StableObservations<>();
-    /** The replicas that a poll is expected to show next: those of the last request, or those that {@link #deferIfOutdated} assumes. */
+    /** The replicas that a poll is expected to show next: those of the last request of any client, or those that {@link #deferIfOutdated} assumes. */
     private final Map<Integer, List<Integer>> requestedReplicas = new HashMap<>();
     /** The moves that every poll reads: those in flight, those that wait for other clients, and those whose state is not confirmed yet. */
     private final TreeSet<Integer> active = new TreeSet<>();
@@ -193,6 +193,10 @@ public final class MoveTracker {
             }
             case WEDGED, FOREIGN -> {
                 moves.forget(move);
+                if (standing == Standing.FOREIGN) {
+                    // When it has ended, a broker may still show its old and new replicas together.
+                    requestedReplicas.put(move, observed.reassignment().target());
+                }
                 setState(move, MoveState.WAITING_FOR_OTHERS);
                 (standing == Standing.WEDGED ? observation.wedged() : observation.foreign()).add(observed);
             }
