@@ -3,6 +3,7 @@ package io.quorate.reassignment.execute;
 
 import io.quorate.cluster.Topic;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -36,6 +37,9 @@ final class HarmModel {
     private record Step(int inSync, String description) {}
 
     private static final int HOURS_OF_OLD_RECORDS = 240;
+
+    /** The brokers that the run is to empty, also of the replicas that other clients put there. */
+    final Set<Integer> drained = new HashSet<>();
 
     private final ControllerModel cluster;
     private final List<Harm> found = new ArrayList<>();
@@ -142,6 +146,7 @@ final class HarmModel {
             found.add(new Harm(Kind.FOREIGN_CANCELLATION, name, description));
         } else if (foreign != null
                 && !wasAttempted(name, foreign)
+                && Collections.disjoint(foreign, drained)
                 && target.equals(originals.get(name))
                 && !Set.copyOf(target).equals(Set.copyOf(foreign))) {
             found.add(new Harm(Kind.FOREIGN_REVERSAL, name, description));
@@ -159,7 +164,7 @@ final class HarmModel {
             return;
         }
         String description = describe(partition) + " was cancelled";
-        if (foreign != null && !wasAttempted(name, foreign)) {
+        if (foreign != null && !wasAttempted(name, foreign) && !isWedgedCopyOfTheRun(name, partition)) {
             found.add(new Harm(Kind.FOREIGN_CANCELLATION, name, description));
         }
         long left = partition.isr.stream()
@@ -228,6 +233,12 @@ final class HarmModel {
 
     private boolean wasAttempted(TopicPartition name, List<Integer> target) {
         return attempted.getOrDefault(name, Set.of()).contains(Set.copyOf(target));
+    }
+
+    /** Another client has overwritten a step of the run, and Kafka still adds that step's replicas. Only a cancellation ends this. */
+    private boolean isWedgedCopyOfTheRun(TopicPartition name, PartitionModel partition) {
+        return partition.isWedged()
+                && attempted.getOrDefault(name, Set.of()).stream().anyMatch(step -> step.containsAll(partition.adding));
     }
 
     private static boolean isReassigning(PartitionModel partition) {

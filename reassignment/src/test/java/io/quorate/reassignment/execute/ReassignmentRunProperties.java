@@ -123,6 +123,7 @@ class ReassignmentRunProperties {
         Set<Integer> leaving = shape % 2 == 0 ? Set.of(1) : Set.of(1, 2);
         // A step cannot keep a cordoned broker, so it replaces all that leave.
         ControllerModel cluster = cluster(rules).allowingAtOnce(leaving.size());
+        cluster.harms.drained.addAll(leaving);
         if (shape >= 2) {
             cluster.racks.clear();
         }
