@@ -123,7 +123,8 @@ final class HarmModel {
         if (isWatching) {
             shown.forEach((name, topic) -> topic.partitions()
                     .forEach(partition -> inSyncAsShown.put(
-                            topic.topicPartition(partition.index()), partition.isr().size())));
+                            topic.topicPartition(partition.index()),
+                            partition.isr().size())));
             unseen.removeIf(name -> shown.containsKey(name.topic()) && !unknownToBrokers.contains(name));
             unknownToBrokers.clear();
         }
@@ -131,8 +132,8 @@ final class HarmModel {
 
     /** Notes a request, whether or not it arrives. The run cannot tell it from the same request of another client. */
     void recordAttempt(Map<TopicPartition, Optional<List<Integer>>> targets) {
-        targets.forEach((name, target) -> target.ifPresent(nodes ->
-                attempted.computeIfAbsent(name, any -> new HashSet<>()).add(Set.copyOf(nodes))));
+        targets.forEach((name, target) -> target.ifPresent(
+                nodes -> attempted.computeIfAbsent(name, any -> new HashSet<>()).add(Set.copyOf(nodes))));
     }
 
     void beforeReassignment(TopicPartition name, PartitionModel partition, List<Integer> target) {

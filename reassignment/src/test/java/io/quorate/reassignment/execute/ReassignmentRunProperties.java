@@ -228,7 +228,9 @@ class ReassignmentRunProperties {
     private static void checkCopiesLeftRunning(ReassignmentResult result, ControllerModel cluster, Weather weather) {
         for (TopicPartition name : cluster.harms.copiesOfTheRun()) {
             if (!goesOn(result)) {
-                assertThat(result.outcome()).as("with %s in flight: %s", name, result.describe()).isEqualTo(Outcome.INCOMPLETE);
+                assertThat(result.outcome())
+                        .as("with %s in flight: %s", name, result.describe())
+                        .isEqualTo(Outcome.INCOMPLETE);
                 assertThat(result.describe()).contains(name.toString());
             }
             if (weather.sparedThrottleOf(name)) {
@@ -236,7 +238,8 @@ class ReassignmentRunProperties {
                         .set()
                         .getOrDefault(new ConfigResource(ConfigResource.Type.TOPIC, name.topic()), Map.of())
                         .getOrDefault(ThrottleGateway.FOLLOWER_REPLICAS, "");
-                cluster.partition(name.topic(), name.partition()).adding.forEach(node -> assertThat(throttled.split(",", -1))
+                cluster.partition(name.topic(), name.partition()).adding.forEach(node -> assertThat(
+                                throttled.split(",", -1))
                         .as("throttled followers of %s after %s", name, result.describe())
                         .contains(name.partition() + ":" + node));
             }

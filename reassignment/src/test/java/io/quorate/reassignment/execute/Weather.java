@@ -175,7 +175,8 @@ final class Weather {
                     found.elect(cluster.online);
                     cluster.harms.disturb(name);
                 });
-            case OTHERS_COPY_SLOWLY, OTHERS_COPY_AT_ONCE -> partition(pick, name -> othersReplaceAReplica(name, pick, event.kind()));
+            case OTHERS_COPY_SLOWLY, OTHERS_COPY_AT_ONCE ->
+                partition(pick, name -> othersReplaceAReplica(name, pick, event.kind()));
             case REPLY_TO_A_REQUEST_IS_LOST -> cluster.losesNextReply = true;
             case TOPIC_DELETED -> topic(pick, this::delete);
             case TOPIC_RECREATED ->
