@@ -8,6 +8,7 @@ import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.planning.ClaimWarning;
 import io.quorate.internal.remedy.DiskRemedies;
 import io.quorate.internal.text.Reasons;
@@ -17,6 +18,7 @@ import io.quorate.reassignment.plan.internal.bugs.StrayReplicas;
 import io.quorate.reassignment.plan.internal.placement.Placement;
 import io.quorate.reassignment.plan.internal.retention.Handover;
 import io.quorate.reassignment.plan.internal.retention.ReceiverRetention;
+import io.quorate.reassignment.plan.internal.targeted.MetadataLogWarning;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -110,7 +112,7 @@ final class ClusterReading {
 
     /**
      * Adds to a plan what a replica map cannot show: its elections, and warnings about hidden topics, unread log dirs, reassignments in
-     * flight, claims, receivers' settings, Kafka's bugs and tiered storage.
+     * flight, claims, receivers' settings, Kafka's bugs, the metadata log and tiered storage.
      *
      * <p>Some findings are problems: moves that would get stuck, a receiver that would delete records, unread log dirs on which the result
      * depends, and hidden topics if the plan names an unknown partition. Then the result is a plan without moves that lists the problems,
@@ -174,6 +176,10 @@ final class ClusterReading {
         if (problems.isEmpty()) {
             warnings.addAll(KafkaBugWarnings.warningsForPlan(plan, state));
             StrayReplicas.warningForMoves(plan.moves(), state).ifPresent(warnings::add);
+            if (request.goal() instanceof ReassignmentGoal.EmptyLogDir goal) {
+                MetadataLogWarning.describe(goal, BrokerSettings.byBroker(state))
+                        .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.METADATA_LOG, text)));
+            }
             // Where the user may shorten retention to save space, point out that tiered topics need the local keys.
             DiskRemedies.adviceForTieredTopics(state, state.topics().orElse(Map.of()).keySet().stream())
                     .filter(any -> request.goal() instanceof ReassignmentGoal.RelieveDisks

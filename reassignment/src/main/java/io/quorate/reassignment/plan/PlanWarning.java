@@ -62,7 +62,9 @@ public record PlanWarning(Kind kind, String text) implements Finding {
          * shrink the replicas of a tiered topic, lower {@code local.retention.ms} or {@code local.retention.bytes}, which loses no records.
          * A lower {@code retention.ms} or {@code retention.bytes} deletes remote records before it frees any local space.
          */
-        TIERED_STORAGE
+        TIERED_STORAGE,
+        /** The log dir to empty holds, or may hold, the metadata log of a KRaft node. Move that log before you remove the disk. */
+        METADATA_LOG
     }
 
     /** {@return {@code WARNING}: it does not block the plan} */

@@ -228,6 +228,9 @@ public sealed interface ReassignmentGoal {
      * The run also moves the replicas that are created in the log dir during the run. Afterwards, the broker puts new replicas there again
      * unless you have cordoned the log dir (possible in Kafka 4.3 or later).
      *
+     * <p>The metadata log of a KRaft node does not move. By default it is in the first of {@code log.dirs}. The plan and the result warn
+     * if the log dir may hold it ({@link PlanWarning.Kind#METADATA_LOG}).
+     *
      * @param broker the node id of the broker
      * @param logDir the path, as the broker reports it
      */

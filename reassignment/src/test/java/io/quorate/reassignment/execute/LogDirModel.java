@@ -37,6 +37,9 @@ final class LogDirModel {
     /** What every broker has on disk without being assigned to it. */
     final Map<TopicPartition, Long> strays = new HashMap<>();
 
+    /** The paths of the log dirs that have failed, on every broker. */
+    final Set<String> failed = new HashSet<>();
+
     long total = 1L << 41;
 
     private Optional<Runnable> copier = Optional.empty();
@@ -117,7 +120,7 @@ final class LogDirModel {
                     && own.values().stream().noneMatch(dir -> dir.contains(name))) {
                 preferred.put(Map.entry(name, move.broker()), move.logDir());
                 refused.put(move, new ReplicaNotAvailableException("no " + name));
-            } else if (copier.isPresent() && move.logDir().equals("/data")) {
+            } else if (copier.isPresent() && move.logDir().equals(currentLogDir(move))) {
                 futures.keySet().removeIf(copy -> copy.partition() == move.partition());
             } else if (copier.isPresent()) {
                 futures.putIfAbsent(move, 0L);
@@ -126,6 +129,21 @@ final class LogDirModel {
             }
         }
         return refused;
+    }
+
+    private String currentLogDir(LogDirMove replica) {
+        return moves.stream()
+                .filter(done -> done.equals(
+                        new LogDirMove(replica.topic(), replica.partition(), replica.broker(), done.logDir())))
+                .map(LogDirMove::logDir)
+                .findFirst()
+                .orElse("/data");
+    }
+
+    /** Ends the copies under way, so that their replicas are in their targets. */
+    void finishCopies() {
+        moves.addAll(futures.keySet());
+        futures.clear();
     }
 
     private long free(int node, String path, Map<TopicPartition, Long> content) {
@@ -177,6 +195,9 @@ final class LogDirModel {
                     Optional.of(new LogDir.Space(total, free(node, path, content))),
                     Optional.of("*").equals(cordons.get(node)),
                     content)));
+            all.replaceAll(dir -> failed.contains(dir.path())
+                    ? new LogDir(dir.path(), Optional.of("I/O error"), Optional.empty(), Map.of())
+                    : dir);
             dirs.put(node, all);
         }
         return dirs;

@@ -9,11 +9,13 @@ import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.run.LogDirPlacement;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.RunControl;
+import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
+import io.quorate.reassignment.plan.internal.targeted.MetadataLogWarning;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,8 +44,13 @@ public record LogDirDrain(
     /** {@code isEmpty} says that the log dir counts as empty, and {@code isLast} that no further round is needed or can help. */
     private record Round(boolean isEmpty, boolean isLast, List<String> facts) {}
 
-    /** Returns whether no replica in scope is left, and adds what it found to {@code facts}. */
+    /** {@code incoming} has the partitions that the broker is copying into the log dir from its other log dirs. */
+    private record Reading(ClusterState state, List<TopicPartition> incoming) {}
+
+    /** Returns whether no replica in scope is left or on its way into the log dir, and adds what it found to {@code facts}. */
     public boolean run(List<String> facts) {
+        MetadataLogWarning.describe(goal, context.gateway().brokerSettings(Set.of(goal.broker())))
+                .ifPresent(context.reporter()::warn);
         Round last = context.control().retry(MAX_ROUNDS, this::checkAndMoveRemaining, Round::isLast);
         facts.addAll(last.facts());
         return last.isEmpty();
@@ -54,10 +61,11 @@ public record LogDirDrain(
         // An empty log dir attracts the next new replica, so the check comes after the cleanup, as the last request of
         // the run.
         context.control().retryUntilAnswered(ACTIVITY, () -> context.throttle().release(online));
-        ClusterState state = observe();
-        if (state == null) {
+        Reading reading = observe();
+        if (reading == null) {
             return new Round(false, true, List.of());
         }
+        ClusterState state = reading.state();
         String name = "log dir " + goal.logDir() + " of broker " + goal.broker();
         LogDir dir = logDirs(state).stream()
                 .filter(any -> any.path().equals(goal.logDir()))
@@ -69,9 +77,23 @@ public record LogDirDrain(
                     true,
                     List.of(name + " has failed or was removed, so it cannot be checked; plan RepairLogDirs"));
         }
-        String hosts = name + " hosts " + Text.count(dir.sizes().size(), "replica");
+        String hosts = name + " hosts " + Text.count(dir.sizes().size(), "replica")
+                + (reading.incoming().isEmpty()
+                        ? ""
+                        : " and an unfinished copy of " + Leftovers.names(reading.incoming()));
         List<TopicPartition> left =
                 dir.sizes().keySet().stream().filter(this::isCovered).toList();
+        if (left.stream().noneMatch(partition -> isAssigned(partition, state))
+                && reading.incoming().stream()
+                        .anyMatch(partition -> isCovered(partition) && isAssigned(partition, state))) {
+            // A later round moves the replica out if its copy ends soon.
+            return new Round(
+                    false,
+                    false,
+                    List.of(hosts
+                            + ". Do not remove its disk. Let each copy into it end, or cancel it by moving the replica"
+                            + " to the log dir that it is in (Admin.alterReplicaLogDirs); then plan again."));
+        }
         if (left.isEmpty()) {
             return new Round(
                     true,
@@ -111,14 +133,20 @@ public record LogDirDrain(
     }
 
     /** Waits until the broker reports its log dirs. Returns null if the run is told to end first. */
-    private @Nullable ClusterState observe() {
-        AtomicReference<ClusterState> seen = new AtomicReference<>();
+    private @Nullable Reading observe() {
+        AtomicReference<Reading> seen = new AtomicReference<>();
         Supplier<RunControl.PollResult> poll = () -> {
+            boolean isOnline = context.gateway()
+                    .observe(Set.of(), name -> false)
+                    .onlineBrokers()
+                    .contains(goal.broker());
+            // The copies are read first, so that one that ends between the two reads is seen as a replica.
+            List<TopicPartition> incoming = isOnline ? readIncomingCopies() : List.of();
             ClusterState state = context.gateway()
                     .observe(Set.of(Section.TOPICS, Section.REASSIGNMENTS, Section.LOG_DIRS), name -> true);
-            seen.set(state);
+            seen.set(new Reading(state, incoming));
             List<String> missing = RunControl.describeGapsOrHalt(state.topics());
-            if (logDirs(state).isEmpty()) {
+            if (!isOnline || logDirs(state).isEmpty()) {
                 missing.add("broker " + goal.broker() + " has not reported its log dirs");
                 missing.addAll(RunControl.describeGapsOrHalt(state.logDirs()));
             }
@@ -127,6 +155,15 @@ public record LogDirDrain(
         return context.control().until(ACTIVITY, context.reporter()::reportHolding, poll, context.control()::isAborted)
                 ? seen.get()
                 : null;
+    }
+
+    private List<TopicPartition> readIncomingCopies() {
+        Set<LogDirMove> copies =
+                context.gateway().futureReplicas(Set.of(goal.broker())).keySet();
+        return copies.stream()
+                .filter(copy -> copy.broker() == goal.broker() && copy.logDir().equals(goal.logDir()))
+                .map(copy -> new TopicPartition(copy.topic(), copy.partition()))
+                .toList();
     }
 
     private List<LogDir> logDirs(ClusterState state) {

@@ -46,6 +46,9 @@ final class LogDirAdmission {
     /** The size of each replica when the run first saw it. */
     private final Map<LogDirMove, Long> sizes = new HashMap<>();
 
+    /** The log dir in which each replica was last seen. A failed log dir does not list its replicas. */
+    private final Map<LogDirMove, String> sources = new HashMap<>();
+
     private final Map<LogDirMove, Integer> cancellations = new HashMap<>();
 
     /** Cancelled copies that must not start again. They are watched until their broker no longer reports them. */
@@ -71,6 +74,10 @@ final class LogDirAdmission {
         Map<LogDirMove, Copy> copies = new LinkedHashMap<>();
         Decision decision = new Decision(new HashSet<>(), new HashMap<>(), new ArrayList<>());
         for (LogDirMove move : pending) {
+            LogDirCancellation.current(state, move).ifPresent(found -> sources.put(move, found.logDir()));
+            List<String> failedSources = LogDirCancellation.failedSources(state, move).stream()
+                    .filter(path -> path.equals(sources.getOrDefault(move, path)))
+                    .toList();
             if (dirs.getOrDefault(move.broker(), List.of()).stream()
                     .anyMatch(dir ->
                             dir.path().equals(move.logDir()) && dir.problem().isPresent())) {
@@ -81,6 +88,8 @@ final class LogDirAdmission {
                         .put(
                                 move,
                                 move + " is impossible: that log dir has failed. Repair it, or plan again." + actual);
+            } else if (!failedSources.isEmpty()) {
+                decision.abandoned().put(move, describeFailedSource(move, failedSources, futures.containsKey(move)));
             } else if (givenUp.contains(move) && dirs.containsKey(move.broker()) && !futures.containsKey(move)) {
                 decision.abandoned().put(move, move + " was not started again; " + DiskLedger.REMEDY);
             } else if (dirs.containsKey(move.broker())) {
@@ -97,6 +106,12 @@ final class LogDirAdmission {
 
         cancel(admit(state, copies, futures.keySet(), ledger, decision), state, decision);
         return decision;
+    }
+
+    private static String describeFailedSource(LogDirMove move, List<String> failedSources, boolean hasCopy) {
+        return move + " is impossible: the replica is in log dir " + String.join(" or ", failedSources)
+                + ", which has failed. Plan RepairLogDirs, and keep the disk if no other broker has an in-sync replica."
+                + (hasCopy ? " An unfinished copy stays in " + move.logDir() + "." : "");
     }
 
     /** Fills in the decision, and returns the running copies that would fill their disk, with the reason. */
@@ -155,8 +170,8 @@ final class LogDirAdmission {
         // Only a replica that has a size can be a danger, so its log dir is known.
         UnaryOperator<LogDirMove> back =
                 move -> LogDirCancellation.current(state, move).orElseThrow();
-        Map<LogDirMove, KafkaException> errors =
-                cancellation.request(overflowing.keySet().stream().map(back).toList());
+        List<LogDirMove> requests = overflowing.keySet().stream().map(back).toList();
+        Map<LogDirMove, KafkaException> errors = cancellation.request(requests);
         boolean stopsRetention = cancellation.stopsRetention();
         overflowing.forEach((move, why) -> {
             KafkaException error = errors.get(back.apply(move));
@@ -176,6 +191,8 @@ final class LogDirAdmission {
                 givenUp.add(move);
             }
         });
+        // A request that came just after its copy had ended has started a copy back.
+        cancellation.run(Set.copyOf(requests)).forEach(context.reporter()::alert);
     }
 
     private static Copy copy(LogDirMove move, Map<Integer, List<LogDir>> dirs, Map<LogDirMove, Long> futures) {

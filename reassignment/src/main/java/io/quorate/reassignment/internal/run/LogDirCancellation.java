@@ -2,6 +2,7 @@
 package io.quorate.reassignment.internal.run;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.LogDir;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.moves.Ongoing;
@@ -27,13 +28,29 @@ import org.apache.kafka.common.errors.TimeoutException;
  * @param warnings receives a warning about the replicas whose retention stays off
  */
 public record LogDirCancellation(ClusterGateway gateway, RunControl control, Consumer<String> warnings) {
-    /** Cancels those of the moves that are in progress. Returns a sentence for each that may continue. */
+    /** A copy that ends during each of these rounds is too short to need a throttle. */
+    private static final int MAX_ROUNDS = 3;
+
+    /**
+     * Cancels those of the moves that are in progress. Returns a sentence for each that may continue.
+     *
+     * <p>If a copy ends just before the request that cancels it, the broker takes that request for a new move, back to the source. So
+     * each round cancels the copies that the requests of the round before have started.
+     */
     public List<String> run(Set<LogDirMove> moves) {
-        if (moves.isEmpty()) {
-            return List.of();
-        }
         List<String> left = new ArrayList<>();
-        control.retry(2, () -> control.retryOnce(() -> moveBack(moves)), errors -> errors.values().stream()
+        Set<LogDirMove> candidates = moves;
+        for (int round = 0; round < MAX_ROUNDS && !candidates.isEmpty(); round++) {
+            Set<LogDirMove> requested = new HashSet<>();
+            left.addAll(cancelWithRetries(candidates, requested));
+            candidates = requested;
+        }
+        return left.stream().distinct().toList();
+    }
+
+    private List<String> cancelWithRetries(Set<LogDirMove> moves, Set<LogDirMove> requested) {
+        List<String> left = new ArrayList<>();
+        control.retry(2, () -> control.retryOnce(() -> moveBack(moves, requested)), errors -> errors.values().stream()
                         .noneMatch(CallErrors::isRetriable))
                 .forEach((move, error) -> left.add("The log dir copy of " + move.topic() + "-" + move.partition()
                         + " on broker " + move.broker()
@@ -41,7 +58,8 @@ public record LogDirCancellation(ClusterGateway gateway, RunControl control, Con
         return left;
     }
 
-    private Map<LogDirMove, KafkaException> moveBack(Set<LogDirMove> moves) {
+    /** Adds the requests that it sends to {@code requested}, and returns the errors. */
+    private Map<LogDirMove, KafkaException> moveBack(Set<LogDirMove> moves, Set<LogDirMove> requested) {
         ClusterState state = gateway.observe(Set.of(Section.LOG_DIRS), name -> false);
         Map<LogDirMove, KafkaException> errors = new HashMap<>();
         Set<Integer> online = state.onlineBrokers();
@@ -57,7 +75,8 @@ public record LogDirCancellation(ClusterGateway gateway, RunControl control, Con
         mayHaveStarted(offline).forEach(move -> errors.put(move, new KafkaException("the broker is offline")));
         List<LogDirMove> back = new ArrayList<>();
         for (LogDirMove copy : gateway.futureReplicas(brokers).keySet()) {
-            if (moves.contains(copy)) {
+            // A copy out of a failed log dir has stopped, and no request can name its source.
+            if (moves.contains(copy) && failedSources(state, copy).isEmpty()) {
                 current(state, copy)
                         .ifPresentOrElse(
                                 back::add,
@@ -65,6 +84,7 @@ public record LogDirCancellation(ClusterGateway gateway, RunControl control, Con
             }
         }
         if (!back.isEmpty()) {
+            requested.addAll(back);
             errors.putAll(request(back));
         }
         return errors;
@@ -106,6 +126,16 @@ public record LogDirCancellation(ClusterGateway gateway, RunControl control, Con
                 .filter(dir -> dir.size(partition).isPresent())
                 .map(dir -> new LogDirMove(move.topic(), move.partition(), move.broker(), dir.path()))
                 .findFirst();
+    }
+
+    /** Returns the paths of the broker's failed log dirs if none of its other log dirs lists the replica, and otherwise none. */
+    static List<String> failedSources(ClusterState state, LogDirMove move) {
+        return current(state, move).isPresent()
+                ? List.of()
+                : state.logDirs().orElse(Map.of()).getOrDefault(move.broker(), List.of()).stream()
+                        .filter(dir -> dir.problem().isPresent())
+                        .map(LogDir::path)
+                        .toList();
     }
 
     /**

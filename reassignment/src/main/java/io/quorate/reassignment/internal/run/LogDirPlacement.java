@@ -283,6 +283,7 @@ public final class LogDirPlacement {
 
     /**
      * Selects the moves of replicas that the plan adds to a broker, and that are not in their log dir, which has failed or is cordoned.
+     * A move whose copy is under way is not selected, because it still needs its throttle.
      */
     private Set<LogDirMove> diverted(List<LogDirMove> candidates, ClusterState state) {
         Map<Integer, List<LogDir>> dirs = state.logDirs().orElse(Map.of());
@@ -299,13 +300,18 @@ public final class LogDirPlacement {
             move.adding()
                     .forEach(broker -> added.add(new TopicPartitionReplica(name.topic(), name.partition(), broker)));
         }
-        return closed.stream().filter(move -> added.contains(replica(move))).collect(Collectors.toSet());
+        Set<LogDirMove> running = context.gateway()
+                .futureReplicas(closed.stream().map(LogDirMove::broker).collect(Collectors.toSet()))
+                .keySet();
+        return closed.stream()
+                .filter(move -> added.contains(replica(move)) && !running.contains(move))
+                .collect(Collectors.toSet());
     }
 
     private void request(List<LogDirMove> toRequest, Set<LogDirMove> running) {
         inFlight.addAll(toRequest);
         toRequest.forEach(idle::remove);
-        // A broker that is at it already says yes to the same request.
+        // A broker that is already copying accepts the same request again, unless the target was cordoned meanwhile.
         Map<LogDirMove, KafkaException> errors =
                 toRequest.isEmpty() ? Map.of() : context.gateway().moveLogDirs(toRequest);
         context.control().setCopying(isCopying());
@@ -316,7 +322,17 @@ public final class LogDirPlacement {
                 .toList());
         errors.forEach((move, error) -> {
             CallErrors.throwIfFatal(error);
-            if (!CallErrors.isRetriable(error)) {
+            if (CallErrors.isRetriable(error)) {
+                return;
+            }
+            if (running.contains(move)) {
+                // The refusal does not stop the copy, so the run must keep watching and throttling it.
+                context.reporter()
+                        .alert(
+                                "Broker " + move.broker() + " accepts no further moves to " + move.logDir() + " ("
+                                        + error.getClass().getSimpleName()
+                                        + "), as happens if that log dir is cordoned. The run lets the copies that are under way finish.");
+            } else {
                 refused.put(
                         move,
                         move + " was refused: " + error + (AdminErrors.isUnknownServerError(error) ? ORPHAN : ""));

@@ -11,6 +11,7 @@
  *   <li>{@code EvenLogDirs}: {@code LogDirBalance} moves replicas between the log dirs of a broker, with one {@code LogDirShares} for each
  *       broker.
  *   <li>{@code EmptyLogDir}: {@code LogDirBalance} alone moves the replicas out of one log dir, the largest first.
+ *       {@code MetadataLogWarning} says whether the metadata log stays there.
  * </ul>
  *
  * <p>{@code Relief} and {@code LogDirShares} choose the replicas that leave in the same way. They call {@code Shedding}, which asks
