@@ -96,6 +96,20 @@ class EmptyLogDirTest {
     }
 
     @Test
+    void aCopyThatEndsJustBeforeItsRequestIsRefusedCountsAsDone() {
+        ReassignmentPlan plan = plan();
+        disks.copyWith(() -> {
+            // The poll still sees the replica in its source, but no longer sees the copy.
+            if (disks.futures.remove(MOVE) != null) {
+                disks.refuse(new InvalidReplicaAssignmentException("Log directory /other is cordoned"));
+                disks.whenAsked(() -> disks.moves().add(MOVE));
+            }
+        });
+
+        assertThat(rig.run(cluster, plan).describe()).startsWith("COMPLETED").doesNotContain("refused");
+    }
+
+    @Test
     void aCopyThatEndsJustAsItIsCancelledLeavesNoCopyBack() {
         ReassignmentPlan plan = plan();
         disks.copyWith(() -> {});

@@ -203,6 +203,8 @@ public final class LogDirPlacement {
                     .toList()));
             toRequest.retainAll(moves);
         }
+        // A copy that ended during the previous poll was requested again, which a cordoned target refuses.
+        refused.keySet().removeIf(move -> current(state, move).equals(Optional.of(move)));
         // Then drops the moves that were refused, or whose replica is in its log dir.
         int applicableMoves = toRequest.size();
         toRequest.removeIf(
