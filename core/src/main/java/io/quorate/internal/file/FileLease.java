@@ -114,8 +114,11 @@ public final class FileLease implements AutoCloseable {
     @Override
     public void close() throws IOException {
         if (channel.isOpen()) {
-            channel.close();
-            OWNERS_IN_THIS_PROCESS.remove(file);
+            try {
+                channel.close();
+            } finally {
+                OWNERS_IN_THIS_PROCESS.remove(file);
+            }
         }
     }
 

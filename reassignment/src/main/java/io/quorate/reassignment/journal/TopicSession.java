@@ -79,10 +79,7 @@ final class TopicSession implements JournalSession {
             });
             return session;
         } catch (RuntimeException e) {
-            producer.close(Duration.ZERO);
-            if (owner != null) {
-                owner.close();
-            }
+            release(producer, owner, Duration.ZERO);
             throw e instanceof KafkaException refused ? failure(topic, refused) : e;
         }
     }
@@ -179,9 +176,10 @@ final class TopicSession implements JournalSession {
     private JournalOwnershipException ownershipLost(@Nullable KafkaException cause) {
         return new JournalOwnershipException(
                 "Could not write to the journal of cluster " + clusterId + " for plan " + planId
-                        + ": another process has taken it over, or this process stalled for longer than"
-                        + " transaction.timeout.ms during a write. This run must stop without further changes; the new owner"
-                        + " resumes from the journal.",
+                        + ": another process has taken it over or has opened a journal for this cluster in another topic, or this"
+                        + " process stalled for longer than transaction.timeout.ms during a write. This run must stop without"
+                        + " further changes; only a process that uses topic "
+                        + topic.partition().topic() + " can resume it.",
                 cause);
     }
 
@@ -203,7 +201,23 @@ final class TopicSession implements JournalSession {
 
     @Override
     public void close() {
-        producer.close(topic.callTimeout());
-        owner.close();
+        release(producer, owner, topic.callTimeout());
+    }
+
+    /**
+     * Closes the producer and then the lease, which would otherwise renew itself until the JVM ends. The interrupt flag is set aside
+     * meanwhile, because Kafka's producer throws if it is closed on an interrupted thread.
+     */
+    private static void release(Producer<String, String> producer, @Nullable JournalOwner owner, Duration timeout) {
+        boolean interrupted = Thread.interrupted();
+        try (owner) {
+            producer.close(interrupted ? Duration.ZERO : timeout);
+        } catch (InterruptException e) {
+            interrupted = true;
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 }

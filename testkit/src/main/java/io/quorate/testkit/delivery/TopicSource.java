@@ -73,10 +73,18 @@ final class TopicSource implements Source {
 
     @Override
     public void close() {
-        producer.close(Duration.ZERO);
-        Producer<String, byte[]> client = transactional;
-        if (client != null) {
-            client.close(Duration.ZERO);
+        // On an interrupted thread a producer's close throws, and the caller would not close its consumers.
+        boolean interrupted = Thread.interrupted();
+        try {
+            producer.close(Duration.ZERO);
+        } finally {
+            Producer<String, byte[]> client = transactional;
+            if (client != null) {
+                client.close(Duration.ZERO);
+            }
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 }
