@@ -238,8 +238,8 @@ final class ReassignmentRun {
             }
             return new Ending(outcome, owed, failure);
         } catch (JournalOwnershipException e) {
-            // Another process has taken over the journal, and with it the cleanup, including the throttle.
-            return new Ending(Outcome.FAILED, List.of(), Optional.of(e));
+            // The run may change nothing more. The process that fenced it cleans up only if it reads the same journal.
+            return new Ending(Outcome.FAILED, FencedRun.describeLeftovers(context.journal()), Optional.of(e));
         } catch (ClaimException e) {
             CallerRequests.journalAfterFailure(context);
             return new Ending(Outcome.FAILED, LEFT_RUNNING, Optional.of(e));
