@@ -151,9 +151,14 @@ public record CompactedTopic(AdminCalls calls, String name, Time time) {
     }
 
     private String createAndAwait(int replicas) {
+        return createAndAwait(replicas, Math.max(1, replicas - 1));
+    }
+
+    /** Creates the topic unless it exists, waits until its configs can be read, and returns its cleanup policy. */
+    public String createAndAwait(int replicas, int minInSyncReplicas) {
         Map<String, String> configs = new HashMap<>(PINNED_CONFIGS);
         configs.put(CLEANUP_POLICY, COMPACT);
-        configs.put("min.insync.replicas", String.valueOf(Math.max(1, replicas - 1)));
+        configs.put("min.insync.replicas", String.valueOf(minInSyncReplicas));
         // Small segments and early cleaning remove obsolete records soon, so that a new reader has little to read.
         configs.put("segment.bytes", "16777216");
         configs.put("min.cleanable.dirty.ratio", "0.1");

@@ -15,6 +15,7 @@ import io.quorate.internal.connection.Diagnoses;
 import io.quorate.internal.gap.FailedLogins;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.Text;
+import io.quorate.reassignment.durability.DurabilityPolicy;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -96,6 +97,24 @@ final class JournalTopic {
         }
     }
 
+    /** See {@link TopicJournal#createTopicsFor}. */
+    void createTopicsFor(String clusterId, DurabilityPolicy policy) {
+        var unused = withAdmin(calls -> {
+            var cluster = calls.cluster().describe().get();
+            if (clusterId.equals(cluster.clusterId())) {
+                var topics = new DurableTopics(
+                        calls, policy, cluster.nodes().stream().map(Node::id).toList());
+                if (policy.covers(topic) && !exists(calls, topic)) {
+                    topics.createJournal(new CompactedTopic(calls, topic, time));
+                }
+                if (policy.covers(DurableTopics.TRANSACTION_STATE) && !exists(calls, DurableTopics.TRANSACTION_STATE)) {
+                    topics.createTransactionState();
+                }
+            }
+            return cluster;
+        });
+    }
+
     /**
      * Reads a cluster's committed records, in order, up to the offset {@code end}. Callers pass the end of the log, not the last stable
      * offset, which can lag behind an acknowledged commit: the commit marker is written a moment later, and any open transaction, even for
@@ -150,7 +169,7 @@ final class JournalTopic {
 
     /** The end of the log, or 0 without a topic. A former leader that is cut off from the cluster may report an outdated one. */
     long endOffset() {
-        return withAdmin(calls -> exists(calls) ? endOffset(calls) : 0);
+        return withAdmin(calls -> exists(calls, topic) ? endOffset(calls) : 0);
     }
 
     private long endOffset(AdminCalls calls) {
@@ -170,7 +189,7 @@ final class JournalTopic {
     }
 
     /** From the metadata, because a read of configs holds a request handler while ZooKeeper is down. */
-    private boolean exists(AdminCalls calls) {
+    private static boolean exists(AdminCalls calls, String topic) {
         Reply<Boolean> found =
                 calls.topics().describe(List.of(topic), any -> true).only();
         return !found.error().map(AdminErrors::classify).equals(Optional.of(AdminErrors.Kind.NOT_FOUND)) && found.get();

@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.journal;
 
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.claim.Lease;
+import io.quorate.reassignment.durability.DurabilityPolicy;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.kafka.common.KafkaException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A journal that stores the progress of reassignment plans in a compacted, single-partition Kafka topic. Any machine can therefore resume a
@@ -23,11 +28,16 @@ import java.util.Objects;
  * owner that runs a Quorate version from 2026-12-26 or earlier (see the changelog) writes no lease, so a second process fences it without
  * waiting. The journal reads only committed records from the topic.
  *
+ * <p>The {@code transactional.id} does not include the topic. Two journals for one reassigned cluster, in different topics of the same
+ * cluster, therefore fence each other without waiting for a lease. The fenced run fails, and its result lists the throttles that it leaves.
+ *
  * <p>If the topic does not exist, the journal creates it with one partition and three replicas. If the cluster has fewer than three
  * brokers, the topic gets one replica per broker. The topic's {@code min.insync.replicas} is one less than its replication factor, but at
- * least 1. Unclean leader election is disabled. Thread-safe.
+ * least 1. Unclean leader election is disabled. A durability run creates the topic as its policy asks, if these values do not meet it.
+ * Thread-safe.
  */
 public final class TopicJournal implements ReassignmentJournal {
+    private static final Logger LOGGER = LoggerFactory.getLogger(TopicJournal.class);
     private static final String TOPIC = "__quorate_reassignment";
 
     private final JournalTopic topic;
@@ -55,6 +65,26 @@ public final class TopicJournal implements ReassignmentJournal {
 
         topic.ensureCompactedTopic();
         return TopicSession.open(topic, clusterId, planId, lease);
+    }
+
+    /**
+     * Public only for durability runs, which call it before they open the journal. Opening creates the journal's topic, and makes Kafka
+     * create {@code __transaction_state}, with defaults that may not meet the run's policy. This method creates such a topic as the policy
+     * asks, if the policy covers it and the journal is in the given cluster. It never changes an existing topic. A failure is only logged,
+     * because opening the journal needs fewer permissions.
+     *
+     * @param clusterId the cluster that the policy is for
+     * @param policy the policy of the run
+     */
+    public void createTopicsFor(String clusterId, DurabilityPolicy policy) {
+        try {
+            topic.createTopicsFor(clusterId, policy);
+        } catch (JournalException e) {
+            LOGGER.warn(
+                    "Could not create the topics that the journal needs as the durability policy asks. If the run ends without"
+                            + " meeting the policy, plan again: {}",
+                    e.getCause() instanceof KafkaException cause ? AdminErrors.reason(cause) : e.getMessage());
+        }
     }
 
     @Override
