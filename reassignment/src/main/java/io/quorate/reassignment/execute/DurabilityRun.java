@@ -29,6 +29,7 @@ import io.quorate.reassignment.internal.steps.ReplicaSteps;
 import io.quorate.reassignment.internal.steps.StepMeter;
 import io.quorate.reassignment.journal.JournalOwnershipException;
 import io.quorate.reassignment.journal.PlanId;
+import io.quorate.reassignment.journal.TopicJournal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.progress.DurabilityEvent;
 import io.quorate.reassignment.progress.DurabilityEvent.Position;
@@ -317,6 +318,9 @@ final class DurabilityRun {
     /** Runs a reassignment in this thread. A target that is not online is waited for, or another broker takes its place. */
     @CanIgnoreReturnValue
     private ReassignmentResult runReassignment(ReassignmentPlan moves, ReassignmentListener meter) {
+        if (stepPlanId.isEmpty() && executor.leftovers().journal() instanceof TopicJournal journal) {
+            journal.createTopicsFor(plan.clusterId(), plan.policy());
+        }
         ReassignmentRun run = executor.prepareStep(moves, control, meter);
         moving = Optional.of(run.context().reporter());
         stepPlanId = Optional.of(PlanId.of(moves));
@@ -328,6 +332,11 @@ final class DurabilityRun {
             stepPlanId = Optional.empty();
         }
         control.reportStallsTo(this::reportWaiting);
+        if (result.hasOwnCleanup() && result.failure().orElse(null) instanceof JournalOwnershipException lost) {
+            // Callers recognize a takeover by this type, so only the message gains what the step leaves.
+            throw new JournalOwnershipException(
+                    lost.getMessage() + " Pending cleanup: " + String.join("; ", result.owed()) + ".", lost);
+        }
         // A durability run that continues does the step's pending cleanup at its end. One that ends here must report
         // it.
         if (result.hasOwnCleanup()
