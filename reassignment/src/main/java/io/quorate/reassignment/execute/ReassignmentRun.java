@@ -7,7 +7,6 @@ import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
-import io.quorate.reassignment.execute.ReassignmentResult.Unfinished;
 import io.quorate.reassignment.internal.admission.BrokerWatch;
 import io.quorate.reassignment.internal.admission.ReplacementBrokers;
 import io.quorate.reassignment.internal.ending.BrokerDrain;
@@ -68,7 +67,6 @@ final class ReassignmentRun {
     private static final Logger LOGGER = LoggerFactory.getLogger(ReassignmentRun.class);
     private static final int MAX_DRAIN_ROUNDS = 15;
 
-    private static final int MOST_UNFINISHED = 1_000;
     private static final List<String> LEFT_RUNNING = List.of(
             "copies in flight, throttles and cordons stay. Resume the run from its journal. Without one, plan again,"
                     + " remove throttles with ThrottleJanitor, and delete cordoned.log.dirs of brokers that are to stay");
@@ -187,7 +185,7 @@ final class ReassignmentRun {
         return new ReassignmentResult(
                 end.outcome(),
                 progress,
-                unfinished(),
+                UnfinishedMoves.of(table),
                 facts,
                 new PendingCleanup(end.owed(), takeover.pending()),
                 end.failure(),
@@ -549,13 +547,5 @@ final class ReassignmentRun {
     private void enter(ReassignmentPhase phase) {
         context.journal().append(new JournalRecord.PhaseEntered(phase.name(), context.now()));
         context.reporter().enter(phase);
-    }
-
-    private List<Unfinished> unfinished() {
-        return IntStream.range(0, table.size())
-                .filter(move -> table.state(move) != MoveState.DONE)
-                .limit(MOST_UNFINISHED)
-                .mapToObj(move -> new Unfinished(table.partition(move), table.state(move), table.detail(move)))
-                .toList();
     }
 }

@@ -78,7 +78,12 @@ class TopicJournalIT {
         String name = "__transaction_state";
         assertThat(cluster.admin()
                         .describeTopics(List.of(name))
-                        .allTopicNames().get().values().iterator().next().partitions())
+                        .allTopicNames()
+                        .get()
+                        .values()
+                        .iterator()
+                        .next()
+                        .partitions())
                 .hasSize(3)
                 .allSatisfy(partition -> assertThat(partition.replicas()).hasSize(3));
         Config config = config(ConfigResource.Type.TOPIC, name);
@@ -154,7 +159,9 @@ class TopicJournalIT {
                 .toCompletionStage()
                 .toCompletableFuture()
                 .join()
-                .values().iterator().next();
+                .values()
+                .iterator()
+                .next();
     }
 
     private static void createOnFirstBroker(Quorate quorate, String name) throws Exception {
