@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.durability;
 
-import io.quorate.cluster.ClusterFeatures;
+import io.quorate.availability.QuorumImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
@@ -9,6 +9,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.text.Text;
+import io.quorate.reassignment.durability.internal.VoterStatus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -24,6 +25,9 @@ import java.util.stream.Collectors;
  * The results of checking a cluster against a durability policy, with one {@link Line} for each check. The policy sets the required
  * replication factor, {@code min.insync.replicas} and number of controllers. The checks use the observed state, not the intended result of
  * a plan that applies the policy.
+ *
+ * <p>The quorum is judged by the failures that it tolerates now, so a voter that is not caught up does not count. Five voters of which one
+ * is down meet a policy of three controllers; three voters of which one is down do not.
  *
  * <p>Before Kafka 3.7, a topic with fewer replicas than {@code min.insync.replicas} rejects {@code acks=all} writes. Raising the
  * cluster-wide default of {@code min.insync.replicas} would therefore block writes to new topics if the brokers create them with too few
@@ -144,44 +148,85 @@ public record DurabilityChecklist(List<Line> lines) {
     }
 
     private static Line quorum(DurabilityPolicy policy, ClusterState state) {
-        // A voter entry does not count if its controller has come back with a new disk.
-        long voters = state.quorum().value().stream()
-                .flatMap(quorum -> quorum.voters().stream()
-                        .filter(voter -> quorum.successor(voter).isEmpty()))
-                .count();
-        int leader = state.quorum()
-                .value()
-                .map(MetadataQuorum::leadership)
-                .map(MetadataQuorum.Leadership::leaderId)
-                .orElse(-1);
+        Optional<MetadataQuorum> quorum = state.quorum().value();
         return line(
                 "quorum " + policy.controllers() + " of " + policy.controllers(),
                 state.quorum(),
-                voters >= policy.controllers() && leader >= 0,
-                Text.count(voters, "voter") + ", leader " + leader);
+                quorum.filter(seen -> new VoterStatus(seen).isAsTolerantAs(policy.controllers()))
+                        .isPresent(),
+                quorum.map(seen -> describeQuorum(state, seen)).orElse(""));
+    }
+
+    private static String describeQuorum(ClusterState state, MetadataQuorum quorum) {
+        VoterStatus status = new VoterStatus(quorum);
+        int leader = quorum.leadership().leaderId();
+        // A voter entry does not count if its controller has come back with a new disk.
+        String seen =
+                Text.count(quorum.voters().size() - quorum.replacedVoters().size(), "voter") + ", leader " + leader;
+        if (leader < 0) {
+            return seen;
+        }
+        if (!status.isProgressReported()) {
+            return seen + "; the brokers do not report whether the voters are caught up";
+        }
+        if (!status.behind().isEmpty()) {
+            return seen + "; the quorum tolerates "
+                    + Text.count(Math.max(0, status.toleratedFailures()), "more failure") + ". "
+                    + QuorumRemedies.describeVotersBehind(state, quorum);
+        }
+        if (quorum.voters().size() == 2) {
+            return seen + ". " + VoterStatus.TWO_VOTERS
+                    + (QuorumRemedies.isDynamic(state) ? ". " + VoterStatus.LEAVE_TWO_VOTERS : "");
+        }
+        return seen;
     }
 
     /**
-     * Checks that no retired node is an online broker or a voter. Voters of a static quorum are ignored, because no plan can remove them.
+     * Checks that no retired node is an online broker or a voter. A stopped voter of a static quorum is only named, because no plan can
+     * remove it; the line for the quorum counts it as a failure that has happened.
      */
     private static Line retired(DurabilityPolicy policy, ClusterState state) {
-        Set<Integer> left = new TreeSet<>(state.onlineBrokers());
-        if (state.features().value().filter(ClusterFeatures::isQuorumDynamic).isPresent()) {
-            state.quorum().value().ifPresent(quorum -> quorum.voters().forEach(voter -> left.add(voter.nodeId())));
+        Set<Integer> running = new TreeSet<>(state.onlineBrokers());
+        Set<Integer> voting = new TreeSet<>();
+        state.quorum().value().ifPresent(quorum -> quorum.voters().forEach(voter -> {
+            voting.add(voter.nodeId());
+            if (quorum.isCaughtUp(voter, QuorumImpact.TOLERANCE)) {
+                running.add(voter.nodeId());
+            }
+        }));
+        running.retainAll(policy.retired());
+        voting.retainAll(policy.retired());
+        Set<Integer> left = new TreeSet<>(running);
+        if (QuorumRemedies.isDynamic(state)) {
+            left.addAll(voting);
         }
-        left.retainAll(policy.retired());
+        String question = "retired nodes removed";
+        if (!left.isEmpty()) {
+            List<String> mustRun = running.stream()
+                    .flatMap(node -> QuorumRemedies.whyRetiredVoterMustRun(policy, state, node).stream())
+                    .toList();
+            // Without the quorum, nothing shows whether it needs one of these nodes.
+            String remedy = state.quorum().value().isEmpty() && !Preconditions.usesZooKeeper(state)
+                    ? "; plan again when the quorum can be read"
+                    : mustRun.isEmpty() ? "; stop each, and plan again" : ". " + String.join(". ", mustRun);
+            return new Line(question, false, "still running or voting: " + Text.named("node", left) + remedy);
+        }
+        if (!voting.isEmpty()) {
+            return new Line(
+                    question,
+                    true,
+                    "none runs, but the voters still include " + Text.named("node", voting) + ". "
+                            + QuorumRemedies.REPLACE_STATIC_VOTER);
+        }
         Set<Integer> observing = QuorumNotes.runningControllers(state);
         observing.retainAll(policy.retired());
-        String removed = observing.isEmpty()
-                ? "none runs or votes"
-                : "none votes, but " + Text.named("node", observing) + " fetched metadata seconds ago. "
-                        + QuorumNotes.REJOINS;
         return new Line(
-                "retired nodes removed",
-                left.isEmpty(),
-                left.isEmpty()
-                        ? removed
-                        : "still running or voting: " + Text.named("node", left) + "; stop each, and plan again");
+                question,
+                true,
+                observing.isEmpty()
+                        ? "none runs or votes"
+                        : "none votes, but " + Text.named("node", observing) + " fetched metadata seconds ago. "
+                                + QuorumNotes.REJOINS);
     }
 
     private static Line line(String question, Observed<?> needed, boolean met, String seen) {

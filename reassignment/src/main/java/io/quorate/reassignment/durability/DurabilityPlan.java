@@ -9,6 +9,7 @@ import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
+import io.quorate.reassignment.durability.internal.VoterStatus;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
@@ -44,6 +45,7 @@ public final class DurabilityPlan implements Plan {
     private final Optional<List<String>> scope;
     private final Predicate<String> isGone;
     private final List<QuorumReplica> voters;
+    private final boolean isQuorumWeak;
 
     DurabilityPlan(
             ClusterState state,
@@ -57,6 +59,10 @@ public final class DurabilityPlan implements Plan {
             Predicate<String> isGone,
             List<QuorumReplica> voters) {
         this.voters = List.copyOf(voters);
+        this.isQuorumWeak = state.quorum()
+                .value()
+                .filter(quorum -> !new VoterStatus(quorum).isAsTolerantAs(policy.controllers()))
+                .isPresent();
         this.isGone = isGone;
         this.clusterId = state.clusterId();
         this.policy = policy;
@@ -168,7 +174,9 @@ public final class DurabilityPlan implements Plan {
                     problem -> "  ! " + problem.describe() + " " + problem.remedy()));
         } else if (steps.isEmpty()) {
             lines.add("Nothing to do"
-                    + (advice.isEmpty() ? ": the cluster already meets the policy." : " automatically:"));
+                    + (advice.isEmpty() && !isQuorumWeak
+                            ? ": the cluster already meets the policy."
+                            : " automatically:"));
         }
         lines.addAll(Repeats.byKind(
                 IntStream.range(0, steps.size()).boxed().toList(),

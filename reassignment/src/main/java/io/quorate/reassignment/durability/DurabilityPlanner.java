@@ -35,7 +35,8 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <ol>
  *   <li>The run waits until the brokers that receive replicas are online.
- *   <li>Controllers join the quorum, one after the other, until it has as many voters as the policy requires. If a controller has a new
+ *   <li>Controllers join the quorum, one after the other, until it has as many voters as the policy requires. The first of
+ *       a pair joins only when both have caught up. If a controller has a new
  *       disk, its old entry in the voter set is replaced. The run unregisters the nodes that the policy lists as
  *       {@linkplain DurabilityPolicy.Builder#retire permanently removed}.
  *   <li>The partitions of all topics, including internal topics, get the replicas they lack. Existing replicas are kept.

@@ -14,6 +14,8 @@ import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.durability.DurabilityStep.ReplicaChange;
+import io.quorate.reassignment.durability.ForgetNode;
+import io.quorate.reassignment.durability.internal.VoterStatus;
 import io.quorate.reassignment.execute.DurabilityResult.Outcome;
 import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.run.CallErrors;
@@ -308,7 +310,9 @@ final class DurabilityRun {
                 }
             }
         } else {
-            var poll = new ClusterSteps(plan.clusterId(), gateway).pollFor(steps);
+            List<DurabilityStep> later =
+                    plan.steps().subList(first.number(), plan.steps().size());
+            var poll = new ClusterSteps(plan.clusterId(), gateway).pollFor(steps, later);
             return control.until(
                     ReplicaSteps.activity(step), why -> report(new DurabilityEvent.StepWaiting(first, why)), poll);
         }
@@ -402,19 +406,39 @@ final class DurabilityRun {
 
     /**
      * Whether further polls are pointless: a read was denied, the plan missed topics, the policy is met, or no step is left and the
-     * checklist waits only for the operator (such as for a static quorum) or for hidden topics.
+     * checklist waits only for the operator (such as for a static quorum or a stopped voter) or for hidden topics. A voter that may be
+     * catching up is awaited.
      */
     private boolean isFinal(ClusterState state) {
         boolean refused = Stream.of(state.topics(), state.topicConfigs(), state.brokerConfigs(), state.quorum())
                 .flatMap(section -> section.gaps().stream())
                 .anyMatch(gap -> gap.kind() == Gap.Kind.DENIED);
+        Optional<VoterStatus> weakQuorum = state.quorum()
+                .value()
+                .map(VoterStatus::new)
+                .filter(status -> !status.isAsTolerantAs(plan.policy().controllers()));
+        boolean hasVoterBehind =
+                weakQuorum.filter(status -> !status.behind().isEmpty()).isPresent();
         return refused
                 || !missedTopics(state).isEmpty()
                 || DurabilityChecklist.of(plan.policy(), state).isMet()
-                || ((!plan.advice().isEmpty() || state.topicVisibility().gap().isPresent())
-                        && DurabilityPlanner.targeting(plan.policy())
-                                .plan(state)
-                                .isEmpty());
+                || ((!plan.advice().isEmpty() || state.topicVisibility().gap().isPresent() || hasVoterBehind)
+                        && weakQuorum.filter(this::mayCatchUp).isEmpty()
+                        && isNoStepLeft(state));
+    }
+
+    /** A retired voter stays in a static quorum, so every new plan unregisters it again. */
+    private boolean isNoStepLeft(ClusterState state) {
+        DurabilityPlan next = DurabilityPlanner.targeting(plan.policy()).plan(state);
+        boolean isStatic = state.features()
+                .value()
+                .filter(features -> !features.isQuorumDynamic())
+                .isPresent();
+        return next.isExecutable() && next.steps().stream().allMatch(step -> isStatic && step instanceof ForgetNode);
+    }
+
+    private boolean mayCatchUp(VoterStatus status) {
+        return !status.catchingUp().isEmpty() || !plan.policy().retired().containsAll(status.notHeardFrom());
     }
 
     private Optional<ClusterState> observe() {

@@ -19,7 +19,6 @@ import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.QuorumReplica;
-import io.quorate.reassignment.durability.DurabilityAdvice.RetiredNodeRuns;
 import io.quorate.reassignment.durability.DurabilityAdvice.StaticQuorum;
 import io.quorate.reassignment.durability.DurabilityAdvice.TooFewControllers;
 import io.quorate.reassignment.durability.DurabilityAdvice.UnknownControllerEndpoint;
@@ -217,7 +216,11 @@ class QuorumGrowthTest {
         assertThat(nodes(growth)).containsExactly(3);
         assertThat(growth.retirements())
                 .containsExactly(new ForgetNode(4, Optional.of(OLD_DISK)), new ForgetNode(5, Optional.empty()));
-        assertThat(growth.advice()).containsExactly(new RetiredNodeRuns(2));
+        // Voter 4 is dead, so the quorum needs node 2.
+        assertThat(growth.advice())
+                .singleElement()
+                .isInstanceOfSatisfying(DurabilityAdvice.RetiredVoterNeeded.class, needed -> assertThat(needed.nodeId())
+                        .isEqualTo(2));
     }
 
     @Test

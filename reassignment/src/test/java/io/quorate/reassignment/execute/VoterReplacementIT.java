@@ -4,6 +4,7 @@ package io.quorate.reassignment.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.ControllerEndpoint;
 import io.quorate.cluster.Endpoint;
 import io.quorate.observe.ClusterObserver;
@@ -13,6 +14,7 @@ import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
 import io.quorate.testkit.cluster.NodeSpec;
+import io.quorate.testkit.cluster.Quorum;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestNode;
 import io.quorate.testkit.cluster.Timeouts;
@@ -26,11 +28,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Controllers move, join by themselves and retire. Node 1 is never stopped, and the voters are read with a raw {@code Admin}. */
+/** Controllers move, join by themselves and retire. The voters are read with a raw {@code Admin}. */
 @Tag("full")
 class VoterReplacementIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -53,6 +59,55 @@ class VoterReplacementIT {
             aDedicatedControllerMoves(cluster, port);
             aRetiredControllerRejoins(cluster, port);
         }
+    }
+
+    @Test
+    void theAdviceLeadsFromThreeVotersWithADeadOneToOne() throws Exception {
+        try (TestCluster cluster = Brokers.builder()
+                .quorum(Quorum.DYNAMIC)
+                .node(NodeSpec.combined(1))
+                .node(NodeSpec.combined(2))
+                .node(NodeSpec.broker(3))
+                .node(NodeSpec.controller(103))
+                .startTimeout(PATIENCE)
+                .start()) {
+            cluster.stop(103);
+            awaitPlan(cluster, oneVoterWithout(), "Start voter 103");
+            // The leader is the harder one to remove, because it must also hand over.
+            int retired = quorum(cluster).leaderId();
+            assertThat(awaitPlan(cluster, oneVoterWithout(retired), "Start voter 103")
+                            .describe())
+                    .contains("Do not stop node " + retired)
+                    .doesNotContain("removeRaftVoter");
+
+            DurabilityResult two =
+                    run(cluster, awaitPlan(cluster, oneVoterWithout(retired, 103), "Unregister retired node 103"));
+            assertThat(voters(cluster)).containsExactly(1, 2);
+            assertThat(two.describe()).contains("Do not stop node " + retired).doesNotContain("stop each");
+
+            Matcher call = Pattern.compile("removeRaftVoter\\((\\d+), Uuid.fromString\\(\"(.+?)\"")
+                    .matcher(awaitPlan(cluster, oneVoterWithout(retired), "removeRaftVoter")
+                            .describe());
+            assertThat(call.find()).isTrue();
+            cluster.admin()
+                    .removeRaftVoter(Integer.parseInt(call.group(1)), Uuid.fromString(call.group(2)))
+                    .all()
+                    .get();
+            awaitPlan(cluster, oneVoterWithout(retired), "stop it, and plan again");
+            cluster.stop(retired);
+            run(cluster, awaitPlan(cluster, oneVoterWithout(retired), "Unregister retired node " + retired))
+                    .requireSuccess();
+
+            assertThat(voters(cluster)).containsExactly(retired == 1 ? 2 : 1);
+            cluster.admin()
+                    .createTopics(List.of(new NewTopic("orders", 1, (short) 1)))
+                    .all()
+                    .get();
+        }
+    }
+
+    private static DurabilityPolicy.Builder oneVoterWithout(Integer... retired) {
+        return policy().controllers(1).retire(Set.of(retired));
     }
 
     private static void controllersBeyondThePolicyAreNamed(TestCluster cluster) throws Exception {
@@ -143,6 +198,7 @@ class VoterReplacementIT {
         return policy().controllerEndpoint(103, new ControllerEndpoint("CONTROLLER", new Endpoint("127.0.0.1", port)));
     }
 
+    @CanIgnoreReturnValue
     private static DurabilityPlan awaitPlan(TestCluster cluster, DurabilityPolicy.Builder policy, String text) {
         DurabilityPlanner planner = DurabilityPlanner.targeting(policy.build());
         return planner.plan(ClusterWatch.using(ClusterObserver.using(cluster.admin()))

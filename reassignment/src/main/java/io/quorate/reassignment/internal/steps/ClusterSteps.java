@@ -54,8 +54,8 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
                 || step instanceof DurabilityStep.LowerMinIsr;
     }
 
-    /** Returns the poll to repeat until nothing is missing: for one step, or for several for which {@link #isMinIsr} holds. */
-    public Supplier<PollResult> pollFor(List<DurabilityStep> together) {
+    /** Returns the poll to repeat until nothing is missing: for one step, or for several for which {@link #isMinIsr} holds. {@code later} are the steps of the plan that follow the first of them. */
+    public Supplier<PollResult> pollFor(List<DurabilityStep> together, List<DurabilityStep> later) {
         DurabilityStep step = together.get(0);
         if (step instanceof DurabilityStep.AwaitBrokers brokers) {
             return () -> new PollResult(ClusterConditions.brokersOnline(brokers.nodeIds())
@@ -73,10 +73,10 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
             };
         }
         if (step instanceof DurabilityStep.AddVoter voter) {
-            return () -> addVoter(voter, Optional.empty());
+            return () -> addVoter(voter, Optional.empty(), later);
         }
         if (step instanceof ReplaceVoter replace) {
-            return () -> addVoter(replace.successor(), Optional.of(replace.replaced()));
+            return () -> addVoter(replace.successor(), Optional.of(replace.replaced()), List.of());
         }
         if (step instanceof ForgetNode gone) {
             return () -> forgetNode(gone);
@@ -90,9 +90,9 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
 
     /**
      * Adds a voter once it has caught up as an observer. If it has a new disk, the voter with the {@code replaced} directory is removed
-     * first.
+     * first. The first voter of a pair also waits for the second, which is among the {@code later} steps.
      */
-    private PollResult addVoter(DurabilityStep.AddVoter step, Optional<Uuid> replaced) {
+    private PollResult addVoter(DurabilityStep.AddVoter step, Optional<Uuid> replaced, List<DurabilityStep> later) {
         ClusterState state = gateway.observe(Set.of(Section.QUORUM), name -> false);
         Optional<MetadataQuorum> quorum = state.quorum().value();
         if (quorum.isEmpty()) {
@@ -107,21 +107,12 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         if (!voters.isEmpty() && !votesWithReplacedDirectory) {
             return new PollResult(List.of());
         }
-        // If the node is listed more than once, prefer the entry with the planned directory.
-        Optional<QuorumReplica> observer = quorum.get().observers().stream()
-                .filter(found -> found.nodeId() == step.nodeId())
-                .max(Comparator.comparing(found -> found.directoryId().equals(step.directoryId())));
-        if (observer.isEmpty()) {
-            return new PollResult(List.of(
-                    "controller " + step.nodeId() + " is not an observer of the quorum; check that it is running"));
-        }
-        if (!quorum.get().isCaughtUp(observer.get(), QuorumImpact.TOLERANCE)) {
-            return new PollResult(List.of("controller " + step.nodeId() + " has not caught up with the metadata log"));
-        }
-        if (!observer.get().directoryId().equals(step.directoryId())) {
-            throw HaltException.stalePlan(
-                    List.of("controller " + step.nodeId() + " has a different metadata log: expected directory "
-                            + step.directoryId() + ", found " + observer.get().directoryId()));
+        Optional<String> obstacle = whyNotReadyToVote(quorum.get(), step).or(() -> findPartner(quorum.get(), later)
+                .flatMap(partner -> whyNotReadyToVote(quorum.get(), partner))
+                .map(reason ->
+                        reason + "; controller " + step.nodeId() + " waits for it, because voters are added in pairs"));
+        if (obstacle.isPresent()) {
+            return new PollResult(List.of(obstacle.get()));
         }
         // The new one has caught up, so the quorum lacks a voter for a moment only.
         if (votesWithReplacedDirectory) {
@@ -142,6 +133,49 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
                     e);
         }
         return new PollResult(List.of("controller " + step.nodeId() + " is not a voter yet"));
+    }
+
+    /**
+     * Returns the voter that must follow the next one, because that one makes the number of voters even. Voters that the plan removes do
+     * not count, so the replacement of a lost voter waits for no other.
+     */
+    private static Optional<DurabilityStep.AddVoter> findPartner(MetadataQuorum quorum, List<DurabilityStep> later) {
+        Set<Integer> staying = new HashSet<>();
+        quorum.voters().forEach(voter -> staying.add(voter.nodeId()));
+        for (DurabilityStep step : later) {
+            if (step instanceof ForgetNode gone) {
+                staying.remove(gone.nodeId());
+            }
+        }
+        if (staying.size() % 2 == 0) {
+            return Optional.empty();
+        }
+        return later.stream()
+                .filter(DurabilityStep.AddVoter.class::isInstance)
+                .map(DurabilityStep.AddVoter.class::cast)
+                .filter(add -> !staying.contains(add.nodeId()))
+                .findFirst();
+    }
+
+    /** Returns why a controller cannot become a voter yet. Halts if it has another disk than the plan names. */
+    private static Optional<String> whyNotReadyToVote(MetadataQuorum quorum, DurabilityStep.AddVoter step) {
+        // If the node is listed more than once, prefer the entry with the planned directory.
+        Optional<QuorumReplica> observer = quorum.observers().stream()
+                .filter(found -> found.nodeId() == step.nodeId())
+                .max(Comparator.comparing(found -> found.directoryId().equals(step.directoryId())));
+        if (observer.isEmpty()) {
+            return Optional.of(
+                    "controller " + step.nodeId() + " is not an observer of the quorum; check that it is running");
+        }
+        if (!quorum.isCaughtUp(observer.get(), QuorumImpact.TOLERANCE)) {
+            return Optional.of("controller " + step.nodeId() + " has not caught up with the metadata log");
+        }
+        if (!observer.get().directoryId().equals(step.directoryId())) {
+            throw HaltException.stalePlan(
+                    List.of("controller " + step.nodeId() + " has a different metadata log: expected directory "
+                            + step.directoryId() + ", found " + observer.get().directoryId()));
+        }
+        return Optional.empty();
     }
 
     private PollResult forgetNode(ForgetNode gone) {
