@@ -193,7 +193,9 @@ public final class Reassignments {
                 .until(
                         "retired nodes to be seen as stopped",
                         () -> planner.plan(quorate.observe(), this::oldestRecords),
-                        plan -> plan.advice().stream().noneMatch(DurabilityAdvice.RetiredNodeRuns.class::isInstance))
+                        plan -> plan.advice().stream()
+                                .noneMatch(advice -> advice instanceof DurabilityAdvice.RetiredNodeRuns
+                                        || advice instanceof DurabilityAdvice.RetiredVoterNeeded))
                 .last();
     }
 

@@ -15,6 +15,7 @@ import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.durability.DurabilityStep.ReplicaChange;
 import io.quorate.reassignment.durability.ForgetNode;
+import io.quorate.reassignment.durability.ReplaceVoter;
 import io.quorate.reassignment.durability.internal.VoterStatus;
 import io.quorate.reassignment.execute.DurabilityResult.Outcome;
 import io.quorate.reassignment.internal.ending.Leftovers;
@@ -143,6 +144,11 @@ final class DurabilityRun {
         try {
             Optional<ClusterState> state = readBack(outcome);
             Optional<DurabilityChecklist> checklist = state.map(seen -> DurabilityChecklist.of(plan.policy(), seen));
+            if (state.filter(this::hasStoppedAtTwoVoters).isPresent()) {
+                failure = failure.map(e -> e instanceof OperationHaltedException halted
+                        ? halted.withWarning(VoterStatus.TWO_VOTERS + ". " + VoterStatus.LEAVE_TWO_VOTERS)
+                        : e);
+            }
             List<String> missed =
                     outcome == Outcome.COMPLETED ? state.map(this::missedTopics).orElse(List.of()) : List.of();
             return missed.isEmpty()
@@ -159,6 +165,15 @@ final class DurabilityRun {
                     failure.or(() -> Optional.of(OperationHaltedException.translate("reading the final state", e))),
                     took);
         }
+    }
+
+    private boolean hasStoppedAtTwoVoters(ClusterState state) {
+        return plan.steps().stream()
+                        .anyMatch(step -> step instanceof DurabilityStep.AddVoter || step instanceof ReplaceVoter)
+                && state.quorum()
+                        .value()
+                        .filter(quorum -> quorum.voters().size() == 2)
+                        .isPresent();
     }
 
     private Outcome runSteps() {

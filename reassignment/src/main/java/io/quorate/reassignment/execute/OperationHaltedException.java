@@ -11,21 +11,33 @@ import java.util.List;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
-/** An operation, such as a reassignment, stopped early. The cluster is consistent. To continue, plan again and run the new plan. */
+/** An operation, such as a reassignment, stopped early. The cluster is consistent, unless the message warns of its state. To continue, plan again and run the new plan. */
 public final class OperationHaltedException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
+
+    private static final String CONSISTENT =
+            "The cluster is consistent; fix the cause, plan again, and run the new plan.";
 
     /** A sentence for each reason. */
     private final ArrayList<String> reasons;
 
     OperationHaltedException(String what, List<String> reasons, @Nullable Throwable cause) {
         super(
-                Reasons.from(
-                        "Stopped while " + what + ". " + join(reasons)
-                                + ". The cluster is consistent; fix the cause, plan again, and run the new plan.",
-                        reasons.stream()),
+                Reasons.from("Stopped while " + what + ". " + join(reasons) + ". " + CONSISTENT, reasons.stream()),
                 cause);
         this.reasons = new ArrayList<>(reasons);
+    }
+
+    private OperationHaltedException(OperationHaltedException halted, String warning) {
+        super(String.valueOf(halted.getMessage()).replace(CONSISTENT, warning + "."), halted.getCause());
+        this.reasons = new ArrayList<>(halted.reasons);
+        this.reasons.add(warning);
+        setStackTrace(halted.getStackTrace());
+    }
+
+    /** Returns a copy that warns of the state in which the cluster is left, instead of calling it consistent. */
+    OperationHaltedException withWarning(String warning) {
+        return new OperationHaltedException(this, warning);
     }
 
     /** Joins reasons, some of which are sentences, into one sentence without its full stop. */

@@ -157,6 +157,9 @@ class VoterSafetyTest {
             }
         });
 
+        assertThat(result.failure().orElseThrow())
+                .hasMessageContainingAll("controller 3 has not caught up", "keep both running", "Start a third")
+                .hasMessageNotContaining("consistent");
         assertThat(result.checklist().orElseThrow().describe()).contains("keep both running");
     }
 
