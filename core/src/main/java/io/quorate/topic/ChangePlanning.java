@@ -35,7 +35,7 @@ final class ChangePlanning {
     private final List<TopicDrift> configDrifts = new ArrayList<>();
     private final Map<String, TopicStep.ChangeReplicationFactor> reassigned = new TreeMap<>();
     private final Set<String> assumedUncompacted = new TreeSet<>();
-    private final Set<String> assumedLed = new TreeSet<>();
+    private final Map<String, List<ConfigEdit>> plannedEdits = new TreeMap<>();
     private final Map<String, String> elrRisks = new TreeMap<>();
     private final Map<String, GrowthWarning> warnings = new TreeMap<>();
     private final Set<String> approvalTerms = new TreeSet<>();
@@ -115,9 +115,10 @@ final class ChangePlanning {
         risks.editsByTopic(configDrifts).forEach(this::addAlterConfigsStep);
         steps.addAll(reassigned.values());
         dropRepairedRules();
+        StepReview review = new StepReview(report.state(), consents, plannedEdits);
         return new TopicChanges(
                 report.state().clusterId(),
-                PlannedSteps.withTopicBasis(steps, assumedUncompacted, elrRisks, assumedLed, warnings),
+                PlannedSteps.withTopicBasis(steps, assumedUncompacted, elrRisks, review::objectionsIn, warnings),
                 leftOut);
     }
 
@@ -267,10 +268,8 @@ final class ChangePlanning {
                 edit.value().ifPresentOrElse(value -> set.put(edit.key(), value), () -> removed.add(edit.key())));
         made.forEach(edit -> ConfigEffects.eligibleLeadersRisk(report.state(), topic, edit.key())
                 .ifPresent(accepted -> elrRisks.put(topic, accepted.risk().name())));
-        if (made.stream().anyMatch(effects::mayTurnOnElections) && !isAccepted(topic, Risk.DATA_LOSS)) {
-            assumedLed.add(topic);
-        }
         if (!made.isEmpty()) {
+            plannedEdits.put(topic, made);
             steps.add(
                     new TopicStep.AlterConfigs(topic, observedTopic(topic).id(), set, removed, effects.premises(made)));
         }

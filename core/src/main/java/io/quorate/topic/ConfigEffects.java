@@ -25,7 +25,7 @@ import org.apache.kafka.common.config.ConfigResource;
 /**
  * Finds the risks of config edits of one topic. It computes the topic's effective configs before and after the edits, for each distinct set
  * of broker defaults, and lets {@link ConfigRisk#between} judge the difference. {@link DriftRisks} uses it for reports, and
- * {@link ChangePlanning} for plans.
+ * {@link ChangePlanning} and {@link StepReview} for plans.
  */
 final class ConfigEffects {
     /**
@@ -226,7 +226,7 @@ final class ConfigEffects {
     }
 
     /** Whether the edit may make a KRaft controller begin unclean elections for the topic. */
-    boolean mayTurnOnElections(ConfigEdit edit) {
+    private boolean mayTurnOnElections(ConfigEdit edit) {
         return edit.key().equals(ControllerElections.CONFIG)
                 && ControllerElections.mayTurnOn(
                         state,

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
-import io.quorate.cluster.ClusterState;
 import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.text.Reasons;
 import java.util.Map;
@@ -22,15 +21,21 @@ final class ReplicaPlanning {
         if (tooFew.isPresent()) {
             return tooFew;
         }
-        ClusterState state = report.state();
-        OptionalInt minIsr = state.minInSyncReplicas(drift.topic());
-        if (!drift.dropsReplicas()) {
-            return minIsr.isPresent() && minIsr.getAsInt() > drift.declared()
-                    ? Optional.of(
-                            tooHigh(minIsr.getAsInt(), drift.declared()) + ", or all writes with acks=all would fail")
+        return refusalByRisk(
+                drift.declared(),
+                drift.dropsReplicas(),
+                report.state().minInSyncReplicas(drift.topic()),
+                consents.contains(new TopicConsent(drift.topic(), Risk.DURABILITY)));
+    }
+
+    /** Returns why a topic with this min ISR may not get this many replicas; empty if it may. {@link StepReview} asks again before the write. */
+    static Optional<String> refusalByRisk(int replicas, boolean dropsReplicas, OptionalInt minIsr, boolean acceptsLessDurability) {
+        if (!dropsReplicas) {
+            return minIsr.isPresent() && minIsr.getAsInt() > replicas
+                    ? Optional.of(tooHigh(minIsr.getAsInt(), replicas) + ", or all writes with acks=all would fail")
                     : Optional.empty();
         }
-        if (!consents.contains(new TopicConsent(drift.topic(), Risk.DURABILITY))) {
+        if (!acceptsLessDurability) {
             return Optional.of(Reasons.typed(
                     "partitions would lose replicas; consent to DURABILITY is required for this topic",
                     ConsentRequiredException::new));
@@ -38,9 +43,9 @@ final class ReplicaPlanning {
         if (minIsr.isEmpty()) {
             return Optional.of(MIN_ISR + " of the topic is unknown");
         }
-        return minIsr.getAsInt() > highestSafeMinIsr(drift.declared())
+        return minIsr.getAsInt() > highestSafeMinIsr(replicas)
                 ? Optional.of(
-                        tooHigh(minIsr.getAsInt(), drift.declared()) + ", or the loss of one broker would stop writes")
+                        tooHigh(minIsr.getAsInt(), replicas) + ", or the loss of one broker would stop writes")
                 : Optional.empty();
     }
 

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.planning;
 
+import io.quorate.cluster.ClusterState;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.RandomAccess;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -66,19 +68,19 @@ public final class PlannedSteps<S> extends AbstractList<S> implements RandomAcce
      *
      * @param uncompacted the topics whose growth was planned on the premise that they are not compacted
      * @param elrRisks by topic, the name of the accepted risk to its eligible leader replicas (ELR)
-     * @param assumedLed the topics whose configs may turn on unclean elections, planned on the premise that every partition has a leader
+     * @param review judges the steps again before they are written
      * @param warnings by topic, the warning about adding partitions to it
      */
     public static <S> List<S> withTopicBasis(
             List<S> steps,
             Set<String> uncompacted,
             Map<String, String> elrRisks,
-            Set<String> assumedLed,
+            TopicReview review,
             Map<String, GrowthWarning> warnings) {
         return withBasis(
                 steps,
                 new TopicBasis(
-                        Set.copyOf(uncompacted), Map.copyOf(elrRisks), Set.copyOf(assumedLed), Map.copyOf(warnings)));
+                        Set.copyOf(uncompacted), Map.copyOf(elrRisks), review, Map.copyOf(warnings)));
     }
 
     /** Returns an immutable copy of some steps of a topic plan, with the basis and the approval of the whole plan. */
@@ -88,7 +90,7 @@ public final class PlannedSteps<S> extends AbstractList<S> implements RandomAcce
                         steps,
                         topicsAssumedUncompacted(plan),
                         acceptedElrRisks(plan),
-                        topicsAssumedLed(plan),
+                        topicReview(plan),
                         growthWarnings(plan)),
                 () -> approvalOf(plan));
     }
@@ -98,9 +100,9 @@ public final class PlannedSteps<S> extends AbstractList<S> implements RandomAcce
         return basisOf(steps, TopicBasis.class).map(TopicBasis::elrRisks).orElse(Map.of());
     }
 
-    /** The topics whose step would need consent to data loss if a partition had no leader; none if the list was not made by {@link #withTopicBasis}. */
-    public static Set<String> topicsAssumedLed(List<?> steps) {
-        return basisOf(steps, TopicBasis.class).map(TopicBasis::assumedLed).orElse(Set.of());
+    /** The planner's rules for these steps; they object to nothing if the list was not made by {@link #withTopicBasis}. */
+    public static TopicReview topicReview(List<?> steps) {
+        return basisOf(steps, TopicBasis.class).map(TopicBasis::review).orElse(TopicReview.NONE);
     }
 
     /** The warning for each topic that grows; none if the list was not made by {@link #withTopicBasis}. */
@@ -123,10 +125,19 @@ public final class PlannedSteps<S> extends AbstractList<S> implements RandomAcce
         return steps.size();
     }
 
+    /** Judges the steps of a topic plan again, by the planner's rules. */
+    @FunctionalInterface
+    public interface TopicReview {
+        TopicReview NONE = now -> step -> Optional.empty();
+
+        /** Returns a function that says why a step of the plan is stale in this state, which must have the step's topic. */
+        Function<Object, Optional<String>> objectionsIn(ClusterState now);
+    }
+
     private record TopicBasis(
             Set<String> uncompacted,
             Map<String, String> elrRisks,
-            Set<String> assumedLed,
+            TopicReview review,
             Map<String, GrowthWarning> warnings) {}
 
     /** The basis of the drifts in a topic report: for each topic that may grow, the warning about the groups that read it. */

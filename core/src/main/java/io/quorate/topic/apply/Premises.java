@@ -8,26 +8,28 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.topic.ConfigRisk;
-import io.quorate.topic.Risk;
 import io.quorate.topic.TopicStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * Checks whether the premises of planned steps still hold. The premises are the topic configs and broker defaults by which the risk of a
- * step was judged. {@link TopicChangeRun} asks before it writes a step, and before it repeats the write.
+ * Checks whether the premises of planned steps still hold. The premises are the topic configs, broker defaults and replicas by which the risk
+ * of a step was judged. {@link TopicChangeRun} asks before it writes a step, and before it repeats the write.
  */
 final class Premises {
     private static final Pattern OR = Pattern.compile(" or ");
 
     private final ClusterState now;
     private final InheritedConfigs inherited;
+    private final Function<Object, Optional<String>> plannerObjections;
 
-    Premises(ClusterState now) {
+    Premises(List<TopicStep> plan, ClusterState now) {
+        this.plannerObjections = PlannedSteps.topicReview(plan).objectionsIn(now);
         this.now = now;
         this.inherited = new InheritedConfigs(now);
     }
@@ -92,13 +94,9 @@ final class Premises {
         return changes.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", changes) + "; plan again");
     }
 
-    /** For a step that may turn on unclean elections, returns why it is refused: a partition has lost its leader since it was planned. */
-    static Optional<String> electionObjection(List<TopicStep> plan, Topic topic) {
-        return Optional.of(topic)
-                .filter(observed -> PlannedSteps.topicsAssumedLed(plan).contains(observed.name()))
-                .map(ConfigRisk::ofElectionByController)
-                .filter(risk -> risk.risk() == Risk.DATA_LOSS)
-                .map(risk -> risk.reason() + "; to accept that, plan again with consent to " + risk.risk());
+    /** Returns why the planner's rules object to the step, given the present replicas, ISRs and leaders of its topic. */
+    Optional<String> describeGrownRisk(TopicStep step) {
+        return plannerObjections.apply(step);
     }
 
     private static boolean isAmong(String key, String value, List<String> values) {

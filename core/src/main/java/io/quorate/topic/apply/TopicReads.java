@@ -303,12 +303,13 @@ final class TopicReads {
         Set<String> keys = new HashSet<>();
         Set<String> withConfigs = new HashSet<>();
         for (TopicStep step : steps) {
-            // The configs that matter to the step. Adding partitions is worse for a compacted topic.
+            // The configs that matter to the step. Adding partitions is worse for a compacted topic,
+            // and a replication factor must fit the min ISR.
             Set<String> own = step instanceof TopicStep.Create creation
                     ? creation.configs().keySet()
                     : step instanceof TopicStep.AlterConfigs alteration
                             ? alteration.before().keySet()
-                            : step instanceof TopicStep.GrowPartitions ? Set.of("cleanup.policy") : Set.of();
+                            : step instanceof TopicStep.GrowPartitions ? Set.of("cleanup.policy") : Set.of(ReplicaChoice.MIN_ISR);
             keys.addAll(own);
             if (!own.isEmpty() || !declaredOnly) {
                 withConfigs.add(step.topic());
@@ -324,14 +325,20 @@ final class TopicReads {
                 .observe();
     }
 
-    ClusterState state(Set<String> names) {
-        ClusterState state = observer(names, false).withoutListing().build().observe();
-        List<Topic> unsettled = topicsWithOutOfSyncReplicas(state);
+    /** Adds the reassignments of these topics if they may have any, because a partition that is being moved lists old and new replicas. */
+    ClusterState withReassignments(ClusterState state, Set<String> topics) {
+        List<Topic> unsettled = topicsWithOutOfSyncReplicas(state).stream()
+                .filter(topic -> topics.contains(topic.name()))
+                .toList();
         return unsettled.isEmpty()
                 ? state
                 : state.toBuilder()
                         .reassignments(calls().replicas().observeReassignments(unsettled))
                         .build();
+    }
+
+    ClusterState state(Set<String> names) {
+        return withReassignments(observer(names, false).withoutListing().build().observe(), names);
     }
 
     Predicate<String> configsOf(TopicPolicies policies) {
