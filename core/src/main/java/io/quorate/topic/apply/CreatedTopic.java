@@ -8,6 +8,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.text.Text;
 import io.quorate.topic.ConfigRisk;
+import io.quorate.topic.TopicStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,36 @@ record CreatedTopic(List<String> differences, List<String> unverified) {
                             .orElse("its configs"));
         }
         return new CreatedTopic(List.copyOf(differences), List.copyOf(unverified));
+    }
+
+    /**
+     * Describes how a topic that another client created first differs from the plan; empty if it serves as well. Unlike {@link #compare},
+     * this accepts an inherited value, because it does not matter who created the topic. What cannot be read is no difference.
+     */
+    static Optional<String> describeMismatchWithPlan(TopicStep.Create step, ClusterState state) {
+        Topic found = state.topic(step.topic()).orElseThrow();
+        int factor = found.replicaGap().isPresent() ? step.replicationFactor() : found.replicationFactor(0);
+        ConfigSet configs = state.topicConfigs().orElse(Map.of()).get(step.topic());
+        Map<String, String> expectedValues = new TreeMap<>();
+        Map<String, String> foundValues = new TreeMap<>();
+        if (configs != null) {
+            step.configs().forEach((key, wanted) -> {
+                ConfigValue value = configs.values().get(key);
+                if (value == null || !(value.isHidden() || ConfigRisk.isSame(key, wanted, value.value()))) {
+                    expectedValues.put(key, wanted);
+                    foundValues.put(key, value == null ? "" : value.value());
+                }
+            });
+        }
+        String expected = describeSettings(
+                step.partitions(), step.replicationFactor() > 0 ? step.replicationFactor() : factor, expectedValues);
+        String actual = describeSettings(found.partitionCount(), factor, foundValues);
+        return actual.equals(expected) ? Optional.empty() : Optional.of("expected " + expected + ", found " + actual);
+    }
+
+    private static String describeSettings(int partitions, int replicationFactor, Map<String, String> differingConfigs) {
+        return "partitions=" + partitions + " replicationFactor=" + replicationFactor
+                + (differingConfigs.isEmpty() ? "" : " configs=" + differingConfigs);
     }
 
     private static Optional<String> replicaDifference(NewTopic wanted, int partition, List<Integer> found) {
