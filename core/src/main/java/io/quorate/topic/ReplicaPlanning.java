@@ -29,7 +29,8 @@ final class ReplicaPlanning {
     }
 
     /** Returns why a topic with this min ISR may not get this many replicas; empty if it may. {@link StepReview} asks again before the write. */
-    static Optional<String> refusalByRisk(int replicas, boolean dropsReplicas, OptionalInt minIsr, boolean acceptsLessDurability) {
+    static Optional<String> refusalByRisk(
+            int replicas, boolean dropsReplicas, OptionalInt minIsr, boolean acceptsLessDurability) {
         if (!dropsReplicas) {
             return minIsr.isPresent() && minIsr.getAsInt() > replicas
                     ? Optional.of(tooHigh(minIsr.getAsInt(), replicas) + ", or all writes with acks=all would fail")
@@ -44,8 +45,7 @@ final class ReplicaPlanning {
             return Optional.of(MIN_ISR + " of the topic is unknown");
         }
         return minIsr.getAsInt() > highestSafeMinIsr(replicas)
-                ? Optional.of(
-                        tooHigh(minIsr.getAsInt(), replicas) + ", or the loss of one broker would stop writes")
+                ? Optional.of(tooHigh(minIsr.getAsInt(), replicas) + ", or the loss of one broker would stop writes")
                 : Optional.empty();
     }
 

@@ -78,9 +78,7 @@ public final class PlannedSteps<S> extends AbstractList<S> implements RandomAcce
             TopicReview review,
             Map<String, GrowthWarning> warnings) {
         return withBasis(
-                steps,
-                new TopicBasis(
-                        Set.copyOf(uncompacted), Map.copyOf(elrRisks), review, Map.copyOf(warnings)));
+                steps, new TopicBasis(Set.copyOf(uncompacted), Map.copyOf(elrRisks), review, Map.copyOf(warnings)));
     }
 
     /** Returns an immutable copy of some steps of a topic plan, with the basis and the approval of the whole plan. */

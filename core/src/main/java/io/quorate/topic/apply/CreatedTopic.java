@@ -84,7 +84,8 @@ record CreatedTopic(List<String> differences, List<String> unverified) {
         return actual.equals(expected) ? Optional.empty() : Optional.of("expected " + expected + ", found " + actual);
     }
 
-    private static String describeSettings(int partitions, int replicationFactor, Map<String, String> differingConfigs) {
+    private static String describeSettings(
+            int partitions, int replicationFactor, Map<String, String> differingConfigs) {
         return "partitions=" + partitions + " replicationFactor=" + replicationFactor
                 + (differingConfigs.isEmpty() ? "" : " configs=" + differingConfigs);
     }

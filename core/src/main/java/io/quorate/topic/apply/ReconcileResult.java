@@ -123,7 +123,8 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
         all.addAll(next.results);
         var warnings = new HashMap<>(PlannedSteps.growthWarnings(changes.steps()));
         warnings.putAll(PlannedSteps.growthWarnings(next.changes.steps()));
-        List<TopicStep> both = PlannedSteps.withTopicBasis(steps, Set.of(), Map.of(), PlannedSteps.TopicReview.NONE, warnings);
+        List<TopicStep> both =
+                PlannedSteps.withTopicBasis(steps, Set.of(), Map.of(), PlannedSteps.TopicReview.NONE, warnings);
         return new ReconcileResult(
                 before, new TopicChanges(changes.clusterId(), both, next.changes.leftOut()), all, next.after);
     }

@@ -309,7 +309,9 @@ final class TopicReads {
                     ? creation.configs().keySet()
                     : step instanceof TopicStep.AlterConfigs alteration
                             ? alteration.before().keySet()
-                            : step instanceof TopicStep.GrowPartitions ? Set.of("cleanup.policy") : Set.of(ReplicaChoice.MIN_ISR);
+                            : step instanceof TopicStep.GrowPartitions
+                                    ? Set.of("cleanup.policy")
+                                    : Set.of(ReplicaChoice.MIN_ISR);
             keys.addAll(own);
             if (!own.isEmpty() || !declaredOnly) {
                 withConfigs.add(step.topic());

@@ -10,6 +10,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.topic.TopicStep;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,24 @@ class CreatedTopicTest {
         assertThat(CreatedTopic.compare(orders(1, 2).configs(Map.of("retention.ms", "1000")), denied))
                 .isEqualTo(new CreatedTopic(
                         List.of(), List.of("could not read configs of topic orders: DENIED (no ACL)")));
+    }
+
+    @Test
+    void aRivalsTopicIsJudgedByTheEffectOfTheValuesThatCanBeRead() {
+        ClusterState denied = STATE.toBuilder()
+                .topicConfigs(Observed.unavailable(new Gap("configs of topic orders", Gap.Kind.DENIED, "no ACL")))
+                .build();
+        var same = new TopicStep.Create("orders", 1, 2, Map.of("retention.ms", "01000", "cleanup.policy", "delete"));
+        var shorter = new TopicStep.Create("orders", 1, 2, Map.of("retention.ms", "5"));
+
+        assertThat(CreatedTopic.describeMismatchWithPlan(same, STATE)).isEmpty();
+        assertThat(CreatedTopic.describeMismatchWithPlan(same, denied)).isEmpty();
+        assertThat(CreatedTopic.describeMismatchWithPlan(shorter, STATE))
+                .get()
+                .asString()
+                .containsSubsequence("retention.ms=5", "found", "retention.ms=1000");
+        assertThat(CreatedTopic.describeMismatchWithPlan(new TopicStep.Create("orders", 2, 2, Map.of()), denied))
+                .contains("expected partitions=2 replicationFactor=2, found partitions=1 replicationFactor=2");
     }
 
     private static NewTopic orders(int partitions, int replicationFactor) {

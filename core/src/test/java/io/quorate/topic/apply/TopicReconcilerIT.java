@@ -20,6 +20,8 @@ import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
 import io.quorate.topic.TopicReport;
 import io.quorate.topic.TopicRules;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,16 +32,19 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.CreatePartitionsResult;
+import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.ForwardingAdmin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TopicExistsException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -234,6 +239,39 @@ class TopicReconcilerIT {
                 .hasSize(3)
                 .allMatch(line -> line.startsWith("REFUSED_STALE"));
         assertThat(operations.configs("stale.a").value("segment.ms")).contains("700000");
+    }
+
+    @Test
+    void aRivalsTopicThatIsDeletedDuringTheRunIsNotCreatedAgain() {
+        TopicChanges planned = reconciler.plan(
+                policies(TopicPolicy.named("rival.deleted").partitions(1).replicationFactor(1)), Mode.CREATE_MISSING);
+        live.topic("rival.deleted", List.of(List.of(1)), Map.of());
+        AtomicInteger creations = new AtomicInteger();
+        Admin deleting = (Admin) Proxy.newProxyInstance(
+                Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (proxy, method, arguments) -> {
+                    Object result = method.invoke(live.admin(), arguments);
+                    if (result instanceof CreateTopicsResult creation && creations.incrementAndGet() == 1) {
+                        assertThat(creation.all())
+                                .failsWithin(Live.CALL.multipliedBy(4))
+                                .withThrowableThat()
+                                .withCauseInstanceOf(TopicExistsException.class);
+                        Live.get(live.admin()
+                                .deleteTopics(List.of("rival.deleted"))
+                                .all());
+                        live.awaitEverywhere(state ->
+                                state.topic("rival.deleted").isPresent() ? List.of("it is still there") : List.of());
+                    }
+                    return result;
+                });
+
+        String outcome = TopicReconciler.builder(deleting)
+                .usableWithin(Duration.ofSeconds(1))
+                .build()
+                .applyPlan(planned)
+                .describe();
+
+        assertThat(creations).hasValue(1);
+        assertThat(outcome).contains("NOT_USABLE_YET", "may have been deleted");
     }
 
     @Test
