@@ -15,6 +15,7 @@ import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicChanges;
+import io.quorate.topic.TopicConsent;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
 import java.util.List;
@@ -58,11 +59,22 @@ class UnseenSettingsIT {
             assertThat(early.notes()).anyMatch(note -> note.contains("the controller decides"));
             TopicChanges earlySteps = quorate.topics().plan(pinned("offline", UNCLEAN, "true"), Mode.RECONCILE);
             assertThat(earlySteps.steps()).hasSize(1);
+            live.topic("tidied", List.of(List.of(2, 3)), Map.of("flush.ms", "60000"));
+            TopicChanges tidying = quorate.topics()
+                    .plan(
+                            TopicPolicies.builder()
+                                    .topic(TopicPolicy.named("tidied").exact().build())
+                                    .build(),
+                            Mode.RECONCILE,
+                            new TopicConsent("tidied", Risk.UNKNOWN_OWNER));
+            assertThat(tidying.steps()).hasSize(1);
             cluster.stop(3);
             live.await(Live.offline(3));
 
             assertThat(configs.apply(early).describe()).contains("stale");
             assertThat(quorate.topics().applyPlan(earlySteps).describe()).startsWith("REFUSED_STALE");
+            quorate.topics().applyPlan(tidying).throwIfFailed();
+            assertThat(isSetOnTopic(live, "tidied", "flush.ms")).isFalse();
             assertThat(configs.plan(everywhere).risks()).contains(Risk.DATA_LOSS);
             saved.forEach((key, value) -> {
                 assertThat(configs.apply(configs.plan(update("offline", key, value)))

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -28,8 +29,12 @@ final class Premises {
     private final InheritedConfigs inherited;
     private final Function<Object, Optional<String>> plannerObjections;
 
+    /** False for a plan that was built from a copy of the steps. */
+    private final boolean hasPlannerRules;
+
     Premises(List<TopicStep> plan, ClusterState now) {
         this.plannerObjections = PlannedSteps.topicReview(plan).objectionsIn(now);
+        this.hasPlannerRules = !PlannedSteps.topicReview(plan).equals(PlannedSteps.TopicReview.NONE);
         this.now = now;
         this.inherited = new InheritedConfigs(now);
     }
@@ -71,7 +76,7 @@ final class Premises {
                 String present = inherited
                         .describeValueWithoutOverride(topic, key)
                         .orElse("unknown (reading it needs DESCRIBE_CONFIGS on the cluster)");
-                if (!present.equals(plannedDefaults)) {
+                if (!present.equals(plannedDefaults) && !differsOnlyByStoppedBrokers(topic, key, plannedDefaults)) {
                     changes.add("expected default " + key + "=" + plannedDefaults + ", found " + present);
                 }
             } else if (plannedDefaults != null) {
@@ -92,6 +97,19 @@ final class Premises {
             }
         });
         return changes.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", changes) + "; plan again");
+    }
+
+    /**
+     * Whether a broker of the topic has stopped, and every broker that was read has a planned default. The planner's rules then judge what
+     * the unread default may risk.
+     */
+    private boolean differsOnlyByStoppedBrokers(Topic topic, String key, String plannedDefaults) {
+        Set<String> readDefaults = inherited.brokersByDefaultValue(key).keySet();
+        List<String> planned = List.of(OR.split(plannedDefaults, -1));
+        return hasPlannerRules
+                && !now.onlineBrokers().containsAll(InheritedConfigs.replicaBrokers(topic, Set.of()))
+                && !readDefaults.isEmpty()
+                && readDefaults.stream().allMatch(value -> isAmong(key, value, planned));
     }
 
     /** Returns why the planner's rules object to the step, given the present replicas, ISRs and leaders of its topic. */
