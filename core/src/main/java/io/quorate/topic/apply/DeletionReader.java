@@ -159,11 +159,13 @@ final class DeletionReader {
                 .filter(cut -> cut.deleted() > 0)
                 .map(Cut::partition)
                 .toList();
-        List<Long> highestTimestamps = new ArrayList<>();
-        gaps.addAll(leaders.listOffsets(
-                        OffsetQuery.HIGHEST_TIMESTAMP, nonEmptyPartitions, ListOffsetsResultInfo::timestamp)
-                .forEachValueCollectingGaps(
-                        partition -> "last write to " + partition, (partition, time) -> highestTimestamps.add(time)));
+        Map<TopicPartition, Long> highestTimestamps = new TreeMap<>(ByPartition.ORDER);
+        gaps.addAll(
+                leaders.listOffsets(OffsetQuery.HIGHEST_TIMESTAMP, nonEmptyPartitions, ListOffsetsResultInfo::timestamp)
+                        .forEachValueCollectingGaps(partition -> "last write to " + partition, highestTimestamps::put));
+        // Kafka reports -1 where it finds no timestamp. That suggests a hidden record only below min ISR; elsewhere
+        // the records may have no timestamps, or be in remote storage.
+        highestTimestamps.entrySet().removeIf(highest -> highest.getValue() < 0 && !mayBeBelowMinIsr(highest.getKey()));
         Observed<Map<String, ConsumerGroup>> groups = topics.isEmpty() ? Observed.present(Map.of()) : readGroups();
         Observed<List<AffectedGroup>> affected = DeletionRules.affected(cuts, groups);
         gaps.addAll(affected.gaps());
@@ -180,17 +182,35 @@ final class DeletionReader {
                 .filter(id -> !activeGroupIds.contains(id) && !idsWithUnreadRecords.contains(id))
                 .map(id -> "group " + id + " has committed offsets in it, and may be running or run later")
                 .toList();
+        List<String> notes = new ArrayList<>(notesOnOtherGroups);
+        highestTimestamps.forEach((partition, time) -> {
+            if (time == DeletionLogMarks.HIDDEN) {
+                notes.add(partition + " lacks in-sync replicas, and does not show its newest record: a producer may"
+                        + " have written records that are not counted here");
+            }
+        });
         return new TopicDeletionPlan(
                 topic,
-                plan(cuts, Observed.of(groupsWithUnreadRecords, gaps)).withNotes(notesOnOtherGroups),
+                plan(cuts, Observed.of(groupsWithUnreadRecords, gaps))
+                        .withNotes(List.copyOf(notes))
+                        .withMarks(new DeletionLogMarks(Map.of(), highestTimestamps)),
                 activeGroupIds,
+                readers.groupsReading(topic),
                 readers.deletionWarnings(topic),
                 // The time of the last write. Kafka reports -1 where there is no timestamp.
-                highestTimestamps.stream()
+                highestTimestamps.values().stream()
                         .filter(time -> time >= 0)
                         .max(Long::compare)
                         .map(Instant::ofEpochMilli),
                 now);
+    }
+
+    private boolean mayBeBelowMinIsr(TopicPartition partition) {
+        Topic topic = state.topic(partition.topic()).orElseThrow();
+        return topic.inSyncCount(partition.partition())
+                < Math.min(
+                        state.minInSyncReplicas(topic.name()).orElse(Integer.MAX_VALUE),
+                        topic.targetReplicationFactor(partition.partition()));
     }
 
     private void addProblem(Gap gap) {
@@ -205,16 +225,23 @@ final class DeletionReader {
             Map<TopicPartition, Long> deleteBefore, Map<TopicPartition, Long> lastStableOffsets) {
         Map<TopicPartition, Long> starts = readOffsetsOrAddProblems(OffsetQuery.START, deleteBefore.keySet());
         List<Cut> cuts = new ArrayList<>();
-        readOffsetsOrAddProblems(OffsetQuery.END, starts.keySet()).forEach((partition, end) -> {
+        Map<TopicPartition, ListOffsetsResultInfo> ends = new TreeMap<>(ByPartition.ORDER);
+        leaders.listOffsets(OffsetQuery.END, starts.keySet(), answer -> answer)
+                .forEachValueCollectingGaps(partition -> OffsetQuery.END.subjectPrefix() + partition, ends::put)
+                .forEach(this::addProblem);
+        Map<TopicPartition, Integer> leaderEpochs = new HashMap<>();
+        ends.forEach((partition, end) -> {
+            end.leaderEpoch().ifPresent(epoch -> leaderEpochs.put(partition, epoch));
             Cut cut = new Cut(
                     partition,
                     Objects.requireNonNull(deleteBefore.get(partition)),
                     Objects.requireNonNull(starts.get(partition)),
-                    end);
+                    end.offset());
             DeletionRules.objection(cut, Objects.requireNonNull(lastStableOffsets.get(partition)))
                     .ifPresentOrElse(problems::add, () -> cuts.add(cut));
         });
-        return plan(cuts, DeletionRules.affected(cuts, cuts.isEmpty() ? Observed.present(Map.of()) : readGroups()));
+        return plan(cuts, DeletionRules.affected(cuts, cuts.isEmpty() ? Observed.present(Map.of()) : readGroups()))
+                .withMarks(new DeletionLogMarks(leaderEpochs, Map.of()));
     }
 
     private Observed<Map<String, ConsumerGroup>> readGroups() {

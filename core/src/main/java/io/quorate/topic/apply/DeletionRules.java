@@ -185,7 +185,7 @@ final class DeletionRules {
                         cut -> Math.max(0, cut.before() - planned.getOrDefault(cut.partition(), cut.logStart()))));
     }
 
-    private static List<Object> key(AffectedGroup group) {
+    static List<Object> key(AffectedGroup group) {
         return List.of(group.groupId(), group.partition());
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.group.GroupChanges;
 import io.quorate.group.ResetPlan;
@@ -9,6 +10,7 @@ import io.quorate.group.ResetResult;
 import io.quorate.group.ResetTarget;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.WriteOutcome;
@@ -24,8 +26,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -40,6 +45,11 @@ final class DeletionRun {
     private final RecordDeletionPlan plan;
     private final List<String> lines = new ArrayList<>();
     private final List<String> reasons = new ArrayList<>();
+    /** The groups and partitions whose commits are moved. */
+    private final List<AffectedGroup> moves = new ArrayList<>();
+    /** Why the request was not repeated, for each partition that is no longer the planned one. */
+    private final Map<TopicPartition, String> notRepeated = new HashMap<>();
+
     private boolean failed;
 
     DeletionRun(AdminCalls calls, RecordDeletionPlan plan) {
@@ -58,7 +68,11 @@ final class DeletionRun {
                         RefusalCause.decisiveReasons(problems)));
     }
 
-    OperationResult run() {
+    OperationResult run(RecordDeletionPlan approved) {
+        if (plan.movesGroups()) {
+            moves.addAll(movesOf(plan));
+            moves.addAll(findOverlookedMoves(approved));
+        }
         // Plan the resets once before the deletion, so that nothing is deleted if a group cannot be moved.
         List<String> obstacles = planGroupResets(plan.offsets()).stream()
                 .flatMap(move -> move.problems().stream())
@@ -82,13 +96,77 @@ final class DeletionRun {
                 lines.isEmpty() ? "No records to delete." : Reasons.from(String.join("\n", lines), reasons.stream()));
     }
 
+    private static List<AffectedGroup> movesOf(RecordDeletionPlan plan) {
+        return plan.groups().orElse(List.of()).stream()
+                .filter(AffectedGroup::needsMove)
+                .toList();
+    }
+
+    /**
+     * Returns the approved moves that the new plan lacks, unless the group's commits show that they are no longer needed. The new plan
+     * also lacks a group that could not be listed, for example because its coordinator is offline.
+     */
+    private List<AffectedGroup> findOverlookedMoves(RecordDeletionPlan approved) {
+        Set<List<Object>> known = movesOf(plan).stream().map(DeletionRules::key).collect(Collectors.toSet());
+        List<AffectedGroup> missing = movesOf(approved).stream()
+                .filter(move -> !known.contains(DeletionRules.key(move)))
+                .toList();
+        if (missing.isEmpty()) {
+            return missing;
+        }
+        Map<TopicPartition, Long> offsets = plan.offsets();
+        Map<String, Map<TopicPartition, OffsetAndMetadata>> commits = calls.groups()
+                .fetchOffsets(
+                        missing.stream().map(AffectedGroup::groupId).distinct().toList())
+                .observed(groupId -> "group " + groupId)
+                .orElse(Map.of());
+        return missing.stream()
+                .filter(move -> {
+                    Map<TopicPartition, OffsetAndMetadata> ofGroup = commits.get(move.groupId());
+                    if (ofGroup == null) {
+                        return true;
+                    }
+                    OffsetAndMetadata commit = ofGroup.get(move.partition());
+                    return commit != null && commit.offset() < offsets.getOrDefault(move.partition(), 0L);
+                })
+                .toList();
+    }
+
+    /**
+     * Decides whether the request may be repeated. It names the topic, not its id, and a whole timeout may have passed since the plan was
+     * checked, so the topic id and the records before the cut are checked again.
+     */
+    private Function<TopicPartition, Recheck> recheckBeforeRepeating(List<TopicPartition> partitions) {
+        ClusterState state = new TopicLookup(calls)
+                .readByName(partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet()));
+        List<TopicPartition> ofPlannedTopics = new ArrayList<>();
+        for (TopicPartition partition : partitions) {
+            state.topic(partition.topic()).ifPresent(topic -> {
+                if (topic.id().equals(plan.topicIds().get(topic.name()))) {
+                    ofPlannedTopics.add(partition);
+                } else {
+                    notRepeated.put(partition, "topic " + topic.name() + " was recreated during the call; plan again");
+                }
+            });
+        }
+        LeaderCalls leaders = calls.leaders(List.of());
+        Map<TopicPartition, Integer> epochs = leaders.listOffsets(
+                        OffsetQuery.END, ofPlannedTopics, end -> end.leaderEpoch()
+                                .orElse(-1))
+                .observed(TopicPartition::toString)
+                .orElse(Map.of());
+        notRepeated.putAll(DeletionEpochSearch.using(leaders).objections(plan, epochs));
+        return partition -> epochs.containsKey(partition) && !notRepeated.containsKey(partition)
+                ? Recheck.NOT_APPLIED
+                : Recheck.UNKNOWN;
+    }
+
     /**
      * Deletes the records, and adds a result line for each partition. Returns the new log start offsets where the deletion is confirmed.
      */
     private Map<TopicPartition, Long> deleteRecords() {
         // Only Kafka's response shows that the followers have deleted the records too; otherwise a new leader brings
-        // them back. Repeating the request is harmless, so it is sent even if the leader's log already starts at the
-        // offset.
+        // them back. So the request is repeated even if the leader's log already starts at the offset.
         Map<TopicPartition, Long> offsets = plan.offsets();
         Map<TopicPartition, KafkaException> failures = AdminCalls.writeAndRecheck(
                 offsets.keySet(),
@@ -96,8 +174,7 @@ final class DeletionRun {
                         .deleteRecords(some.stream()
                                 .collect(
                                         Collectors.toMap(one -> one, one -> Objects.requireNonNull(offsets.get(one))))),
-                // After an unknown outcome, repeat the request without reading the log first.
-                some -> partition -> Recheck.NOT_APPLIED);
+                this::recheckBeforeRepeating);
         Observed<Map<TopicPartition, Long>> starts = readLogStarts(plan.cuts());
         failures.values().forEach(error -> reasons.add(AdminErrors.reason(error)));
         starts.gaps().forEach(gap -> reasons.add(gap.cause()));
@@ -109,6 +186,10 @@ final class DeletionRun {
             if (start >= cut.before() && error == null) {
                 reached.put(cut.partition(), start);
                 lines.add(cut.partition() + " starts at " + start + ": deleted " + Text.count(cut.deleted(), "offset"));
+            } else if (error != null && notRepeated.containsKey(cut.partition())) {
+                failed = true;
+                lines.add(cut.partition() + ": records before " + cut.before() + " may or may not be deleted, and the"
+                        + " request was not repeated: " + notRepeated.get(cut.partition()));
             } else if (start >= cut.before() && error != null && AdminErrors.isTransient(error)) {
                 failed = true;
                 lines.add(cut.partition() + " starts at " + start
@@ -136,9 +217,9 @@ final class DeletionRun {
 
     private List<ResetPlan> planGroupResets(Map<TopicPartition, Long> starts) {
         Map<String, Map<TopicPartition, Long>> targets = new TreeMap<>();
-        for (AffectedGroup group : plan.groups().orElse(List.of())) {
+        for (AffectedGroup group : moves) {
             Long start = starts.get(group.partition());
-            if (plan.movesGroups() && group.needsMove() && start != null) {
+            if (start != null) {
                 targets.computeIfAbsent(group.groupId(), any -> new HashMap<>()).put(group.partition(), start);
             }
         }

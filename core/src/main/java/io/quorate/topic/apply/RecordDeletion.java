@@ -182,8 +182,11 @@ public final class RecordDeletion {
 
     /**
      * Applies a plan. Nothing is deleted if the plan has problems, a consent is missing, the cluster id or a topic id has changed since
-     * planning, or a group would lose more unread records than the plan says. Once these checks pass, each partition succeeds or fails
-     * independently.
+     * planning, a group would lose more unread records than the plan says, or a group that the plan moves cannot be moved. Once these checks
+     * pass, each partition succeeds or fails independently.
+     *
+     * <p>Nothing is deleted either if an unclean election has truncated a log, and newer records have taken the planned offsets. They are
+     * found by lookups by time, so they are missed if none has a higher timestamp than the records that survived.
      *
      * @param plan the plan
      * @param consents your acceptance of {@link Risk#DATA_LOSS} for each topic that loses records
@@ -201,11 +204,17 @@ public final class RecordDeletion {
             return DeletionRun.refused(problems);
         }
         RecordDeletionPlan now = plan(plan.offsets());
-        List<String> changes = DeletionRules.reasonsOutdated(plan, now).stream()
+        List<String> outdated = new ArrayList<>(DeletionRules.reasonsOutdated(plan, now));
+        if (outdated.isEmpty()) {
+            outdated.addAll(DeletionEpochSearch.using(calls.leaders(List.of()))
+                    .objections(plan, now.marks().leaderEpochs())
+                    .values());
+        }
+        List<String> changes = outdated.stream()
                 .map(change -> Reasons.typed(change, OutdatedPlanException::new))
                 .toList();
         return changes.isEmpty()
-                ? new DeletionRun(calls, plan.movesGroups() ? now.movingGroups() : now).run()
+                ? new DeletionRun(calls, plan.movesGroups() ? now.movingGroups() : now).run(plan)
                 : DeletionRun.refused(changes);
     }
 }

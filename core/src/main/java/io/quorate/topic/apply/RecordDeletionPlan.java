@@ -40,6 +40,7 @@ public final class RecordDeletionPlan implements Plan {
     private final List<String> problems;
     private final boolean movesGroups;
     private final List<String> notes;
+    private final DeletionLogMarks marks;
 
     /**
      * The offset range to delete from one partition. The range can contain fewer records than offsets, because compaction and transactions
@@ -84,9 +85,11 @@ public final class RecordDeletionPlan implements Plan {
         this.problems = List.copyOf(problems);
         this.movesGroups = movesGroups;
         this.notes = List.of();
+        this.marks = DeletionLogMarks.NONE;
     }
 
-    private RecordDeletionPlan(RecordDeletionPlan plan, boolean movesGroups, List<String> notes) {
+    private RecordDeletionPlan(
+            RecordDeletionPlan plan, boolean movesGroups, List<String> notes, DeletionLogMarks marks) {
         this.clusterId = plan.clusterId;
         this.topicIds = plan.topicIds;
         this.cuts = plan.cuts;
@@ -94,6 +97,7 @@ public final class RecordDeletionPlan implements Plan {
         this.problems = plan.problems;
         this.movesGroups = movesGroups;
         this.notes = notes;
+        this.marks = marks;
     }
 
     List<String> notes() {
@@ -101,7 +105,15 @@ public final class RecordDeletionPlan implements Plan {
     }
 
     RecordDeletionPlan withNotes(List<String> caveats) {
-        return new RecordDeletionPlan(this, movesGroups, caveats);
+        return new RecordDeletionPlan(this, movesGroups, caveats, marks);
+    }
+
+    DeletionLogMarks marks() {
+        return marks;
+    }
+
+    RecordDeletionPlan withMarks(DeletionLogMarks logMarks) {
+        return new RecordDeletionPlan(this, movesGroups, notes, logMarks);
     }
 
     /** {@return the offset range to delete from each partition, in order} */
@@ -137,7 +149,7 @@ public final class RecordDeletionPlan implements Plan {
      * returned plan cannot be applied while there are members in any group whose offsets must be moved.
      */
     public RecordDeletionPlan movingGroups() {
-        return new RecordDeletionPlan(this, true, notes);
+        return new RecordDeletionPlan(this, true, notes, marks);
     }
 
     /** {@return whether the plan moves the committed offsets of affected groups to the new log start offset} */
@@ -211,8 +223,9 @@ public final class RecordDeletionPlan implements Plan {
      * {@code problems}, {@code cuts}, {@code groups}, {@code gaps} and {@code movesGroups}. Later releases may add fields.
      *
      * <p>Each cut (a partition's offset range to delete) has {@code topic}, {@code partition}, {@code before}, {@code logStart},
-     * {@code logEnd} and {@code deleted}. Each group has {@code groupId}, {@code topic}, {@code partition}, {@code unread} and
-     * {@code needsMove}. A group with a committed offset also has {@code commit}. Each gap describes something that could not be read, and
+     * {@code logEnd} and {@code deleted}, and {@code leaderEpoch} if the broker reports it. Each group has {@code groupId}, {@code topic},
+     * {@code partition}, {@code unread} and {@code needsMove}.
+     * A group with a committed offset also has {@code commit}. Each gap describes something that could not be read, and
      * has {@code subject}, {@code kind} and {@code cause}.
      */
     @Override
@@ -293,7 +306,8 @@ public final class RecordDeletionPlan implements Plan {
                         Observed.of(List.copyOf(groups), gaps),
                         List.of(),
                         movesGroups)
-                .withNotes(List.copyOf(json.get("notes").list(JsonTree::text)));
+                .withNotes(List.copyOf(json.get("notes").list(JsonTree::text)))
+                .withMarks(DeletionLogMarks.read(json));
     }
 
     JsonObject json(Plan plan) {
@@ -306,11 +320,13 @@ public final class RecordDeletionPlan implements Plan {
                 .put(
                         "cuts",
                         cuts.stream()
-                                .map(cut -> json(cut.partition())
-                                        .put("before", cut.before())
-                                        .put("logStart", cut.logStart())
-                                        .put("logEnd", cut.logEnd())
-                                        .put("deleted", cut.deleted()))
+                                .map(cut -> marks.addTo(
+                                        json(cut.partition())
+                                                .put("before", cut.before())
+                                                .put("logStart", cut.logStart())
+                                                .put("logEnd", cut.logEnd())
+                                                .put("deleted", cut.deleted()),
+                                        cut.partition()))
                                 .toList())
                 .put(
                         "groups",

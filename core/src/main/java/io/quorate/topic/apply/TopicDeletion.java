@@ -82,11 +82,14 @@ public final class TopicDeletion {
      *
      * <p>The deletion is also refused if any of the following has happened since planning:
      * <ul>
-     *   <li>A group has started to read the topic.
+     *   <li>A group has started to read the topic, even if it has no members and only commits offsets.
      *   <li>A group's lag has grown by more than the number of new records, for example because its offsets were reset.
      *   <li>Records were written to the topic. However, new records do not block the deletion if the topic's newest record was less than a
      *       minute old at planning time, because the plan has then already warned that a producer may be running.
      * </ul>
+     *
+     * <p>Below min ISR, new records may not move the high watermark. They are then noticed only in a partition that showed its highest
+     * timestamp at planning time, and only if they have a higher one.
      *
      * @param plan the plan
      * @param consents the risks that you accept, which must include {@code DATA_LOSS} for the topic even if the topic is empty

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -34,6 +35,9 @@ public final class TopicDeletionPlan implements Plan {
     private final String topic;
     private final RecordDeletionPlan records;
     private final List<String> activeGroups;
+    /** All groups with commits or members in the topic. Empty for a ticket of a release that did not store them. */
+    private final Optional<List<String>> readers;
+
     private final List<String> streamsWarnings;
     private final Optional<Instant> lastWrite;
     private final Optional<Duration> idle;
@@ -42,12 +46,14 @@ public final class TopicDeletionPlan implements Plan {
             String topic,
             RecordDeletionPlan records,
             List<String> active,
+            List<String> readers,
             List<String> streamsWarnings,
             Optional<Instant> lastWrite,
             Instant now) {
         this.topic = topic;
         this.records = records;
         this.activeGroups = active;
+        this.readers = Optional.of(readers);
         this.streamsWarnings = streamsWarnings;
         this.lastWrite = lastWrite;
         this.idle = lastWrite.map(time -> time.isAfter(now) ? Duration.ZERO : Duration.between(time, now));
@@ -57,11 +63,22 @@ public final class TopicDeletionPlan implements Plan {
         this.topic = json.get("topic").text();
         this.records = RecordDeletionPlan.read(json, false);
         this.activeGroups = List.copyOf(json.get("activeGroups").list(JsonTree::text));
+        this.readers = storedReaders(json);
         this.streamsWarnings = json.get("streamsWarnings")
                 .mapIfPresent(all -> List.copyOf(all.list(JsonTree::text)))
                 .orElse(List.of());
         this.lastWrite = json.get("lastWrite").mapIfPresent(time -> time.parse(Instant::parse, "a timestamp"));
         this.idle = json.get("idle").mapIfPresent(time -> time.parse(Duration::parse, "a duration"));
+    }
+
+    private static Optional<List<String>> storedReaders(StoredPlanJson json) {
+        return json.get("readers").mapIfPresent(all -> List.copyOf(all.list(JsonTree::text)));
+    }
+
+    /** Returns the readers of this plan that an earlier plan did not know; none if that plan did not store its readers. */
+    private Stream<String> readersMissingFrom(Optional<List<String>> earlierReaders) {
+        return earlierReaders.map(Set::copyOf).stream()
+                .flatMap(known -> readers.orElse(List.of()).stream().filter(group -> !known.contains(group)));
     }
 
     /** {@return the name of the topic} */
@@ -111,12 +128,14 @@ public final class TopicDeletionPlan implements Plan {
      */
     List<String> outdatedBy(TopicDeletionPlan now) {
         List<String> problems = new ArrayList<>(DeletionRules.reasonsOutdated(records, now.records));
-        now.activeGroups.stream()
-                .filter(group -> !activeGroups.contains(group))
+        Stream.concat(
+                        now.activeGroups.stream().filter(group -> !activeGroups.contains(group)),
+                        now.readersMissingFrom(readers))
+                .distinct()
                 .forEach(group -> problems.add("group " + group + " has started to read it; plan again"));
-        if (!isBeingWritten()
-                && DeletionRules.offsetsWrittenSince(records, now.records).values().stream()
-                        .anyMatch(count -> count > 0)) {
+        boolean hasGrown = DeletionRules.offsetsWrittenSince(records, now.records).values().stream()
+                .anyMatch(count -> count > 0);
+        if (!isBeingWritten() && (hasGrown || records.marks().hasWritesUntil(now.records.marks()))) {
             problems.add("records were written after the plan was made; stop the producers, and plan again");
         }
         return problems;
@@ -154,8 +173,9 @@ public final class TopicDeletionPlan implements Plan {
 
     /**
      * {@return the plan as a JSON object} It has all fields of a {@link RecordDeletionPlan} except {@code movesGroups}. It also has
-     * {@code topic}, {@code activeGroups} and {@code lastWrite}. If the plan has warnings about Kafka Streams applications, the field
-     * {@code streamsWarnings} lists the warnings.
+     * {@code topic}, {@code activeGroups}, {@code readers} (all groups with commits or members in the topic) and {@code lastWrite}. If the
+     * plan has warnings about Kafka Streams applications, the field {@code streamsWarnings} lists the warnings. A cut has no
+     * {@code leaderEpoch}, but may have {@code highestTimestamp}, in milliseconds since the epoch, or -1 if the partition hides it.
      */
     @Override
     public String toJson() {
@@ -164,6 +184,7 @@ public final class TopicDeletionPlan implements Plan {
                         .put("idle", idle)
                         .put("topic", topic)
                         .put("activeGroups", activeGroups)
+                        .put("readers", readers)
                         .put("streamsWarnings", Optional.of(streamsWarnings).filter(all -> !all.isEmpty()))
                         .put("lastWrite", lastWrite.map(Instant::toString)));
     }
@@ -175,17 +196,22 @@ public final class TopicDeletionPlan implements Plan {
 
     @Override
     public List<Finding> findings() {
-        List<String> readers = Stream.concat(
+        List<String> warnings = Stream.concat(
                         activeGroups.stream().map(group -> "group " + group + " is active and reads it"),
                         streamsWarnings.stream())
                 .toList();
-        return Stream.concat(records.findings().stream(), Finding.of(List.of(), readers).stream())
+        return Stream.concat(records.findings().stream(), Finding.of(List.of(), warnings).stream())
                 .toList();
     }
 
     @Override
     public void requireSameAs(String approvedJson) {
         PlanChangedException.throwIfAny(approval().differences(facts(), approvedJson));
+        // These readers are not terms of the approval, because that would void the tickets that do not list them.
+        PlanChangedException.throwIfAny(
+                readersMissingFrom(StoredPlanJson.read(approvedJson, TopicDeletionPlan::storedReaders))
+                        .map(group -> "risk to group " + group + ": not in the approved plan")
+                        .toList());
     }
 
     private Approval approval() {

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.Observed;
+import io.quorate.internal.planning.StoredPlanJson;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +13,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DeletionTicketTest {
     @Test
@@ -32,6 +36,38 @@ class DeletionTicketTest {
                 .hasMessageContaining("risk to group billing");
     }
 
+    @Test
+    void aNewReaderWithoutMembersVoidsATicketThatListsItsReaders() {
+        String ticket = idle(10, "audit").toJson();
+
+        assertThat(restore(ticket).outdatedBy(idle(10))).isEmpty();
+        assertThat(restore(ticket).outdatedBy(idle(10, "audit"))).isEmpty();
+        assertThat(restore(ticket).outdatedBy(idle(10, "audit", "job")))
+                .containsExactly("group job has started to read it; plan again");
+        assertThatThrownBy(() -> idle(10, "job").requireSameAs(ticket)).hasMessageContaining("risk to group job");
+        assertThat(restore(ticket.replace("\"readers\"", "\"other\"")).outdatedBy(idle(10, "job")))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10,10,false", "10,9,false", "-1,-1,false", "10,11,true", "10,-1,true"})
+    void theHighestTimestampRevealsAWriteThatMovesNoOffset(long planned, long now, boolean written) {
+        assertThat(restore(idle(planned).toJson()).outdatedBy(idle(now))).hasSize(written ? 1 : 0);
+    }
+
+    private static TopicDeletionPlan restore(String ticket) {
+        return StoredPlanJson.read(ticket, TopicDeletionPlan::new);
+    }
+
+    private static TopicDeletionPlan idle(long highestTimestamp, String... readers) {
+        var orders = new TopicPartition("orders", 0);
+        RecordDeletionPlan records = Deletions.ofRecords(
+                        List.of(new RecordDeletionPlan.Cut(orders, 5, 0, 5)), List.of())
+                .withMarks(new DeletionLogMarks(Map.of(), Map.of(orders, highestTimestamp)));
+        return new TopicDeletionPlan(
+                "orders", records, List.of(), List.of(readers), List.of(), Optional.empty(), Instant.EPOCH);
+    }
+
     private static RecordDeletionPlan affecting(RecordDeletionPlan.AffectedGroup... groups) {
         return new RecordDeletionPlan(
                 "cluster", Map.of(), List.of(), Observed.present(List.of(groups)), List.of(), false);
@@ -39,6 +75,6 @@ class DeletionTicketTest {
 
     private static TopicDeletionPlan readBy(String... groups) {
         return new TopicDeletionPlan(
-                "orders", affecting(), List.of(groups), List.of(), Optional.empty(), Instant.EPOCH);
+                "orders", affecting(), List.of(groups), List.of(groups), List.of(), Optional.empty(), Instant.EPOCH);
     }
 }

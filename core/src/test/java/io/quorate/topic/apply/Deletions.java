@@ -19,6 +19,12 @@ public final class Deletions {
 
     public static TopicDeletionPlan ofTopic(List<AffectedGroup> groups) {
         return new TopicDeletionPlan(
-                "orders", ofRecords(List.of(), groups), List.of(), List.of(), Optional.empty(), Instant.EPOCH);
+                "orders",
+                ofRecords(List.of(), groups),
+                List.of(),
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Instant.EPOCH);
     }
 }

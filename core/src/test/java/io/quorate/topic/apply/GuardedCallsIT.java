@@ -23,6 +23,7 @@ import io.quorate.topic.TopicConsent;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
 import io.quorate.topic.yaml.ClusterPolicyFile;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -30,12 +31,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DeleteRecordsResult;
+import org.apache.kafka.clients.admin.DeletedRecords;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.internals.KafkaFutureImpl;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
@@ -129,6 +137,68 @@ class GuardedCallsIT {
         assertThat(empty.lastWrite()).isEmpty();
         assertFails(deletion.apply(empty), "DATA_LOSS");
         deletion.apply(empty, consent("idle")).requireSuccess();
+    }
+
+    @Test
+    void aGroupThatHasCaughtUpOrIsGoneDoesNotBlockThePlanThatMovesIt() {
+        create("trimmed", Map.of());
+        write("trimmed", 6, now);
+        List.of("caught-up", "gone", "slow").forEach(group -> commit(group, "trimmed", 1));
+        TopicPartition partition = new TopicPartition("trimmed", 0);
+        var plan = quorate.recordDeletion().plan(Map.of(partition, 4L)).movingGroups();
+        commit("caught-up", "trimmed", 5);
+        Live.get(cluster.admin().deleteConsumerGroups(List.of("gone")).all());
+
+        quorate.recordDeletion().apply(plan, consent("trimmed")).requireSuccess();
+
+        assertThat(List.of("caught-up", "gone", "slow"))
+                .map(group ->
+                        Live.get(cluster.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
+                                .values()
+                                .stream()
+                                .map(OffsetAndMetadata::offset)
+                                .toList())
+                .containsExactly(List.of(5L), List.of(), List.of(4L));
+    }
+
+    @Test
+    void aDeletionWhoseReplyIsLostIsRepeatedOnlyOnThePlannedTopic() {
+        create("repeated", Map.of());
+        write("repeated", 2, now);
+        purgeLosingFirstReply("repeated", () -> {}).requireSuccess();
+
+        OperationResult result = purgeLosingFirstReply("repeated", () -> {
+            Live.get(cluster.admin().deleteTopics(List.of("repeated")).all());
+            Live.until(this::topics, names -> !names.contains("repeated"));
+            create("repeated", Map.of());
+            write("repeated", 5, now);
+        });
+
+        assertFails(result, "recreated during the call");
+        TopicPartition partition = new TopicPartition("repeated", 0);
+        assertThat(Live.get(cluster.admin()
+                                .listOffsets(Map.of(partition, OffsetSpec.earliest()))
+                                .partitionResult(partition))
+                        .offset())
+                .isZero();
+    }
+
+    private OperationResult purgeLosingFirstReply(String topic, Runnable meanwhile) {
+        AtomicBoolean first = new AtomicBoolean(true);
+        Admin lossy = (Admin) Proxy.newProxyInstance(
+                Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (proxy, method, arguments) -> {
+                    Object result = method.invoke(cluster.admin(), arguments);
+                    if (!(result instanceof DeleteRecordsResult sent) || !first.getAndSet(false)) {
+                        return result;
+                    }
+                    Live.get(sent.all());
+                    meanwhile.run();
+                    var lost = new KafkaFutureImpl<DeletedRecords>();
+                    lost.completeExceptionally(new TimeoutException("no reply"));
+                    return new DeleteRecordsResult(Map.of(new TopicPartition(topic, 0), lost));
+                });
+        RecordDeletion records = Quorate.using(lossy).recordDeletion();
+        return records.apply(records.planPurge(topic), consent(topic));
     }
 
     @Test
