@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
+import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ConfigValue;
+import io.quorate.internal.config.OfflineTopics;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.gap.GapSubjects;
@@ -59,6 +61,7 @@ public final class ConfigPlan implements Plan {
         private final Optional<ConfigValue> after;
         private final Map<Risk, String> risks;
         private final List<String> warnings;
+        private final Optional<List<String>> offlineTopics;
 
         Effect(
                 String subject,
@@ -66,6 +69,18 @@ public final class ConfigPlan implements Plan {
                 Optional<ConfigValue> before,
                 Optional<ConfigValue> after,
                 List<ConfigRisk> judged) {
+            this(subject, key, before, after, judged, Optional.empty());
+        }
+
+        /** Only the effect on eligible leader replicas has offline topics, because it alone stands for many topics. */
+        Effect(
+                String subject,
+                String key,
+                Optional<ConfigValue> before,
+                Optional<ConfigValue> after,
+                List<ConfigRisk> judged,
+                Optional<List<String>> offlineTopics) {
+            this.offlineTopics = offlineTopics;
             this.subject = subject;
             this.key = key;
             this.before = before;
@@ -173,6 +188,18 @@ public final class ConfigPlan implements Plan {
         return basis;
     }
 
+    /** The offline topics whose eligible leader replicas the plan would clear. */
+    List<String> offlineTopics() {
+        return effects.stream()
+                .flatMap(effect -> effect.offlineTopics.orElse(List.of()).stream())
+                .toList();
+    }
+
+    /** Describes the {@link #offlineTopics} that an earlier plan did not list; empty if there are none. */
+    Optional<String> describeOfflineTopicsBeyond(List<String> planned) {
+        return OfflineTopics.describeAdded("writing " + ElrImpact.CONFIG, planned, offlineTopics());
+    }
+
     ConfigPlan refusing(List<String> more) {
         return new ConfigPlan(
                 basis, effects, Stream.concat(more.stream(), refusals.stream()).toList(), notes);
@@ -211,7 +238,8 @@ public final class ConfigPlan implements Plan {
      * {@code refusals}, {@code notes} and {@code effects}. The field {@code keys} lists the configs that would be written. Each effect has
      * {@code subject}, {@code key}, {@code before}, {@code after} and {@code risks}. An effect's {@code risks} field maps each risk to its
      * reason. The fields {@code before} and {@code after} each contain a {@code value} and a {@code source}. They are omitted if the value
-     * is absent or unknown. Later releases may add fields. A plan cannot be restored from this JSON.
+     * is absent or unknown. The effect on eligible leader replicas also has {@code offlineTopics}, the affected topics that have a
+     * partition without a leader. Later releases may add fields. A plan cannot be restored from this JSON.
      *
      * @return one JSON object
      */
@@ -263,6 +291,7 @@ public final class ConfigPlan implements Plan {
         Plan.super.requireSameAs(approvedJson);
         // Read the approved risks from the effects, because the tickets of every release contain those.
         Map<String, Set<String>> shown = new HashMap<>();
+        List<String> added = new ArrayList<>();
         var unused = StoredPlanJson.read(
                 approvedJson,
                 stored -> stored.list("effects", String.class, effect -> {
@@ -274,9 +303,13 @@ public final class ConfigPlan implements Plan {
                                         .fields(JsonTree::text)
                                         .keySet());
                     }
+                    JsonTree offline = effect.get(OfflineTopics.FIELD);
+                    if (offline.isPresent()) {
+                        describeOfflineTopicsBeyond(offline.list(JsonTree::text))
+                                .ifPresent(added::add);
+                    }
                     return key;
                 }));
-        List<String> added = new ArrayList<>();
         for (Effect effect : effects) {
             String scope = effect.key() + " of " + effect.subject();
             // A topic that was created since may share a risk that was approved for the others.
@@ -299,7 +332,8 @@ public final class ConfigPlan implements Plan {
                 .put("key", effect.key())
                 .put("before", effect.before().map(ConfigPlan::json))
                 .put("after", effect.after().map(ConfigPlan::json))
-                .put("risks", risks);
+                .put("risks", risks)
+                .put(OfflineTopics.FIELD, effect.offlineTopics);
     }
 
     private static JsonObject json(ConfigValue value) {

@@ -14,6 +14,7 @@ import io.quorate.internal.bugs.ThreadCounts;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.ControllerElections;
 import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.internal.config.OfflineTopics;
 import io.quorate.internal.planning.Rejections;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.topic.InternalTopics;
@@ -106,7 +107,8 @@ final class ConfigPlanner {
                         basis.redactedWrites()
                                 .getOrDefault(ElrImpact.CONFIG, Optional.empty())
                                 .or(() -> valueAfterRemoval(ElrImpact.CONFIG)),
-                        List.of(risk))));
+                        List.of(risk),
+                        Optional.of(OfflineTopics.losingEligibleLeaders(seen.state(), resource)))));
         Set<String> warnings = new LinkedHashSet<>();
         if (Resources.isBrokers(resource)) {
             seen.brokers().forEach(this::addBrokerEffects);

@@ -129,6 +129,7 @@ final class ConfigRun {
                     .filter(effect -> !riskKeys(effect).allMatch(shown::contains)
                             || resultsInUnplannedValue(effect, outcomes.getOrDefault(subjectAndKey(effect), Set.of())))
                     .toList()));
+            fresh.describeOfflineTopicsBeyond(plan.offlineTopics()).ifPresent(stale::add);
         }
         if (!stale.isEmpty()) {
             return Optional.of(Reasons.typed(
