@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
@@ -107,6 +108,26 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
             }
         }
         return Map.copyOf(reasons);
+    }
+
+    /**
+     * Finds the ALLOW ACLs of this plan that have no effect, because a DENY that was created since planning entirely overrides them. A
+     * narrower DENY is taken as a deliberate exception. Finds nothing in a plan that you constructed from a list without the hidden data.
+     *
+     * @param now the current access state
+     * @return a violation for each such ALLOW
+     */
+    public List<AccessDrift> cancelledGrants(AccessState now) {
+        List<AclBinding> acls = now.access().acls().orElse(List.of());
+        Set<AclBinding> expected = AccessPlanBasis.of(steps, acls).target();
+        AclIndex unexpected = new AclIndex(AclGuard.after(acls, steps).stream()
+                .filter(acl -> !expected.contains(acl))
+                .toList());
+        return steps.stream()
+                .flatMap(step -> step instanceof AccessStep.CreateAcl create
+                        ? AclEdits.driftIfCancelledByDeny(create.acl(), unexpected).stream()
+                        : Stream.empty())
+                .toList();
     }
 
     /**

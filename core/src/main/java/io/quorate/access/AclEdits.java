@@ -119,7 +119,7 @@ final class AclEdits {
     }
 
     /** Returns a drift if an existing DENY cancels the whole ALLOW. A narrower DENY is taken as a deliberate exception. */
-    private static Optional<AccessDrift> driftIfCancelledByDeny(AclBinding acl, AclIndex staying) {
+    static Optional<AccessDrift> driftIfCancelledByDeny(AclBinding acl, AclIndex staying) {
         return staying.covering(acl.entry().principal(), acl.pattern())
                 .filter(other -> AclRules.allows(acl)
                         && !AclRules.allows(other)

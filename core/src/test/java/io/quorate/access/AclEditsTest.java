@@ -162,4 +162,25 @@ class AclEditsTest {
                 new ResourcePattern(type, name, PatternType.LITERAL),
                 new AccessControlEntry("User:shop", "*", operation, AclPermissionType.DENY));
     }
+
+    @Test
+    void aGrantIsCancelledOnlyByANewDenialOfTheWholeRight() {
+        AclBinding whole = deny("User:*", READ, "*");
+        AccessChanges grant = plan(Seen.acls(List.of()), List.of(READS), List.of());
+
+        assertThat(grant.cancelledGrants(Seen.acls(List.of(DENIAL, deny("User:other", READ, "*")))))
+                .isEmpty();
+        assertThat(grant.cancelledGrants(Seen.acls(List.of(whole))))
+                .singleElement()
+                .satisfies(drift -> assertThat(drift.describe()).contains("has no effect"));
+
+        AccessState denied = Seen.acls(List.of(whole));
+        assertThat(plan(denied, List.of(READS), List.of()).cancelledGrants(denied))
+                .as("the plan itself reports a DENY that it has seen")
+                .isEmpty();
+        assertThat(plan(denied, List.of(READS), List.of(whole), new AccessConsent("User:*", Risk.UNKNOWN_OWNER))
+                        .cancelledGrants(denied))
+                .as("the plan removes the DENY")
+                .isEmpty();
+    }
 }

@@ -52,7 +52,8 @@ import org.apache.kafka.common.acl.AclBindingFilter;
  * <p>Every method that calls the cluster throws {@link io.quorate.error.OperationInterruptedException} if the thread is interrupted.
  * Methods that plan or apply ACLs throw {@link io.quorate.observe.ClusterObservationException} if no broker responds. Thread-safe.
  *
- * <p>If an existing DENY entirely overrides a new ALLOW, the ALLOW is still created, but the result is a failure.
+ * <p>If an existing DENY entirely overrides a new ALLOW, the ALLOW is still created, but the result is a failure. That includes a DENY
+ * that was created after the plan.
  *
  * <p>A password must not be empty or end with a line break. You can set a password even if no listener has its SCRAM mechanism enabled.
  * Passwords never appear in results or logs.

@@ -3,6 +3,7 @@ package io.quorate.access.apply;
 
 import io.quorate.access.AccessChanges;
 import io.quorate.access.AccessConsent;
+import io.quorate.access.AccessDrift;
 import io.quorate.access.AccessPolicy;
 import io.quorate.access.AccessReport;
 import io.quorate.access.AccessState;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -228,14 +230,19 @@ public final class AccessReconciler {
      */
     @Deprecated
     public List<AccessStepResult> apply(AccessChanges changes) {
-        return apply(
-                changes,
-                unseen -> LOG.warn("Changed access, but brokers did not report it within {}: {}", SEEN_WITHIN, unseen));
+        return run(changes, AccessReconciler::warnOfUnseen).steps();
     }
 
-    private List<AccessStepResult> apply(AccessChanges changes, Consumer<List<String>> ifUnseen) {
+    private static void warnOfUnseen(List<String> unseen) {
+        LOG.warn("Changed access, but brokers did not report it within {}: {}", SEEN_WITHIN, unseen);
+    }
+
+    /** The result of each step, and the grants that a DENY has cancelled since planning. */
+    private record Applied(List<AccessStepResult> steps, List<AccessDrift> cancelledGrants) {}
+
+    private Applied run(AccessChanges changes, Consumer<List<String>> ifUnseen) {
         if (changes.steps().isEmpty()) {
-            return List.of();
+            return new Applied(List.of(), List.of());
         }
         AccessState now = observe();
         requireCluster(changes, now.clusterId());
@@ -249,7 +256,7 @@ public final class AccessReconciler {
                         .map(AccessStepResult::step)
                         .toList(),
                 ifUnseen);
-        return results;
+        return new Applied(results, changes.cancelledGrants(now));
     }
 
     private static void requireCluster(AccessChanges changes, String clusterId) {
@@ -263,11 +270,12 @@ public final class AccessReconciler {
      * Applies changes that were planned earlier, and waits at most 10 s until brokers report them.
      *
      * @param changes the plan
-     * @return a result that is successful if every step was applied and the plan fixes every policy violation
+     * @return a result that is successful if every step was applied, the plan fixes every policy violation, and no DENY that was created
+     *     since planning entirely overrides one of its ALLOW ACLs
      * @throws IllegalArgumentException if the changes were planned for another cluster
      */
     public OperationResult applyPlan(AccessChanges changes) {
-        return summary(changes, apply(changes));
+        return summary(changes, run(changes, AccessReconciler::warnOfUnseen), List.of());
     }
 
     /** As {@link #applyPlan}, and no success unless brokers report every change. */
@@ -277,18 +285,21 @@ public final class AccessReconciler {
                     changes, observeCluster(EnumSet.noneOf(Section.class)).clusterId());
         }
         List<OperationResult> doubts = new ArrayList<>();
-        List<OperationResult> results = new ArrayList<>(apply(
+        Applied applied = run(
                 changes,
                 unseen -> doubts.add(new WriteOutcome(
                         false,
-                        "Not confirmed within " + SEEN_WITHIN.toSeconds() + " s: " + String.join("; ", unseen)))));
-        results.addAll(doubts);
-        return summary(changes, results);
+                        "Not confirmed within " + SEEN_WITHIN.toSeconds() + " s: " + String.join("; ", unseen))));
+        return summary(changes, applied, doubts);
     }
 
-    private static OperationResult summary(AccessChanges changes, List<? extends OperationResult> ofSteps) {
-        List<OperationResult> results = new ArrayList<>(ofSteps);
-        changes.leftOut()
+    private static OperationResult summary(AccessChanges changes, Applied applied, List<OperationResult> doubts) {
+        List<OperationResult> results = new ArrayList<>(applied.steps());
+        results.addAll(doubts);
+        Stream.concat(
+                        changes.leftOut().stream(),
+                        applied.cancelledGrants().stream()
+                                .map(drift -> new AccessChanges.LeftOut(drift, drift.remedy())))
                 .forEach(left -> results.add(OperationResult.ofFailures(List.of(new Gap(
                         left.drift().subject(),
                         Gap.Kind.NOT_ASKED,
