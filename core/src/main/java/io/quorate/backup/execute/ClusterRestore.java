@@ -2,7 +2,6 @@
 package io.quorate.backup.execute;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.quorate.availability.ElrImpact;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.observe.RestoreObserver;
 import io.quorate.backup.plan.RestoreItem;
@@ -11,6 +10,7 @@ import io.quorate.backup.plan.RestorePlan;
 import io.quorate.backup.plan.RestorePlanner;
 import io.quorate.backup.plan.RestoreSection;
 import io.quorate.backup.plan.RestoreStep;
+import io.quorate.backup.plan.RestoreTarget;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.admin.AdminCalls;
@@ -22,7 +22,6 @@ import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.records.Records;
 import io.quorate.time.Time;
-import io.quorate.topic.ConfigRisk;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -30,7 +29,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +59,8 @@ import org.jspecify.annotations.Nullable;
  * principal, the other topics are still restored, but broker config changes that could harm a hidden topic are refused.
  *
  * <p>The plan warns of each saved offset that cannot be used in the target cluster, for example because its partition does not exist there.
- * The plan also lists the partitions in which a group had no committed offset. For a share group, the backup contains only the start offset
+ * The plan also lists the partitions in which a group had no committed offset, and warns of those that were added since the backup.
+ * For a share group, the backup contains only the start offset
  * of each share-partition, not the acknowledgements of individual records. Records that the group had acknowledged beyond that offset may
  * therefore be delivered again.
  */
@@ -120,7 +119,9 @@ public final class ClusterRestore {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; completed writes are not rolled back
      */
     public RestoreResult apply(RestorePlan plan) {
-        RestorePlan now = plan(plan.backup(), plan.options());
+        RestoreTarget target = observer.observe(plan.backup(), plan.options());
+        RestorePlan now = RestorePlanner.plan(plan.backup(), target, plan.options());
+        ConfigWriteGuard guard = new ConfigWriteGuard(now, target);
         List<String> outdated = plan.outdatedBy(now);
         if (!outdated.isEmpty()) {
             return new RestoreResult(plan, results(plan, Map.of()), outdated);
@@ -145,8 +146,8 @@ public final class ClusterRestore {
                 List<RestoreStep> steps =
                         todo.stream().filter(step -> step.section() == section).toList();
                 Map<RestoreStep, Gap> failed = section == RestoreSection.ACLS
-                        ? new AclOrder(now.writes(), some -> write(plan, some)).write(steps)
-                        : write(plan, steps);
+                        ? new AclOrder(now.writes(), some -> write(plan, guard, some)).write(steps)
+                        : write(plan, guard, steps);
                 for (RestoreStep step : steps) {
                     Gap gap = failed.get(step);
                     results.put(
@@ -157,42 +158,21 @@ public final class ClusterRestore {
         return new RestoreResult(plan, results(plan, results), List.of());
     }
 
-    private Map<RestoreStep, Gap> write(RestorePlan plan, List<RestoreStep> steps) {
-        Map<RestoreStep, Gap> failed = elrLosses(steps, plan.options());
+    private Map<RestoreStep, Gap> write(RestorePlan plan, ConfigWriteGuard guard, List<RestoreStep> steps) {
+        Map<RestoreStep, Gap> failed = guard.findObjections(steps, this::observeTopicsAndFeatures);
         List<RestoreStep> harmless =
                 steps.stream().filter(step -> !failed.containsKey(step)).toList();
         failed.putAll(writeAndCollectFailures(harmless, WriteMode.APPLY, unsure -> recheck(plan)));
         return failed;
     }
 
-    /**
-     * A broker may have failed since planning, so the impact on eligible leader replicas is checked just before the write.
-     */
-    private Map<RestoreStep, Gap> elrLosses(List<RestoreStep> steps, RestoreOptions options) {
-        Map<RestoreStep, Gap> losses = new HashMap<>();
-        List<RestoreStep.SetConfigs> sets = steps.stream()
-                .filter(RestoreStep.SetConfigs.class::isInstance)
-                .map(RestoreStep.SetConfigs.class::cast)
-                .filter(step -> step.values().containsKey(ElrImpact.CONFIG))
-                .toList();
-        if (!sets.isEmpty()) {
-            ClusterObserver.Builder topics = ClusterObserver.builder(calls.admin())
-                    .callTimeout(calls.callTimeout())
-                    .sections(EnumSet.of(Section.TOPICS, Section.FEATURES));
-            ClusterState now = (assumeVisible ? topics.assumeAllTopicsVisible() : topics)
-                    .build()
-                    .observe();
-            sets.forEach(step -> ConfigRisk.ofEligibleLeaders(
-                            now,
-                            step.scope().resource(step.name()),
-                            step.values().keySet())
-                    .filter(risk -> !options.acceptedRisks(
-                                    new RestoreItem.OfConfigs(step.scope(), step.name(), Optional.of(ElrImpact.CONFIG)))
-                            .contains(risk.risk()))
-                    .ifPresent(risk -> losses.put(
-                            step, new Gap(step.subject(), Gap.Kind.FAILED, risk.reason() + "; plan again"))));
-        }
-        return losses;
+    private ClusterState observeTopicsAndFeatures() {
+        ClusterObserver.Builder topics = ClusterObserver.builder(calls.admin())
+                .callTimeout(calls.callTimeout())
+                .sections(EnumSet.of(Section.TOPICS, Section.FEATURES));
+        return (assumeVisible ? topics.assumeAllTopicsVisible() : topics)
+                .build()
+                .observe();
     }
 
     /**

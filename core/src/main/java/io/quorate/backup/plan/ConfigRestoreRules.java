@@ -10,6 +10,7 @@ import io.quorate.internal.bugs.LogDefaultNotes;
 import io.quorate.internal.bugs.MinIsrReplay;
 import io.quorate.internal.bugs.RetentionPins;
 import io.quorate.internal.text.Reasons;
+import io.quorate.internal.text.Text;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ final class ConfigRestoreRules {
     private final Map<RestoreItem, List<ConfigRisk>> refused = new HashMap<>();
     private final Map<RestoreItem, List<Risk>> judged = new HashMap<>();
     private final Map<RestoreItem, List<String>> warnings = new HashMap<>();
+    private final Map<RestoreItem, List<String>> offlineTopics = new HashMap<>();
 
     ConfigRestoreRules(ClusterBackup backup, RestoreTarget target, RestoreOptions options) {
         this.options = options;
@@ -67,6 +69,7 @@ final class ConfigRestoreRules {
         } while (refused.size() > refusedBefore);
         judged.keySet().removeAll(refused.keySet());
         judged.forEach(steps::addAcceptedRisks);
+        offlineTopics.forEach(steps::putOfflineTopics);
         planAllScopes(steps);
         warnOfBrokerConfigs(steps);
     }
@@ -93,10 +96,12 @@ final class ConfigRestoreRules {
      */
     private void judge(ConfigScope scope, String name, String key, String value) {
         List<ConfigRisk> risks = new ArrayList<>();
-        if (scope == ConfigScope.TOPIC || scope == ConfigScope.BROKER) {
-            risks.addAll(new RestoreEffects(target, writes).risks(scope, name, key, value));
-        }
         RestoreItem item = item(scope, name, Optional.of(key));
+        if (scope == ConfigScope.TOPIC || scope == ConfigScope.BROKER) {
+            RestoreEffects effects = new RestoreEffects(target, writes);
+            risks.addAll(effects.risks(scope, name, key, value));
+            effects.offlineTopics(scope, name, key, risks).ifPresent(topics -> offlineTopics.put(item, topics));
+        }
         warnings.put(
                 item, risks.stream().flatMap(risk -> risk.warning().stream()).toList());
         risks.removeIf(risk -> risk.risk() == Risk.SAFE);
@@ -245,6 +250,13 @@ final class ConfigRestoreRules {
                     }
                     set.put(key, value);
                     warnings.getOrDefault(item, List.of()).forEach(warning -> steps.warn(item, warning));
+                    List<String> offline = offlineTopics.getOrDefault(item, List.of());
+                    if (!offline.isEmpty()) {
+                        steps.warn(
+                                item,
+                                "it may lose records of " + Text.named("topic", offline)
+                                        + ", where a partition is offline");
+                    }
                     if (now != null) {
                         before.put(key, now);
                     }

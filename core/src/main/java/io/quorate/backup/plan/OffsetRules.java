@@ -16,14 +16,12 @@ import io.quorate.internal.gap.UnknownGroups;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.topic.Risk;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +59,7 @@ final class OffsetRules {
         if (saved.isEmpty()) {
             return;
         }
+        UncommittedPartitions uncommitted = new UncommittedPartitions(backup, target);
         Observed<Map<String, GroupBackup>> all = target.cluster().groups();
         steps.observedOrRefuse(SECTION, all).ifPresent(seen -> {
             saved.get().forEach((id, group) -> {
@@ -80,7 +79,7 @@ final class OffsetRules {
                     steps.savedOrReportGaps(SECTION, GapSubjects.withoutMarkerChecks(group.offsets()))
                             .ifPresent(offsets -> {
                                 planGroup(id, isShare(group), offsets, Optional.ofNullable(there), steps);
-                                keepPartitionsWithoutCommit(id, group, Optional.ofNullable(there), steps);
+                                uncommitted.report(id, group, Optional.ofNullable(there), steps);
                             });
                 }
             });
@@ -180,17 +179,6 @@ final class OffsetRules {
                 ? ". Members that have run since the topic was deleted may keep their old position and skip that many"
                         + " new records: first stop them, and reset the group to earliest in this topic (GroupChanges)"
                 : "";
-    }
-
-    private void keepPartitionsWithoutCommit(String id, GroupBackup saved, Optional<GroupBackup> there, Steps steps) {
-        List<TopicPartition> none =
-                new ArrayList<>(saved.withoutCommit(backup.topics().orElse(Map.of())));
-        there.ifPresent(seen -> none.removeAll(seen.offsets().orElse(Map.of()).keySet()));
-        if (!none.isEmpty()) {
-            steps.keep(Phrases.group(id) + " without a committed offset in "
-                    + none.stream().map(TopicPartition::toString).collect(Collectors.joining(", "))
-                    + ", as in the backup: auto.offset.reset of its consumers applies there");
-        }
     }
 
     private static void addGroupStep(

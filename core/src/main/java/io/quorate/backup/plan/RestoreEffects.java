@@ -4,6 +4,7 @@ package io.quorate.backup.plan;
 import static io.quorate.backup.ConfigScope.BROKER;
 import static io.quorate.backup.ConfigScope.TOPIC;
 
+import io.quorate.availability.ElrImpact;
 import io.quorate.backup.ConfigBackup;
 import io.quorate.backup.ConfigScope;
 import io.quorate.backup.plan.RestoreItem.OfConfigs;
@@ -14,6 +15,7 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.ControllerElections;
 import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.internal.config.OfflineTopics;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
@@ -70,6 +72,27 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
                 .filter(risk -> risk.risk() != Risk.SAFE || risk.warning().isPresent())
                 .distinct()
                 .toList();
+    }
+
+    /**
+     * Returns the offline topics that one of the writes may cost records, given its {@link #risks}. Empty for a config whose harm does not
+     * depend on offline partitions.
+     */
+    Optional<List<String>> offlineTopics(ConfigScope scope, String name, String key, List<ConfigRisk> risks) {
+        ClusterState state = target.state();
+        if (key.equals(ElrImpact.CONFIG)) {
+            return Optional.of(OfflineTopics.losingEligibleLeaders(state, scope.resource(name)));
+        }
+        if (!key.equals(ControllerElections.CONFIG)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                risks.stream().noneMatch(risk -> risk.risk() == Risk.DATA_LOSS)
+                        ? List.of()
+                        : OfflineTopics.among(
+                                scope == TOPIC
+                                        ? state.topic(name).stream()
+                                        : ControllerElections.inheritingTopics(state).stream()));
     }
 
     private void addRisksOfUnreadDefaults(Topic topic, String key, List<ConfigRisk> risks) {

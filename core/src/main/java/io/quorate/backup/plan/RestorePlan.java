@@ -2,11 +2,15 @@
 package io.quorate.backup.plan;
 
 import io.quorate.backup.ClusterBackup;
+import io.quorate.backup.ConfigScope;
 import io.quorate.backup.plan.RestoreStep.Outcome;
+import io.quorate.internal.config.OfflineTopics;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
+import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.planning.PlannedSteps;
+import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.text.Repeats;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
@@ -58,7 +62,8 @@ public record RestorePlan(
     /**
      * Returns the reasons why this plan no longer matches the target. If a planned change is already in effect, for example after an
      * earlier run of this plan, the plan stays valid. The plan also stays valid if a group has meanwhile committed an offset at or after
-     * the planned offset.
+     * the planned offset. It is stale if an item that matched the backup now needs a write, or if a config write may now cost records of
+     * a topic that has gone offline since.
      *
      * @param now a new plan for the same backup and the same options
      * @return human-readable differences; empty if this plan can be applied
@@ -80,15 +85,65 @@ public record RestorePlan(
         }
         Map<RestoreItem, RestoreStep> planned = new HashMap<>();
         steps.forEach(step -> planned.put(step.item(), step));
+        boolean writesNothing = writes().isEmpty();
         for (RestoreStep step : now.steps) {
-            boolean unplanned = !planned.containsKey(step.item()) && step.outcome() != Outcome.SAME;
+            RestoreStep earlier = planned.get(step.item());
+            if (earlier != null && earlier.outcome() == Outcome.SAME && contradictsPlannedMatch(step, writesNothing)) {
+                differences.add(step.subject() + " matched the backup when the plan was made; now it would be "
+                        + step.describe());
+            }
+            boolean unplanned = earlier == null && step.outcome() != Outcome.SAME;
             // A new step makes the plan stale, unless it is an offset step that writes nothing and concerns no planned
             // commit. Such refusals come and go all the time.
             if (unplanned && (step.isWrite() || step.section() != RestoreSection.OFFSETS || isOfPlannedCommit(step))) {
                 differences.add("new since the plan was made: " + step.describe());
             }
         }
+        differences.addAll(now.describeOfflineTopicsBeyond(offlineTopics()));
         return differences;
+    }
+
+    /**
+     * Returns whether the new step for an item that matched the backup makes the plan stale. A refusal may only mean that the item cannot
+     * be read just now, so it stops no write. It counts for a plan without writes, whose result would claim that the cluster matches.
+     */
+    private static boolean contradictsPlannedMatch(RestoreStep now, boolean planWritesNothing) {
+        if (now instanceof RestoreStep.CommitOffsets group) {
+            // Once a group has stopped, it gets a step even if only the metadata of its commits differs.
+            return group.commits().entrySet().stream()
+                    .anyMatch(commit -> !Objects.equals(
+                            group.before().get(commit.getKey()),
+                            commit.getValue().offset()));
+        }
+        // The configs of a broker are refused whenever it is down.
+        boolean isOfBroker =
+                now.item() instanceof RestoreItem.OfConfigs configs && configs.scope() == ConfigScope.BROKER;
+        return now.isWrite() || (planWritesNothing && now.outcome() == Outcome.REFUSED && !isOfBroker);
+    }
+
+    private Map<String, List<String>> offlineTopics() {
+        return PlannedSteps.basisOf(steps, RestoreFacts.class)
+                .map(RestoreFacts::offlineTopics)
+                .orElse(Map.of());
+    }
+
+    /** Describes the offline topics that this plan's config writes may harm, and that an earlier plan did not list for the same config. */
+    private List<String> describeOfflineTopicsBeyond(Map<String, List<String>> planned) {
+        List<String> added = new ArrayList<>();
+        for (RestoreStep step : steps) {
+            if (step instanceof RestoreStep.SetConfigs set) {
+                for (String key : set.values().keySet()) {
+                    String subject = new RestoreItem.OfConfigs(set.scope(), set.name(), Optional.of(key)).subject();
+                    Optional.ofNullable(planned.get(subject))
+                            .flatMap(listed -> OfflineTopics.describeAdded(
+                                    "restoring " + subject,
+                                    listed,
+                                    offlineTopics().getOrDefault(subject, List.of())))
+                            .ifPresent(added::add);
+                }
+            }
+        }
+        return added;
     }
 
     /** Returns whether the new step commits a subset of the planned offsets, starting from the same current offsets. */
@@ -160,8 +215,8 @@ public record RestorePlan(
     }
 
     /**
-     * {@return the plan as a JSON object with {@code targetId}, {@code steps}, {@code kept} and any {@code warnings}; see
-     * {@code docs/json.md}}
+     * {@return the plan as a JSON object with {@code targetId}, {@code steps}, {@code kept} and any {@code warnings} and
+     * {@code offlineTopics}; see {@code docs/json.md}}
      */
     @Override
     public String toJson() {
@@ -174,6 +229,7 @@ public record RestorePlan(
                                 .put("outcome", step.outcome().name())
                                 .put("detail", step.detail())))
                         .put("kept", kept)
+                        .put(OfflineTopics.FIELD, Optional.of(offlineTopics()).filter(all -> !all.isEmpty()))
                         .put("warnings", Optional.of(warnings()).filter(all -> !all.isEmpty())));
     }
 
@@ -199,6 +255,11 @@ public record RestorePlan(
     @Override
     public void requireSameAs(String approvedJson) {
         PlanChangedException.throwIfAny(PlannedSteps.approvalOf(steps).differences(facts(), approvedJson));
+        Map<String, List<String>> approved = StoredPlanJson.read(approvedJson, stored -> {
+            JsonTree offline = stored.get(OfflineTopics.FIELD);
+            return offline.isPresent() ? offline.fields(topics -> topics.list(JsonTree::text)) : Map.of();
+        });
+        PlanChangedException.throwIfAny(describeOfflineTopicsBeyond(approved));
     }
 
     @Override

@@ -76,8 +76,8 @@ public final class RestorePlanner {
             warnOfNewTimestamps(backup, target, steps);
         }
         selection.ifPresent(any -> steps.keep("ACLs, quotas, and all that the restore does not name"));
-        List<RestoreStep> decided =
-                PlannedSteps.withBasis(steps.steps(), RestoreFacts.of(target.state(), steps.warnings()));
+        List<RestoreStep> decided = PlannedSteps.withBasis(
+                steps.steps(), RestoreFacts.of(target.state(), steps.warnings(), steps.offlineTopics()));
         return new RestorePlan(backup, target.cluster().clusterId(), options, decided, steps.kept());
     }
 

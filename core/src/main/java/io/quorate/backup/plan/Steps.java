@@ -9,7 +9,9 @@ import io.quorate.topic.Risk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -24,6 +26,7 @@ final class Steps {
     private final List<String> warnings = new ArrayList<>();
     private final List<String> terms = new ArrayList<>();
     private final List<RestoreStep.CommitOffsets> afterStop = new ArrayList<>();
+    private final Map<String, List<String>> offlineTopics = new TreeMap<>();
     private final RestoreOptions options;
 
     Steps(RestoreOptions options) {
@@ -152,6 +155,15 @@ final class Steps {
     /** Records the risks that the caller has accepted for an item, as terms of the plan's approval. */
     void addAcceptedRisks(RestoreItem item, List<Risk> risks) {
         risks.forEach(risk -> terms.add("risk " + risk.name() + " for " + item.subject()));
+    }
+
+    /** Records the offline topics that a config write may cost records, whether or not it has its consent. */
+    void putOfflineTopics(RestoreItem item, List<String> topics) {
+        offlineTopics.put(item.subject(), topics);
+    }
+
+    Map<String, List<String>> offlineTopics() {
+        return offlineTopics;
     }
 
     List<String> terms() {

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.backup.execute;
+
+import io.quorate.availability.ElrImpact;
+import io.quorate.backup.plan.RestoreItem;
+import io.quorate.backup.plan.RestorePlan;
+import io.quorate.backup.plan.RestorePlanner;
+import io.quorate.backup.plan.RestoreStep;
+import io.quorate.backup.plan.RestoreTarget;
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.cluster.Topic;
+import io.quorate.internal.config.ControllerElections;
+import io.quorate.internal.gap.GapSubjects;
+import io.quorate.internal.planning.PlannedSteps;
+import io.quorate.topic.ConfigRisk;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Judges the config writes whose harm depends on leaders and ISRs again, just before {@link ClusterRestore} makes them. A broker may have
+ * failed while the restore validated its steps and created topics.
+ *
+ * @param plan the plan that was made at the start of the run
+ * @param target the target from which that plan was made
+ */
+record ConfigWriteGuard(RestorePlan plan, RestoreTarget target) {
+    /** Returns the steps that must not be written. Reads the topics and features only if a step depends on them. */
+    Map<RestoreStep, Gap> findObjections(List<RestoreStep> steps, Supplier<ClusterState> reader) {
+        Map<RestoreStep, Gap> objections = new HashMap<>();
+        List<RestoreStep.SetConfigs> sets = steps.stream()
+                .filter(RestoreStep.SetConfigs.class::isInstance)
+                .map(RestoreStep.SetConfigs.class::cast)
+                .filter(step -> step.values().containsKey(ElrImpact.CONFIG)
+                        || Boolean.parseBoolean(step.values()
+                                .getOrDefault(ControllerElections.CONFIG, "")
+                                .strip()))
+                .toList();
+        if (sets.isEmpty()) {
+            return objections;
+        }
+        ClusterState now = reader.get();
+        RestorePlan again = RestorePlanner.plan(plan.backup(), withCurrentPartitions(now), plan.options());
+        for (RestoreStep.SetConfigs step : sets) {
+            findLossOfEligibleLeaders(step, now)
+                    .or(() -> partFor(step, plan).outdatedBy(partFor(step, again)).stream()
+                            .reduce((one, other) -> one + "; " + other))
+                    .ifPresent(reason ->
+                            objections.put(step, new Gap(step.subject(), Gap.Kind.FAILED, reason + "; plan again")));
+        }
+        return objections;
+    }
+
+    /** Unlike the planner's rules, this check also covers the topics that the restore has created. */
+    private Optional<String> findLossOfEligibleLeaders(RestoreStep.SetConfigs step, ClusterState now) {
+        RestoreItem item = new RestoreItem.OfConfigs(step.scope(), step.name(), Optional.of(ElrImpact.CONFIG));
+        return ConfigRisk.ofEligibleLeaders(
+                        now, step.scope().resource(step.name()), step.values().keySet())
+                .filter(risk -> !plan.options().acceptedRisks(item).contains(risk.risk()))
+                .map(ConfigRisk::reason);
+    }
+
+    /** Leaves out the topics that the run has created, because with them an empty target would need consents that it did not need before. */
+    private RestoreTarget withCurrentPartitions(ClusterState now) {
+        Set<String> known = target.state().topics().orElse(Map.of()).keySet();
+        if (known.isEmpty()) {
+            return target;
+        }
+        Map<String, Topic> topics = new HashMap<>(now.topics().orElse(Map.of()));
+        topics.keySet().retainAll(known);
+        List<Gap> gaps = now.topics().gaps().stream()
+                .filter(gap ->
+                        GapSubjects.affectedTopic(gap).map(known::contains).orElse(true))
+                .toList();
+        ClusterState state =
+                target.state().toBuilder().topics(Observed.of(topics, gaps)).build();
+        return new RestoreTarget(state, target.cluster(), target.logs(), target.byTime());
+    }
+
+    /** Returns the plan with only the steps for the configs of one resource. */
+    private static RestorePlan partFor(RestoreStep.SetConfigs write, RestorePlan whole) {
+        List<RestoreStep> steps = whole.steps().stream()
+                .filter(step -> step.item() instanceof RestoreItem.OfConfigs item
+                        && item.scope() == write.scope()
+                        && item.name().equals(write.name()))
+                .toList();
+        Object basis = PlannedSteps.basisOf(whole.steps(), Object.class).orElseThrow();
+        return new RestorePlan(
+                whole.backup(), whole.targetId(), whole.options(), PlannedSteps.withBasis(steps, basis), List.of());
+    }
+}
