@@ -10,6 +10,7 @@ import java.util.Objects;
 
 /** A backup in which topic orders allows unclean elections, and a healthy target in which it does not. Both also have topic scratch. */
 public record UncleanElectionBackup(ClusterBackup backup, RestoreTarget target) {
+    /** Returns a new backup with its target. */
     public static UncleanElectionBackup create() {
         SimulatedCluster cluster = new SimulatedCluster("one", 1);
         cluster.topics.put("orders", SimulatedCluster.SimulatedTopic.of(List.of(List.of(1))));
