@@ -102,7 +102,8 @@ public final class TransactionChanges {
 
     /**
      * Aborts the transactions of a plan. Does nothing if the plan has problems. A transaction that has completed since planning is skipped,
-     * and a later transaction of the same producer is not affected.
+     * and a later transaction of the same producer is not affected: each transaction is checked right before its abort. Kafka has no
+     * request that aborts only a given ongoing transaction, so one that begins between that check and the abort is still aborted.
      *
      * @param plan the plan
      * @return the transactions that ended, and why the others did not
@@ -124,8 +125,18 @@ public final class TransactionChanges {
             if (unread.contains(ProducerStates.subject(open.partition()))) {
                 continue;
             }
-            Optional<OpenTransaction> stillOpen =
-                    now.stream().filter(found -> isSame(found, open)).findFirst();
+            Optional<OpenTransaction> stillOpen = findSame(now, open);
+            // The first read and each abort can wait for a broker, while other producers go on to their next
+            // transaction.
+            if (stillOpen.isPresent()
+                    && open.writer().transactionalId().filter(fenced::contains).isEmpty()) {
+                List<Gap> gaps = new ArrayList<>();
+                stillOpen = readAgain(open, gaps);
+                gaps.stream().filter(gap -> !failures.contains(gap)).forEach(failures::add);
+                if (gaps.stream().anyMatch(gap -> gap.subject().equals(ProducerStates.subject(open.partition())))) {
+                    continue;
+                }
+            }
             if (stillOpen.isPresent() && stillOpen.get().standing() != open.standing()) {
                 failures.add(new Gap(
                         TransactionPlan.subject(open),
@@ -150,7 +161,8 @@ public final class TransactionChanges {
                     continue;
                 }
                 if (stillOpen.isPresent()) {
-                    AdminCalls.writeAndRecheck(() -> abortOrFence(stillOpen.get(), fenced), () -> recheck(open));
+                    OpenTransaction found = stillOpen.get();
+                    AdminCalls.writeAndRecheck(() -> abortOrFence(found, fenced), () -> recheck(open));
                 }
                 ended.add(open);
             } catch (KafkaException e) {
@@ -158,6 +170,14 @@ public final class TransactionChanges {
             }
         }
         return new TransactionResult(ended, ended.size() == plan.ends().size() ? List.of() : failures);
+    }
+
+    private Optional<OpenTransaction> readAgain(OpenTransaction planned, List<Gap> gaps) {
+        return findSame(new ProducerStates(calls).findOpenTransactions(Set.of(planned.partition()), gaps), planned);
+    }
+
+    private static Optional<OpenTransaction> findSame(List<OpenTransaction> open, OpenTransaction planned) {
+        return open.stream().filter(found -> isSame(found, planned)).findFirst();
     }
 
     private static boolean isSame(OpenTransaction one, OpenTransaction other) {
@@ -190,10 +210,7 @@ public final class TransactionChanges {
 
     private Recheck recheck(OpenTransaction open) {
         List<Gap> gaps = new ArrayList<>();
-        Optional<OpenTransaction> still = new ProducerStates(calls)
-                .findOpenTransactions(Set.of(open.partition()), gaps).stream()
-                        .filter(found -> isSame(found, open))
-                        .findFirst();
+        Optional<OpenTransaction> still = readAgain(open, gaps);
         return gaps.isEmpty()
                 ? Recheck.fromAppliedOrUnchanged(
                         still.isEmpty(),

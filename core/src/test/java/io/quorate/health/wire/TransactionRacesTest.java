@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
@@ -28,6 +29,8 @@ import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -87,6 +90,35 @@ class TransactionRacesTest {
 
         assertThat(result.ended()).isEmpty();
         assertThat(result.left()).singleElement().asString().contains("changed from ONGOING to HANGING");
+    }
+
+    @Test
+    void aLaterTransactionThatBeginsAfterTheFirstCheckIsNotAborted() {
+        List<ApiMessage> fencings = new CopyOnWriteArrayList<>();
+        wire.answerWith((nodeId, request) -> {
+            if (request instanceof InitProducerIdRequestData) {
+                fencings.add(request);
+                return Optional.of(new InitProducerIdResponseData());
+            }
+            Optional<ApiMessage> response = answer(nodeId, request);
+            if (response.orElse(null) instanceof DescribeTransactionsResponseData described) {
+                var state = described.transactionStates().get(0).setTransactionState("Ongoing");
+                state.topics()
+                        .add(new DescribeTransactionsResponseData.TopicData()
+                                .setTopic(PARTITION.topic())
+                                .setPartitions(List.of(0)));
+            }
+            return response;
+        });
+        TransactionChanges changes = Quorate.using(admin).transactionChanges();
+        var plan = changes.plan(found());
+        assertThat(plan.ends()).extracting(OpenTransaction::standing).containsExactly(Standing.ONGOING);
+        whenTheCoordinatorIsAsked = () -> firstOffset = 9;
+
+        TransactionResult result = changes.apply(plan);
+
+        assertThat(fencings).isEmpty();
+        assertThat(result.ended()).isEqualTo(plan.ends());
     }
 
     @Test
