@@ -91,6 +91,10 @@ public final class ElectionResult implements OperationResult {
      * have read records that are now lost. Reset their offsets, because the groups could otherwise skip new records. A group or an end
      * offset that could not be read is reported as a {@link Gap}. Such a failed read does not make the election a failure. After a
      * preferred election, the map is empty.
+     *
+     * <p>The map can miss groups even if it has no gap. The end offsets are read after the election, and producers that were waiting may
+     * already have written past a group's commit. Stop the producers before the election if the map must be exact. Otherwise, also check
+     * the groups that {@link ElectionPlan#describe()} names.
      */
     public Observed<Map<String, Map<TopicPartition, Long>>> commitsBeyondEnd() {
         return beyondEnd;
@@ -117,6 +121,11 @@ public final class ElectionResult implements OperationResult {
                 .forEach((group, offsets) -> offsets.forEach((partition, offset) -> lines.add("Group " + group
                         + " has committed offset " + offset + " in " + partition + ", which now ends at "
                         + ends.get(partition) + ". Reset it with groupChanges(), or it can skip new records.")));
+        if (type == ElectionType.UNCLEAN && !ends.isEmpty()) {
+            lines.add(
+                    "Unless the producers were stopped, they may have written past a group's commit before the new log end was"
+                            + " read. Such a group is not listed here, but skips new records: also check the groups that the plan names.");
+        }
         beyondEnd
                 .gaps()
                 .forEach(gap -> lines.add(

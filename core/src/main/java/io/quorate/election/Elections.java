@@ -179,7 +179,8 @@ public final class Elections {
      *
      * <p>After the election, this method looks for groups whose committed offsets are beyond the new log end offset, which needs
      * {@code DESCRIBE} on the groups. A new leader might not report its end offset while the ISR is smaller than
-     * {@code min.insync.replicas}. In that case, {@link ElectionResult#commitsBeyondEnd()} is incomplete.
+     * {@code min.insync.replicas}. In that case, {@link ElectionResult#commitsBeyondEnd()} is incomplete. It can also miss groups,
+     * without a gap, if producers write to the new leader before its end offset is read.
      *
      * @param plan the plan
      * @param consents your acceptance of {@link io.quorate.topic.Risk#DATA_LOSS} for each topic of {@link ElectionPlan#choices()}

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.election;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cluster.Observed;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+
+class ElectionResultTest {
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+
+    @Test
+    void onlyAnUncleanElectionWarnsThatProducersCanHideAGroup() {
+        ElectionResult unclean = new ElectionResult(
+                ElectionType.UNCLEAN,
+                Map.of(ORDERS, 2),
+                Set.of(),
+                List.of(),
+                Map.of(ORDERS, 120L),
+                Observed.present(Map.of("billing", Map.of(ORDERS, 100L))));
+
+        assertThat(unclean.isSuccess()).isTrue();
+        assertThat(unclean.describe()).contains("Unless the producers were stopped");
+        assertThat(ElectionResult.of(Map.of(ORDERS, 2), Set.of(), List.of()).describe())
+                .doesNotContain("producers");
+    }
+}
