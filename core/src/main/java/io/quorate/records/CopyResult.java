@@ -94,7 +94,8 @@ public final class CopyResult implements OperationResult {
      * key is the newest, the target may therefore keep an older value. This happens, for example, if a key occurs in several source
      * partitions with the same timestamp. If the target is known to be compacted, the list also reports this risk.
      *
-     * <p>The list also names a target whose {@code retention.bytes} is certain to delete some of the copies.
+     * <p>The list also names a target whose {@code retention.bytes} is certain to delete some of the copies, and one that was
+     * deleted or recreated during the copy. In the latter case, {@link #nextOffsets()} go back to the first records that were sent to it.
      */
     public List<Gap> gaps() {
         return Stream.of(read.gaps(), failures, doubts).flatMap(List::stream).toList();

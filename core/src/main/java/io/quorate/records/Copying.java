@@ -29,6 +29,7 @@ import java.util.function.Function;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,12 @@ final class Copying<K, V> {
 
     /** By partition, the offset before which an earlier copy may have taken records. Empty once they are compared. */
     private final Map<Integer, Long> earlierCopyEnds = new HashMap<>();
+
+    /** By target topic and source partition, the first offset that was sent. */
+    private final Map<String, Map<Integer, Long>> firstSent = new TreeMap<>();
+
+    /** By source partition, the first offset that was sent to a target which has since been deleted. */
+    private final Map<Integer, Long> firstLost = new HashMap<>();
 
     private @Nullable NewestValues newest;
     private long superseded;
@@ -119,6 +126,9 @@ final class Copying<K, V> {
                 failures.add(new Gap("the rest of topic " + reading.selection.topic, Gap.Kind.FAILED, e.toString()));
             }
             writing.flush();
+            if (copied.get() > 0) {
+                firstSent.forEach(this::confirmTarget);
+            }
             retention.forEach((topic, target) -> target.reportOverflow(
                     writing.traffic(topic), overflows::add, note -> retentionNotes.add("Note: " + note)));
         } catch (OperationInterruptedException e) {
@@ -130,6 +140,22 @@ final class Copying<K, V> {
                     + doubt().map(cause -> " Also, " + cause).orElse("") + ")");
             withProgress.addSuppressed(e);
             throw withProgress;
+        }
+    }
+
+    /** A producer goes on writing to a recreated topic without an error, so only the topic id shows that earlier copies are gone. */
+    private void confirmTarget(String topic, Map<Integer, Long> firstOffsets) {
+        try {
+            if (targets.wasDeletedSinceCheck(topic)) {
+                failures.add(new Gap(
+                        Gap.topicSubject(topic),
+                        Gap.Kind.VANISHED,
+                        "it was deleted or recreated during the copy, so the records that were written before are gone."
+                                + " Continuing copies them again, and repeats the others"));
+                firstOffsets.forEach((partition, offset) -> firstLost.merge(partition, offset, Math::min));
+            }
+        } catch (KafkaException e) {
+            doubts.add(AdminErrors.gap("id of topic " + topic + " after the copy", e));
         }
     }
 
@@ -259,6 +285,7 @@ final class Copying<K, V> {
     private ReadResult<K, V> readResult() {
         SortedMap<Integer, Long> next = reading.nextOffsets();
         progress.forEach((partition, one) -> one.firstFailed().ifPresent(offset -> next.put(partition, offset)));
+        firstLost.forEach((partition, offset) -> next.merge(partition, offset, Math::min));
         return new ReadResult<>(reading, List.of(), next);
     }
 
@@ -281,6 +308,9 @@ final class Copying<K, V> {
             long bytes = Writing.size(record);
             SizeRetention target = retention.computeIfAbsent(
                     record.topic(), topic -> new SizeRetention(reading.cluster, targets, topic));
+            firstSent
+                    .computeIfAbsent(record.topic(), any -> new HashMap<>())
+                    .putIfAbsent(raw.partition(), raw.offset());
             writing.send(record, trackDelivery(raw).andThen(delivery -> delivery.metadata()
                     .ifPresent(at -> target.add(at, bytes))));
             if (targets.mayBeTooLarge(record.topic(), bytes)) {

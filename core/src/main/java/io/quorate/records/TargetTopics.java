@@ -18,6 +18,8 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -86,6 +88,21 @@ final class TargetTopics {
     /** Whether the producer chooses among several partitions for a record that passed the check. */
     boolean needsPartitioner(ProducerRecord<byte[], byte[]> record) {
         return record.partition() == null && topic(record.topic()).get().partitionCount() > 1;
+    }
+
+    /**
+     * Whether a topic that passed the check has since been deleted or recreated. Brokers without topic ids show only a deletion.
+     *
+     * @throws KafkaException if the topic cannot be described
+     */
+    boolean wasDeletedSinceCheck(String name) {
+        Reply<Topic> now = cluster.describeTopic(name);
+        if (now.error().filter(ClusterAccess::isMissing).isPresent()) {
+            return true;
+        }
+        Uuid before = topic(name).get().id();
+        Uuid after = now.get().id();
+        return !before.equals(after) && !before.equals(Uuid.ZERO_UUID) && !after.equals(Uuid.ZERO_UUID);
     }
 
     private Reply<Topic> topic(String name) {
