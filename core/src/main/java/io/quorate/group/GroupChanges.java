@@ -140,6 +140,12 @@ public final class GroupChanges {
      * offset is no longer in the partition's log. One exception applies to {@link ResetTarget.Earliest} and
      * {@link ResetRequest.OutOfRange#CLAMP}: if retention has deleted a target offset, the reset uses the log start offset instead.
      *
+     * <p>If the request names a topic and partitions have been added to it, nothing is written if the reset would miss records in them.
+     * Otherwise, the result has a note about new partitions in which the group has no committed offset.
+     *
+     * <p>Plan again after an unclean election. If a log was truncated and has grown past the target again, the target is the offset of
+     * another record, which this method does not detect.
+     *
      * @param plan the plan
      * @return the offsets that were committed, and the reasons why the other offsets were not
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted

@@ -62,10 +62,22 @@ final class ResetDecision {
             observed.logs().keySet().stream().sorted(ByPartition.ORDER).forEach(decision::planPartition);
         }
         return new ResetPlan(
-                request.withAcknowledged(decision.acknowledged),
+                request.withAcknowledged(decision.acknowledged)
+                        .withPartitionCounts(decision.countPartitionsOfWholeTopics()),
                 decision.changes,
                 decision.problems,
                 ResetNotes.of(request, observed, decision.acknowledged, decision.changes));
+    }
+
+    /** Empty for {@link ResetTarget.Current}, which moves no offset and so has nothing to do in a partition that is added later. */
+    private Map<String, Integer> countPartitionsOfWholeTopics() {
+        Map<String, Integer> counts = new HashMap<>();
+        if (!(request.target() instanceof ResetTarget.Current)) {
+            observed.logs().keySet().stream()
+                    .filter(partition -> request.topics().contains(partition.topic()))
+                    .forEach(partition -> counts.merge(partition.topic(), partition.partition() + 1, Math::max));
+        }
+        return counts;
     }
 
     private String whyNothingIsSelected() {
@@ -80,7 +92,7 @@ final class ResetDecision {
 
     /**
      * Returns why a plan may no longer be applied: the group is missing or has members, its position has changed, a target is outside its
-     * log, or one of these facts cannot be read.
+     * log, the reset would miss records in a new partition, or one of these facts cannot be read.
      */
     static List<ResetProblem> problemsSincePlanning(ResetPlan plan, ResetObservation observed) {
         ResetDecision decision = new ResetDecision(plan.request(), observed, false);
@@ -119,7 +131,30 @@ final class ResetDecision {
                     .filter(range -> !decision.keepsCurrentCommit(planned, change.to()))
                     .ifPresent(range -> decision.addOutOfRangeProblem(change.partition(), change.to(), range));
         }
+        boolean rewinds = plan.changes().stream().anyMatch(change -> change.readAgain() > 0);
+        observed.leftOut().stream()
+                .filter(plan.request()::isAddedSincePlanning)
+                .sorted(ByPartition.ORDER)
+                .forEach(partition -> decision.addProblemIfRecordsAreMissed(
+                        partition, optionalOffset(commits.get(partition)), rewinds));
         return decision.problems;
+    }
+
+    /**
+     * Checks a partition that was added after the plan was made. Without a commit there, the group may skip all of its records. With one,
+     * only a rewind misses records: those before the commit.
+     */
+    private void addProblemIfRecordsAreMissed(TopicPartition partition, OptionalLong commit, boolean rewinds) {
+        if (commit.isPresent() && !rewinds) {
+            return;
+        }
+        rangeOrAddProblem(partition)
+                .filter(range -> commit.orElse(range.end()) + range.acknowledged() > range.start())
+                .ifPresent(range -> addProblem(
+                        ResetProblem.Kind.MOVED_SINCE,
+                        partition.toString(),
+                        "it was added after the plan was made, so the reset of the whole topic would miss its records;"
+                                + " plan again"));
     }
 
     private static OptionalLong optionalOffset(@Nullable Long value) {

@@ -11,12 +11,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 
 /** Writes the notes of a reset plan for {@link ResetDecision}: caveats that do not refuse it, such as partitions that it leaves out. */
 final class ResetNotes {
     private static final String HIDDEN = "the group may have more commits, which are not reset, in ";
+    private static final String NO_COMMIT = "not reset, because the group has no committed offset there: ";
     private static final String UNDATED = "records of unknown age are read, not skipped: ";
     private static final String UNCHECKED = "could not check for records without a timestamp after the old ones, which"
             + " would be skipped too; if there may be any, reset to offsets: ";
@@ -25,6 +27,26 @@ final class ResetNotes {
 
     static boolean mayMissCommits(ResetPlan plan) {
         return plan.notes().stream().anyMatch(note -> note.startsWith(HIDDEN));
+    }
+
+    /** Adds a note, right before the write, about partitions without a commit that the plan neither resets nor mentions. */
+    static ResetPlan withNoteOnNewPartitions(ResetPlan plan, ResetObservation observed) {
+        ResetRequest request = plan.request();
+        Set<String> mentioned = plan.notes().stream()
+                .filter(note -> note.startsWith(NO_COMMIT))
+                .flatMap(note -> Stream.of(note.split("[,.]? ")))
+                .collect(Collectors.toSet());
+        List<String> notes = new ArrayList<>(plan.notes());
+        observed.commits().value().ifPresent(commits -> joinMatching(
+                        observed.leftOut(),
+                        partition -> (request.partitions().isEmpty() || request.isAddedSincePlanning(partition))
+                                && !commits.containsKey(partition)
+                                && !mentioned.contains(partition.toString()))
+                .ifPresent(names -> notes.add("not reset, because the plan does not include them: " + names
+                        + ". The group has no committed offset there, so its consumers start according to"
+                        + " auto.offset.reset, and latest skips the existing records. To include them, plan again and"
+                        + " name the topics in the request")));
+        return new ResetPlan(request, plan.changes(), plan.problems(), notes);
     }
 
     static List<String> of(
@@ -38,7 +60,7 @@ final class ResetNotes {
         }
         Map<TopicPartition, Long> commits = observed.commits().orElse(Map.of());
         joinMatching(observed.leftOut(), partition -> !commits.containsKey(partition))
-                .ifPresent(names -> notes.add("not reset, because the group has no committed offset there: " + names
+                .ifPresent(names -> notes.add(NO_COMMIT + names
                         + ". Its consumers start there according to auto.offset.reset, and latest skips the existing"
                         + " records. To include them, name the topics in the request"));
         joinMatching(observed.leftOut(), commits::containsKey)

@@ -13,8 +13,10 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param group the group's type and state; present but empty if there is no such group
  * @param commits the group's committed offsets
- * @param logs the range of the log of each partition that is to be reset
- * @param leftOut the other partitions of the topics that are reset; empty if the request selects topics or partitions itself
+ * @param logs the range of the log of each partition that is to be reset; before a write, also of those that were added to a topic that
+ *     is reset as a whole
+ * @param leftOut the other partitions of the topics that are reset; while planning, empty if the request selects topics or partitions
+ *     itself
  * @param atTime the first offset that is not older than the target's time, or -1 if all are older; empty unless the target is a time
  */
 record ResetObservation(

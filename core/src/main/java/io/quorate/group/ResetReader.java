@@ -134,21 +134,31 @@ final class ResetReader {
      * before that group's write.
      */
     Function<ResetPlan, ResetObservation> readAgain(List<ResetPlan> plans) {
-        var shared = ranges(plans);
+        LeaderCalls leaders = calls.leaders(List.of());
+        PartitionCounts counts = PartitionCounts.ask(
+                leaders,
+                partitions(plans).stream().map(TopicPartition::topic).collect(Collectors.toSet()),
+                topic -> OptionalInt.empty());
+        var shared = ranges(leaders, partitionsToCheck(plans, counts));
         Set<String> ids = plans.stream().map(plan -> plan.request().groupId()).collect(Collectors.toSet());
         Observed<Map<String, ListedGroup>> listed =
                 ids.isEmpty() ? Observed.present(Map.of()) : new GroupListings(calls).find(ids);
         return plan -> {
             String id = plan.request().groupId();
+            Set<TopicPartition> toCheck = partitionsToCheck(List.of(plan), counts);
             // The position of a share group is derived from the log end, which must therefore be recent.
             var logs = GroupCommits.isShare(listed(listed, id)) && plans.size() > 1
-                    ? ranges(List.of(plan))
+                    ? ranges(calls.leaders(List.of()), toCheck)
                     : new TreeMap<>(shared);
-            logs.keySet().retainAll(partitions(List.of(plan)));
+            logs.keySet().retainAll(toCheck);
             var positions = entryFor(readPositions(listed, Set.of(id)), plan.request());
             addAcknowledgedCounts(positions, logs);
             return new ResetObservation(
-                    rereadStanding(id, listed, positions.gaps()), offsets(positions), logs, Map.of());
+                    rereadStanding(id, listed, positions.gaps()),
+                    offsets(positions),
+                    logs,
+                    counts.otherPartitionsOfSameTopics(partitions(List.of(plan))),
+                    Map.of());
         };
     }
 
@@ -257,9 +267,18 @@ final class ResetReader {
                 .collect(Collectors.toSet());
     }
 
-    private SortedMap<TopicPartition, Observed<ResetObservation.Range>> ranges(List<ResetPlan> plans) {
-        Set<TopicPartition> partitions = partitions(plans);
-        return ranges(LogRanges.ask(calls.leaders(List.of()), partitions), partitions);
+    /** Returns the partitions of the plans, and those that have since been added to the topics that they reset as a whole. */
+    private static Set<TopicPartition> partitionsToCheck(List<ResetPlan> plans, PartitionCounts counts) {
+        Set<TopicPartition> toCheck = new HashSet<>(partitions(plans));
+        plans.forEach(plan -> counts.otherPartitionsOfSameTopics(partitions(List.of(plan))).stream()
+                .filter(plan.request()::isAddedSincePlanning)
+                .forEach(toCheck::add));
+        return toCheck;
+    }
+
+    private static SortedMap<TopicPartition, Observed<ResetObservation.Range>> ranges(
+            LeaderCalls leaders, Set<TopicPartition> partitions) {
+        return ranges(LogRanges.ask(leaders, partitions), partitions);
     }
 
     private static SortedMap<TopicPartition, Observed<ResetObservation.Range>> ranges(

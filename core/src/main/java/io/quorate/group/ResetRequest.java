@@ -33,9 +33,13 @@ public final class ResetRequest {
     /** How many offsets after its start offset a share group had acknowledged at planning. It is kept here for the same reason. */
     private final Map<TopicPartition, Long> acknowledged;
 
+    /** The partition count, when the plan was made, of each topic that is reset as a whole. */
+    private final Map<String, Integer> partitionCounts;
+
     private ResetRequest(Builder builder, Optional<PlanOrigin> origin, Map<TopicPartition, Long> acknowledged) {
         this.origin = origin;
         this.acknowledged = Map.copyOf(acknowledged);
+        this.partitionCounts = builder.partitionCounts;
         this.selects = builder.selects;
         this.awaitsStop = builder.awaitsStop;
         this.groupId = builder.groupId;
@@ -137,12 +141,28 @@ public final class ResetRequest {
         return new ResetRequest(copy, origin, acknowledged);
     }
 
+    Map<String, Integer> partitionCounts() {
+        return partitionCounts;
+    }
+
+    ResetRequest withPartitionCounts(Map<String, Integer> counts) {
+        Builder copy = copy();
+        copy.partitionCounts = Map.copyOf(counts);
+        return new ResetRequest(copy, origin, acknowledged);
+    }
+
+    /** Whether the partition was added, after the plan was made, to a topic that is reset as a whole. */
+    boolean isAddedSincePlanning(TopicPartition partition) {
+        return partition.partition() >= partitionCounts.getOrDefault(partition.topic(), Integer.MAX_VALUE);
+    }
+
     private Builder copy() {
         Builder copy =
                 builder(groupId, target).topics(topics).partitions(partitions).outOfRange(outOfRange);
         copy.create = create;
         copy.unchecked = unchecked;
         copy.selects = selects;
+        copy.partitionCounts = partitionCounts;
         copy.awaitsStop = awaitsStop;
         return copy;
     }
@@ -168,6 +188,7 @@ public final class ResetRequest {
         private final ResetTarget target;
         private final Set<TopicPartition> partitions = new HashSet<>();
         private Set<String> topics = Set.of();
+        private Map<String, Integer> partitionCounts = Map.of();
         private OutOfRange outOfRange = OutOfRange.REFUSE;
         private boolean create;
         private boolean unchecked;

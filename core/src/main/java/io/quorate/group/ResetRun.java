@@ -136,7 +136,7 @@ final class ResetRun {
                 StoredReset.afterRetention(plan.request().awaitsStop() ? StoredReset.afterStop(plan, now) : plan, now);
         List<ResetProblem> problems = ResetDecision.problemsSincePlanning(current, now);
         return problems.isEmpty() && !current.changes().isEmpty()
-                ? write(current, now.isShare())
+                ? write(ResetNotes.withNoteOnNewPartitions(current, now), now.isShare())
                 : new ResetResult(current, List.of(), problems);
     }
 

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
@@ -41,6 +42,7 @@ final class StoredReset {
                         .put("awaitsStop", awaitsStop)
                         .put("followsLogStart", followsLogStart(request))
                         .put("namesPartitions", !request.partitions().isEmpty())
+                        .put("partitionCounts", new TreeMap<>(request.partitionCounts()))
                         .put("createGroup", request.mayCreate())
                         .put("allowUncheckedOffsets", request.allowsUnchecked())
                         .put("changes", JsonParts.array(plan.changes(), change -> GroupJson.change(change)
@@ -87,6 +89,9 @@ final class StoredReset {
         return new ResetPlan(
                 (json.awaitsStop() ? request.build().awaitingStop() : request.build())
                         .withOrigin(Optional.of(origin))
+                        .withPartitionCounts(json.get("partitionCounts")
+                                .mapIfPresent(counts -> counts.fields(JsonTree::integer))
+                                .orElse(Map.of()))
                         .withAcknowledged(acknowledged),
                 changes,
                 List.of(),

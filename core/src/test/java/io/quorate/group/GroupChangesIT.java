@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.Gap;
 import io.quorate.fixture.Requests;
+import io.quorate.observe.Live;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.KafkaTest;
 import io.quorate.testkit.junit.KafkaTopic;
@@ -28,6 +29,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -74,6 +76,56 @@ class GroupChangesIT {
 
             assertThat(committed(cluster, group)).as(plan.describe()).containsEntry(partition, one.getValue());
         }
+    }
+
+    @Test
+    void aResetOfAWholeTopicIsStaleOnlyIfItWouldMissRecordsInANewPartition(
+            TestCluster cluster, @KafkaTopic String topic) throws Exception {
+        write(cluster, topic, 10);
+        TopicPartition first = new TopicPartition(topic, 0);
+        TopicPartition added = new TopicPartition(topic, 1);
+        GroupChanges groups = GroupChanges.using(cluster.admin());
+        Map<String, ResetPlan> plans = new HashMap<>();
+        for (String name : List.of("early", "whole", "named", "commits", "skip", "rewind")) {
+            commit(cluster, topic + name, first, 5);
+            var request = ResetRequest.builder(
+                    topic + name, name.equals("skip") ? new ResetTarget.Latest() : new ResetTarget.Earliest());
+            if (name.equals("named")) {
+                request.partitions(Set.of(first));
+            } else if (!name.equals("commits")) {
+                request.topics(Set.of(topic));
+            }
+            plans.put(name, groups.plan(request.build()));
+        }
+        cluster.admin()
+                .createPartitions(Map.of(topic, NewPartitions.increaseTo(2)))
+                .all()
+                .get();
+        ResetRequest again = plans.get("whole").request();
+        Live.until(() -> groups.plan(again), plan -> plan.changes().size() == 2);
+
+        ResetResult whileEmpty = groups.apply(plans.get("early"));
+        assertThat(whileEmpty.isSuccess()).as(whileEmpty.describe()).isTrue();
+        assertThat(whileEmpty.describe()).contains("does not include them: " + added);
+
+        try (var producer =
+                new KafkaProducer<>(cluster.clientConfig(), new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>(topic, 1, "key", "value")).get();
+        }
+        commit(cluster, topic + "skip", added, 1);
+        commit(cluster, topic + "rewind", added, 1);
+        for (String name : List.of("named", "commits", "skip")) {
+            ResetResult result = groups.apply(plans.get(name));
+            assertThat(result.isSuccess()).as(result.describe()).isTrue();
+            assertThat(result.describe().contains(added.toString())).as(name).isEqualTo(name.equals("commits"));
+        }
+        ResetPlan whole = plans.get("whole");
+        for (ResetPlan stale : List.of(whole, groups.restorePlan(whole.toJson()), plans.get("rewind"))) {
+            assertThat(groups.apply(stale).describe()).contains("MOVED_SINCE " + added, "plan again");
+            assertThat(committed(cluster, stale.request().groupId())).containsEntry(first, 5L);
+        }
+        groups.apply(groups.plan(again)).requireSuccess();
+        assertThat(committed(cluster, topic + "whole")).isEqualTo(Map.of(first, 0L, added, 0L));
     }
 
     @Test
