@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -101,10 +102,10 @@ class GroupChangesIT {
                 .createPartitions(Map.of(topic, NewPartitions.increaseTo(2)))
                 .all()
                 .get();
-        ResetRequest again = plans.get("whole").request();
+        ResetRequest again = requireNonNull(plans.get("whole")).request();
         Live.until(() -> groups.plan(again), plan -> plan.changes().size() == 2);
 
-        ResetResult whileEmpty = groups.apply(plans.get("early"));
+        ResetResult whileEmpty = groups.apply(requireNonNull(plans.get("early")));
         assertThat(whileEmpty.isSuccess()).as(whileEmpty.describe()).isTrue();
         assertThat(whileEmpty.describe()).contains("does not include them: " + added);
 
@@ -115,12 +116,13 @@ class GroupChangesIT {
         commit(cluster, topic + "skip", added, 1);
         commit(cluster, topic + "rewind", added, 1);
         for (String name : List.of("named", "commits", "skip")) {
-            ResetResult result = groups.apply(plans.get(name));
+            ResetResult result = groups.apply(requireNonNull(plans.get(name)));
             assertThat(result.isSuccess()).as(result.describe()).isTrue();
             assertThat(result.describe().contains(added.toString())).as(name).isEqualTo(name.equals("commits"));
         }
-        ResetPlan whole = plans.get("whole");
-        for (ResetPlan stale : List.of(whole, groups.restorePlan(whole.toJson()), plans.get("rewind"))) {
+        ResetPlan whole = requireNonNull(plans.get("whole"));
+        for (ResetPlan stale :
+                List.of(whole, groups.restorePlan(whole.toJson()), requireNonNull(plans.get("rewind")))) {
             assertThat(groups.apply(stale).describe()).contains("MOVED_SINCE " + added, "plan again");
             assertThat(committed(cluster, stale.request().groupId())).containsEntry(first, 5L);
         }

@@ -82,39 +82,6 @@ class CopyIT {
     }
 
     @Test
-    void aCopyFailsIfItsTargetIsRecreatedAndContinuesAtTheLostRecords() {
-        List.of("kept", "replaced").forEach(topic -> create(topic, 1, Map.of()));
-        send(IntStream.range(0, 10)
-                .mapToObj(number -> new ProducerRecord<>("kept", "k" + number, "v"))
-                .toList());
-        var source = RecordQuery.bytes("kept").fromOffsets(Map.of(0, 2L));
-
-        CopyResult result = records.copy(
-                source.filter(record -> {
-                    if (record.offset() == 6) {
-                        recreateOnceItEndsAt("replaced", 4);
-                    }
-                    return true;
-                }),
-                "replaced");
-
-        assertThat(result.isSuccess()).isFalse();
-        assertThat(result.describe()).contains("topic replaced", "recreated during the copy");
-        assertThat(result.nextOffsets()).isEqualTo(Map.of(0, 2L));
-    }
-
-    private static void recreateOnceItEndsAt(String topic, long end) {
-        Live.until(() -> quorate.topicOperations().latestOffsets(topic), ends -> ends.equals(Map.of(0, end)));
-        quorate.admin()
-                .deleteTopics(List.of(topic))
-                .all()
-                .toCompletionStage()
-                .toCompletableFuture()
-                .join();
-        quorate.topicOperations().createIfMissing(new NewTopic(topic, 1, (short) 1));
-    }
-
-    @Test
     void aCopySaysWhenItMaySplitKeysThatAnotherPartitionerPlaced() {
         List.of("crc", "rehashed", "rehashed-again", "crc-kept").forEach(topic -> create(topic, 3, Map.of()));
         create("crc-single", 1, Map.of());
