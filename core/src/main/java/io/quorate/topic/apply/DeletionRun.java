@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.internal.records.TruncationSearch;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.group.GroupChanges;
@@ -155,7 +156,7 @@ final class DeletionRun {
                                 .orElse(-1))
                 .observed(TopicPartition::toString)
                 .orElse(Map.of());
-        notRepeated.putAll(DeletionEpochSearch.using(leaders).objections(plan, epochs));
+        notRepeated.putAll(plan.findTruncations(TruncationSearch.using(leaders), epochs));
         return partition -> epochs.containsKey(partition) && !notRepeated.containsKey(partition)
                 ? Recheck.NOT_APPLIED
                 : Recheck.UNKNOWN;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.internal.records.TruncationSearch;
 import io.quorate.error.ConsentRequiredException;
 import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.admin.AdminCalls;
@@ -206,8 +207,7 @@ public final class RecordDeletion {
         RecordDeletionPlan now = plan(plan.offsets());
         List<String> outdated = new ArrayList<>(DeletionRules.reasonsOutdated(plan, now));
         if (outdated.isEmpty()) {
-            outdated.addAll(DeletionEpochSearch.using(calls.leaders(List.of()))
-                    .objections(plan, now.marks().leaderEpochs())
+            outdated.addAll(plan.findTruncations(TruncationSearch.using(calls.leaders(List.of())), now.marks().leaderEpochs())
                     .values());
         }
         List<String> changes = outdated.stream()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.internal.records.TruncationSearch;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.PlanOrigin;
@@ -163,6 +164,14 @@ public final class RecordDeletionPlan implements Plan {
 
     Map<String, Uuid> topicIds() {
         return topicIds;
+    }
+
+    /** Returns why the offsets to delete may now hold newer records, for each partition of which that is true. */
+    Map<TopicPartition, String> findTruncations(TruncationSearch search, Map<TopicPartition, Integer> currentEpochs) {
+        return search.objections(
+                cuts.stream().filter(cut -> cut.deleted() > 0).collect(Collectors.toMap(Cut::partition, Cut::before)),
+                marks().leaderEpochs(),
+                currentEpochs);
     }
 
     Map<TopicPartition, Long> offsets() {

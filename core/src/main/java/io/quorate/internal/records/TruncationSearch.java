@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.topic.apply;
+package io.quorate.internal.records;
 
 import static java.util.Objects.requireNonNull;
 
@@ -17,15 +17,15 @@ import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds records that have taken the offsets of a planned deletion, as they do after an unclean election has truncated the log. It is asked
- * before records are deleted, and before that request is repeated.
+ * Finds records that have taken the offsets before a planned cut, as they do after an unclean election has truncated the log. The cut is
+ * the new log start of a deletion, or the target of an offset reset. Both ask before they write.
  *
  * <p>A new leader epoch is no sign of that, because a clean failover raises it too. But a record of a later epoch <em>before the cut</em>
  * was certainly written after the plan. A lookup by time reports the epoch of a record without READ on the topic, so this class bisects by
  * time for the last record before the cut that a lookup can return. That depends on no clock, and needs no {@code maxTimestamp}. It misses
  * new records only if none of them has a higher timestamp than all records that survived.
  */
-final class DeletionEpochSearch {
+public final class TruncationSearch {
     /** Looks up, in each partition, the first record with the given timestamp or a later one. */
     private final Function<Map<TopicPartition, Long>, Map<TopicPartition, Observed<ListOffsetsResultInfo>>> lookUp;
 
@@ -36,13 +36,13 @@ final class DeletionEpochSearch {
         }
     }
 
-    DeletionEpochSearch(
+    public TruncationSearch(
             Function<Map<TopicPartition, Long>, Map<TopicPartition, Observed<ListOffsetsResultInfo>>> lookUp) {
         this.lookUp = lookUp;
     }
 
-    static DeletionEpochSearch using(LeaderCalls leaders) {
-        return new DeletionEpochSearch(times -> {
+    public static TruncationSearch using(LeaderCalls leaders) {
+        return new TruncationSearch(times -> {
             Map<TopicPartition, Observed<ListOffsetsResultInfo>> answers = new HashMap<>();
             OffsetQuery query = OffsetQuery.atTime(partition -> requireNonNull(times.get(partition)));
             leaders.listOffsets(query, times.keySet(), answer -> answer)
@@ -53,18 +53,19 @@ final class DeletionEpochSearch {
     }
 
     /**
-     * Returns the reason for each partition whose planned records must not be deleted. Searches only the partitions whose leader epoch has
+     * Returns the reason for each partition whose records before the cut may not be the planned ones. Searches only the partitions whose leader epoch has
      * risen, all together, in at most 64 rounds.
      *
+     * @param cuts the first offset after the records in question
+     * @param plannedEpochs the leader epochs when the plan was made; a partition without one is not searched
      * @param currentEpochs the current leader epochs of the partitions to check
      */
-    Map<TopicPartition, String> objections(RecordDeletionPlan plan, Map<TopicPartition, Integer> currentEpochs) {
-        Map<TopicPartition, Integer> plannedEpochs = plan.marks().leaderEpochs();
-        Map<TopicPartition, Long> cuts = plan.offsets();
+    public Map<TopicPartition, String> objections(
+            Map<TopicPartition, Long> cuts,
+            Map<TopicPartition, Integer> plannedEpochs,
+            Map<TopicPartition, Integer> currentEpochs) {
         Map<TopicPartition, Range> ranges = new HashMap<>();
-        plan.cuts().stream()
-                .filter(cut -> cut.deleted() > 0)
-                .map(RecordDeletionPlan.Cut::partition)
+        cuts.keySet().stream()
                 .filter(partition -> currentEpochs.getOrDefault(partition, -1)
                         > plannedEpochs.getOrDefault(partition, Integer.MAX_VALUE))
                 .forEach(partition -> ranges.put(partition, new Range(0, Long.MAX_VALUE - 1)));

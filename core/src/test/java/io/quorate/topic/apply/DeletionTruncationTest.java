@@ -3,6 +3,7 @@ package io.quorate.topic.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.internal.records.TruncationSearch;
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.planning.StoredPlanJson;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class DeletionEpochSearchTest {
+class DeletionTruncationTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final RecordDeletionPlan UNMARKED =
             Deletions.ofRecords(List.of(new Cut(ORDERS, 4, 0, 4)), List.of());
@@ -42,7 +43,7 @@ class DeletionEpochSearchTest {
     })
     void onlyANewRecordBeforeTheCutIsAnObjection(String story, String timestamps, int firstNew, boolean objects) {
         List<Long> log = Stream.of(timestamps.split(" ", -1)).map(Long::valueOf).toList();
-        var search = new DeletionEpochSearch(times -> Map.of(
+        var search = new TruncationSearch(times -> Map.of(
                 ORDERS,
                 Observed.present(IntStream.range(0, log.size())
                         .filter(offset -> log.get(offset) >= Objects.requireNonNull(times.get(ORDERS)))
@@ -51,16 +52,16 @@ class DeletionEpochSearchTest {
                         .findFirst()
                         .orElse(new ListOffsetsResultInfo(-1, -1, Optional.empty())))));
 
-        assertThat(search.objections(PLAN, Map.of(ORDERS, 1))).as(story).hasSize(objects ? 1 : 0);
+        assertThat(PLAN.findTruncations(search, Map.of(ORDERS, 1))).as(story).hasSize(objects ? 1 : 0);
     }
 
     @Test
     void aFailedLookupBlocksOnlyAPlanWhoseEpochHasPassed() {
-        var search = new DeletionEpochSearch(times -> Map.of(ORDERS, Observed.unavailable(Clusters.gap("lookup"))));
+        var search = new TruncationSearch(times -> Map.of(ORDERS, Observed.unavailable(Clusters.gap("lookup"))));
 
-        assertThat(search.objections(PLAN, Map.of(ORDERS, 0))).isEmpty();
-        assertThat(search.objections(UNMARKED, Map.of(ORDERS, 1))).isEmpty();
-        assertThat(search.objections(PLAN, Map.of(ORDERS, 1)).get(ORDERS)).contains("could not be checked");
+        assertThat(PLAN.findTruncations(search, Map.of(ORDERS, 0))).isEmpty();
+        assertThat(UNMARKED.findTruncations(search, Map.of(ORDERS, 1))).isEmpty();
+        assertThat(PLAN.findTruncations(search, Map.of(ORDERS, 1)).get(ORDERS)).contains("could not be checked");
         assertThat(PLAN.facts()).isEqualTo(UNMARKED.facts());
     }
 }
