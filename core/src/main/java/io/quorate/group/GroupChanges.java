@@ -143,8 +143,8 @@ public final class GroupChanges {
      * <p>If the request names a topic and partitions have been added to it, nothing is written if the reset would miss records in them.
      * Otherwise, the result has a note about new partitions in which the group has no committed offset.
      *
-     * <p>Plan again after an unclean election. If a log was truncated and has grown past the target again, the target is the offset of
-     * another record, which this method does not detect.
+     * <p>Nothing is written either if an unclean election has truncated a log, and newer records have taken offsets before the target.
+     * The check uses lookups by time, so it misses those records if none has a higher timestamp than the records that survived.
      *
      * @param plan the plan
      * @return the offsets that were committed, and the reasons why the other offsets were not

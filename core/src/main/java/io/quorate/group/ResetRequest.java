@@ -36,10 +36,14 @@ public final class ResetRequest {
     /** The partition count, when the plan was made, of each topic that is reset as a whole. */
     private final Map<String, Integer> partitionCounts;
 
+    /** The leader epochs, when the plan was made, of the partitions in which {@link ResetTruncation} looks for newer records. */
+    private final Map<TopicPartition, Integer> leaderEpochs;
+
     private ResetRequest(Builder builder, Optional<PlanOrigin> origin, Map<TopicPartition, Long> acknowledged) {
         this.origin = origin;
         this.acknowledged = Map.copyOf(acknowledged);
         this.partitionCounts = builder.partitionCounts;
+        this.leaderEpochs = builder.leaderEpochs;
         this.selects = builder.selects;
         this.awaitsStop = builder.awaitsStop;
         this.groupId = builder.groupId;
@@ -156,6 +160,16 @@ public final class ResetRequest {
         return partition.partition() >= partitionCounts.getOrDefault(partition.topic(), Integer.MAX_VALUE);
     }
 
+    Map<TopicPartition, Integer> leaderEpochs() {
+        return leaderEpochs;
+    }
+
+    ResetRequest withLeaderEpochs(Map<TopicPartition, Integer> epochs) {
+        Builder copy = copy();
+        copy.leaderEpochs = Map.copyOf(epochs);
+        return new ResetRequest(copy, origin, acknowledged);
+    }
+
     private Builder copy() {
         Builder copy =
                 builder(groupId, target).topics(topics).partitions(partitions).outOfRange(outOfRange);
@@ -163,6 +177,7 @@ public final class ResetRequest {
         copy.unchecked = unchecked;
         copy.selects = selects;
         copy.partitionCounts = partitionCounts;
+        copy.leaderEpochs = leaderEpochs;
         copy.awaitsStop = awaitsStop;
         return copy;
     }
@@ -189,6 +204,7 @@ public final class ResetRequest {
         private final Set<TopicPartition> partitions = new HashSet<>();
         private Set<String> topics = Set.of();
         private Map<String, Integer> partitionCounts = Map.of();
+        private Map<TopicPartition, Integer> leaderEpochs = Map.of();
         private OutOfRange outOfRange = OutOfRange.REFUSE;
         private boolean create;
         private boolean unchecked;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
+import java.util.function.UnaryOperator;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
@@ -50,10 +51,11 @@ final class ResetRun {
         List<ResetPlan> plans = requests.stream()
                 .map(request -> ResetDecision.plan(request, observations.apply(request), time.now()))
                 .toList();
-        var origins = ResetOrigin.read(
-                calls, plans.stream().filter(ResetRun::needsOrigin).toList());
+        List<ResetPlan> applicable = plans.stream().filter(ResetRun::needsOrigin).toList();
+        UnaryOperator<ResetPlan> addLeaderEpochs = ResetTruncation.readLeaderEpochs(calls, applicable);
+        var origins = ResetOrigin.read(calls, applicable);
         return plans.stream()
-                .map(plan -> needsOrigin(plan) ? withOrigin(plan, origins.apply(plan)) : plan)
+                .map(plan -> needsOrigin(plan) ? withOrigin(addLeaderEpochs.apply(plan), origins.apply(plan)) : plan)
                 .toList();
     }
 
@@ -113,16 +115,20 @@ final class ResetRun {
         Function<ResetPlan, List<ResetProblem>> refusals = plan -> hasOrigin.test(plan)
                 ? ResetOrigin.differences(plan.request().origin().orElseThrow(), origins.apply(plan))
                 : plan.problems();
-        var observations = resets.readAgain(
-                plans.stream().filter(plan -> refusals.apply(plan).isEmpty()).toList());
+        List<ResetPlan> applicable = plans.stream().filter(plan -> refusals.apply(plan).isEmpty()).toList();
+        var observations = resets.readAgain(applicable);
+        var truncations = ResetTruncation.prepareSearch(calls, applicable);
         long since = time.nanos();
         List<ResetResult> results = new ArrayList<>();
         for (ResetPlan plan : plans) {
             List<ResetProblem> problems = refusals.apply(plan);
-            results.add(
-                    problems.isEmpty()
-                            ? apply(plan, observations.apply(plan))
-                            : new ResetResult(plan, List.of(), problems));
+            if (problems.isEmpty()) {
+                // The search comes first, so that the group's members and commits are read right before its write.
+                List<ResetProblem> truncated = truncations.apply(plan);
+                results.add(apply(plan, observations.apply(plan), truncated));
+            } else {
+                results.add(new ResetResult(plan, List.of(), problems));
+            }
             if (time.nanos() - since > SHARING_TIME.toNanos()) {
                 break;
             }
@@ -130,11 +136,14 @@ final class ResetRun {
         return results;
     }
 
-    private ResetResult apply(ResetPlan plan, ResetObservation now) {
+    private ResetResult apply(ResetPlan plan, ResetObservation now, List<ResetProblem> truncations) {
         // A plan awaits a stop if it was stored while its group had members, so the group's commits may have moved.
         ResetPlan current =
                 StoredReset.afterRetention(plan.request().awaitsStop() ? StoredReset.afterStop(plan, now) : plan, now);
         List<ResetProblem> problems = ResetDecision.problemsSincePlanning(current, now);
+        if (problems.isEmpty()) {
+            problems = truncations;
+        }
         return problems.isEmpty() && !current.changes().isEmpty()
                 ? write(ResetNotes.withNoteOnNewPartitions(current, now), now.isShare())
                 : new ResetResult(current, List.of(), problems);

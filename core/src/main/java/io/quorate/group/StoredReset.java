@@ -46,6 +46,7 @@ final class StoredReset {
                         .put("createGroup", request.mayCreate())
                         .put("allowUncheckedOffsets", request.allowsUnchecked())
                         .put("changes", JsonParts.array(plan.changes(), change -> GroupJson.change(change)
+.put("leaderEpoch", Optional.ofNullable(request.leaderEpochs().get(change.partition())))
                                 .put(
                                         "acknowledged",
                                         Optional.of(request.acknowledged(change.partition()))
@@ -58,11 +59,13 @@ final class StoredReset {
     static ResetPlan read(StoredPlanJson json) {
         Map<TopicPartition, Long> targets = new HashMap<>();
         Map<TopicPartition, Long> acknowledged = new HashMap<>();
+        Map<TopicPartition, Integer> leaderEpochs = new HashMap<>();
         List<OffsetChange> changes = json.list("changes", OffsetChange.class, found -> {
             TopicPartition partition = StoredPlanJson.toPartition(found);
             long to = found.get("to").number();
             targets.put(partition, to);
             found.optional("acknowledged", JsonTree::number).ifPresent(count -> acknowledged.put(partition, count));
+            found.optional("leaderEpoch", JsonTree::integer).ifPresent(epoch -> leaderEpochs.put(partition, epoch));
             return new OffsetChange(
                     partition,
                     StoredPlanJson.toOptionalOffset(found.get("from")),
@@ -92,6 +95,7 @@ final class StoredReset {
                         .withPartitionCounts(json.get("partitionCounts")
                                 .mapIfPresent(counts -> counts.fields(JsonTree::integer))
                                 .orElse(Map.of()))
+                        .withLeaderEpochs(leaderEpochs)
                         .withAcknowledged(acknowledged),
                 changes,
                 List.of(),

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.group;
+
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.internal.records.TruncationSearch;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Keeps {@link ResetRun} from moving a group past records that were written after its plan. Such records lie before the target if an
+ * unclean election has truncated the log, and the log has grown again.
+ */
+final class ResetTruncation {
+    private ResetTruncation() {}
+
+    /** Reads the leader epochs once for these plans. The returned function records them in one of the plans. */
+    static UnaryOperator<ResetPlan> readLeaderEpochs(AdminCalls calls, List<ResetPlan> plans) {
+        Map<TopicPartition, Integer> all = readEpochs(
+                calls,
+                plans.stream().flatMap(plan -> targetsAtRisk(plan).keySet().stream()).collect(Collectors.toSet()));
+        return plan -> {
+            Map<TopicPartition, Integer> epochs = new HashMap<>(all);
+            epochs.keySet().retainAll(targetsAtRisk(plan).keySet());
+            epochs.values().removeIf(epoch -> epoch < 0);
+            return new ResetPlan(
+                    plan.request().withLeaderEpochs(epochs), plan.changes(), plan.problems(), plan.notes());
+        };
+    }
+
+    /** Reads the leader epochs once for these plans. The returned function searches the logs of one of them where the epoch has risen. */
+    static Function<ResetPlan, List<ResetProblem>> prepareSearch(AdminCalls calls, List<ResetPlan> plans) {
+        Set<TopicPartition> partitions = plans.stream()
+                .flatMap(plan -> plan.request().leaderEpochs().keySet().stream())
+                .collect(Collectors.toSet());
+        Map<TopicPartition, Integer> current = new HashMap<>(readEpochs(calls, partitions));
+        // An epoch that cannot be read may have risen.
+        partitions.forEach(partition -> current.putIfAbsent(partition, Integer.MAX_VALUE));
+        LeaderCalls leaders = calls.leaders(List.of());
+        return plan -> TruncationSearch.using(leaders)
+                .objections(targetsAtRisk(plan), plan.request().leaderEpochs(), current)
+                .entrySet()
+                .stream()
+                .map(found -> new ResetProblem(
+                        ResetProblem.Kind.MOVED_SINCE, found.getKey().toString(), found.getValue()))
+                .toList();
+    }
+
+    /** Leaves out the targets that cannot skip a record: the log start, and the offset that the group has committed anyway. */
+    private static Map<TopicPartition, Long> targetsAtRisk(ResetPlan plan) {
+        return plan.changes().stream()
+                .filter(change -> change.to() > change.logStart() && !change.from().equals(OptionalLong.of(change.to())))
+                .collect(Collectors.toMap(OffsetChange::partition, OffsetChange::to, Math::max));
+    }
+
+    /** An epoch is -1 if the broker reports none, and missing if the broker did not answer. */
+    private static Map<TopicPartition, Integer> readEpochs(AdminCalls calls, Set<TopicPartition> partitions) {
+        return partitions.isEmpty()
+                ? Map.of()
+                : calls.leaders(List.of())
+                        .listOffsets(OffsetQuery.END, partitions, end -> end.leaderEpoch().orElse(-1))
+                        .observed(TopicPartition::toString)
+                        .orElse(Map.of());
+    }
+}
