@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -62,8 +63,8 @@ public record RestorePlan(
     /**
      * Returns the reasons why this plan no longer matches the target. If a planned change is already in effect, for example after an
      * earlier run of this plan, the plan stays valid. The plan also stays valid if a group has meanwhile committed an offset at or after
-     * the planned offset. It is stale if an item that matched the backup now needs a write, or if a config write may now cost records of
-     * a topic that has gone offline since.
+     * the planned offset. It is stale if an item that matched the backup now needs a write, if a config write may now cost records of
+     * a topic that has gone offline since, or if a restored group would have no committed offset in a partition that was added since.
      *
      * @param now a new plan for the same backup and the same options
      * @return human-readable differences; empty if this plan can be applied
@@ -100,7 +101,19 @@ public record RestorePlan(
             }
         }
         differences.addAll(now.describeOfflineTopicsBeyond(offlineTopics()));
+        differences.addAll(now.describeAddedPartitionsBeyond(Set.copyOf(warnings())));
         return differences;
+    }
+
+    private List<String> describeAddedPartitionsBeyond(Set<String> shownWarnings) {
+        List<RestoreStep> writes = writes();
+        return warnings().stream()
+                .filter(warning -> !shownWarnings.contains(warning))
+                .filter(warning -> writes.stream()
+                        .anyMatch(step -> step instanceof RestoreStep.CommitOffsets commit
+                                && UncommittedPartitions.isWarningOfAddedPartitions(warning, commit.group())))
+                .map(warning -> "new since the plan was made: " + warning)
+                .toList();
     }
 
     /**

@@ -80,6 +80,22 @@ class StaleRestoreTest {
         assertThat(plan(backup).describe()).contains("warning: group billing: it has no committed offset in orders-1");
     }
 
+    @Test
+    void aRestoreOfOffsetsIsStaleOnceTheTopicHasMorePartitions() {
+        cluster.billed(6);
+        ClusterBackup backup = cluster.backup();
+        cluster.groups.remove("billing");
+        RestorePlan before = plan(backup);
+        SimulatedTopic orders = Objects.requireNonNull(cluster.topics.get("orders"));
+        SimulatedCluster.Log log = orders.logs().get(0);
+        cluster.topics.put(
+                "orders", new SimulatedTopic(orders.id(), List.of(List.of(1), List.of(1)), List.of(log, log)));
+        RestorePlan after = plan(backup);
+
+        assertThat(before.outdatedBy(after)).singleElement().asString().contains("no committed offset in orders-1");
+        assertThat(after.outdatedBy(plan(backup))).isEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource({"unclean.leader.election.enable, true", "min.insync.replicas, 1"})
     void aConsentToADefaultCoversOnlyTheTopicsThatWereOffline(String key, String value) {
