@@ -79,31 +79,42 @@ enum Kind {
     private static Planned planPolicy(Quorate quorate, Cell cell, String key, String value) {
         TopicReport report = quorate.topics()
                 .observe(TopicPolicies.builder()
-                        .topic(TopicPolicy.named(cell.topic()).config(key, value).build())
+                        .topic(TopicPolicy.named(cell.topic())
+                                .config(key, value)
+                                .build())
                         .build());
         List<Risk> risks = List.of(Risk.DATA_LOSS, Risk.DURABILITY, Risk.AVAILABILITY);
         List<Risk> needed = risks.stream()
                 .filter(risk -> quorate.topics()
-                        .plan(report, Mode.RECONCILE, consents(cell, risks.stream().filter(other -> other != risk)))
+                        .plan(
+                                report,
+                                Mode.RECONCILE,
+                                consents(cell, risks.stream().filter(other -> other != risk)))
                         .steps()
                         .isEmpty())
                 .toList();
         TopicChanges plan = quorate.topics().plan(report, Mode.RECONCILE, consents(cell, needed.stream()));
-        return new Planned(plan, !plan.steps().isEmpty(), needed, () -> quorate.topics().applyPlan(plan));
+        List<Object> announced = new ArrayList<>(needed);
+        // A lower min ISR always needs DURABILITY, so only the reason tells this risk from that one.
+        Stream.of("clear eligible leader replicas")
+                .filter(quorate.topics().plan(report, Mode.RECONCILE).describe()::contains)
+                .forEach(announced::add);
+        return new Planned(
+                plan, !plan.steps().isEmpty(), announced, () -> quorate.topics().applyPlan(plan));
     }
 
     private static Planned planConfig(Quorate quorate, Cell cell, String key, String value) {
-        ConfigPlan plan = quorate.configs().plan(ConfigUpdate.of(Configs.topic(cell.topic())).set(key, value));
-        return new Planned(
-                plan,
-                plan.isExecutable() && !plan.effects().isEmpty(),
-                plan.risks(),
-                () -> quorate.configs().apply(plan, plan.risks().toArray(Risk[]::new)));
+        ConfigPlan plan = quorate.configs()
+                .plan(ConfigUpdate.of(Configs.topic(cell.topic())).set(key, value));
+        return new Planned(plan, plan.isExecutable() && !plan.effects().isEmpty(), plan.risks(), () -> quorate.configs()
+                .apply(plan, plan.risks().toArray(Risk[]::new)));
     }
 
     private static Planned planReset(Quorate quorate, Cell cell, ResetTarget target) {
         ResetPlan plan = quorate.groupChanges()
-                .plan(ResetRequest.builder(cell.group(), target).topics(Set.of(cell.topic())).build());
+                .plan(ResetRequest.builder(cell.group(), target)
+                        .topics(Set.of(cell.topic()))
+                        .build());
         return new Planned(
                 plan,
                 plan.isExecutable(),
@@ -130,7 +141,8 @@ enum Kind {
         return new Planned(
                 plan,
                 plan.isExecutable(),
-                // A fresh purge also deletes the later records, which the old one keeps; their readers are no victims of it.
+                // A fresh purge also deletes the later records, which the old one keeps; their readers are no victims
+                // of it.
                 plan.groups().orElse(List.of()).stream()
                         .filter(group -> group.commit().orElse(0) < Cell.RECORDS_AT_PLANNING)
                         .map(RecordDeletionPlan.AffectedGroup::groupId)
@@ -144,8 +156,10 @@ enum Kind {
                 .consent("configs of topic " + cell.topic() + " " + UNCLEAN, Risk.DURABILITY)
                 .build();
         RestorePlan plan = quorate.restore().plan(backup, options);
-        // A restore also reports differences that it leaves alone. Only the findings about what it writes can be its harm.
-        String written = cell.kind() == RESTORE_OF_OFFSETS ? "group " + cell.group() : "configs of topic " + cell.topic();
+        // A restore also reports differences that it leaves alone. Only the findings about what it writes can be its
+        // harm.
+        String written =
+                cell.kind() == RESTORE_OF_OFFSETS ? "group " + cell.group() : "configs of topic " + cell.topic();
         return new Planned(
                 plan,
                 plan.isExecutable() && !plan.writes().isEmpty(),
@@ -161,7 +175,9 @@ enum Kind {
         return new Planned(
                 plan,
                 plan.isExecutable() && !plan.choices().isEmpty(),
-                plan.choices().stream().map(choice -> "leader " + choice.leader()).toList(),
+                plan.choices().stream()
+                        .map(choice -> "leader " + choice.leader())
+                        .toList(),
                 () -> quorate.elections().apply(plan, Set.of(cell.consentToDataLoss())));
     }
 
