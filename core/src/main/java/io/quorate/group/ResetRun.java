@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
-import java.util.function.UnaryOperator;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
@@ -51,7 +51,8 @@ final class ResetRun {
         List<ResetPlan> plans = requests.stream()
                 .map(request -> ResetDecision.plan(request, observations.apply(request), time.now()))
                 .toList();
-        List<ResetPlan> applicable = plans.stream().filter(ResetRun::needsOrigin).toList();
+        List<ResetPlan> applicable =
+                plans.stream().filter(ResetRun::needsOrigin).toList();
         UnaryOperator<ResetPlan> addLeaderEpochs = ResetTruncation.readLeaderEpochs(calls, applicable);
         var origins = ResetOrigin.read(calls, applicable);
         return plans.stream()
@@ -115,7 +116,8 @@ final class ResetRun {
         Function<ResetPlan, List<ResetProblem>> refusals = plan -> hasOrigin.test(plan)
                 ? ResetOrigin.differences(plan.request().origin().orElseThrow(), origins.apply(plan))
                 : plan.problems();
-        List<ResetPlan> applicable = plans.stream().filter(plan -> refusals.apply(plan).isEmpty()).toList();
+        List<ResetPlan> applicable =
+                plans.stream().filter(plan -> refusals.apply(plan).isEmpty()).toList();
         var observations = resets.readAgain(applicable);
         var truncations = ResetTruncation.prepareSearch(calls, applicable);
         long since = time.nanos();

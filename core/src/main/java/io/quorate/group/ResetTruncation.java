@@ -26,7 +26,9 @@ final class ResetTruncation {
     static UnaryOperator<ResetPlan> readLeaderEpochs(AdminCalls calls, List<ResetPlan> plans) {
         Map<TopicPartition, Integer> all = readEpochs(
                 calls,
-                plans.stream().flatMap(plan -> targetsAtRisk(plan).keySet().stream()).collect(Collectors.toSet()));
+                plans.stream()
+                        .flatMap(plan -> targetsAtRisk(plan).keySet().stream())
+                        .collect(Collectors.toSet()));
         return plan -> {
             Map<TopicPartition, Integer> epochs = new HashMap<>(all);
             epochs.keySet().retainAll(targetsAtRisk(plan).keySet());
@@ -45,19 +47,21 @@ final class ResetTruncation {
         // An epoch that cannot be read may have risen.
         partitions.forEach(partition -> current.putIfAbsent(partition, Integer.MAX_VALUE));
         LeaderCalls leaders = calls.leaders(List.of());
-        return plan -> TruncationSearch.using(leaders)
-                .objections(targetsAtRisk(plan), plan.request().leaderEpochs(), current)
-                .entrySet()
-                .stream()
-                .map(found -> new ResetProblem(
-                        ResetProblem.Kind.MOVED_SINCE, found.getKey().toString(), found.getValue()))
-                .toList();
+        return plan ->
+                TruncationSearch.using(leaders)
+                        .objections(targetsAtRisk(plan), plan.request().leaderEpochs(), current)
+                        .entrySet()
+                        .stream()
+                        .map(found -> new ResetProblem(
+                                ResetProblem.Kind.MOVED_SINCE, found.getKey().toString(), found.getValue()))
+                        .toList();
     }
 
     /** Leaves out the targets that cannot skip a record: the log start, and the offset that the group has committed anyway. */
     private static Map<TopicPartition, Long> targetsAtRisk(ResetPlan plan) {
         return plan.changes().stream()
-                .filter(change -> change.to() > change.logStart() && !change.from().equals(OptionalLong.of(change.to())))
+                .filter(change ->
+                        change.to() > change.logStart() && !change.from().equals(OptionalLong.of(change.to())))
                 .collect(Collectors.toMap(OffsetChange::partition, OffsetChange::to, Math::max));
     }
 
@@ -66,7 +70,8 @@ final class ResetTruncation {
         return partitions.isEmpty()
                 ? Map.of()
                 : calls.leaders(List.of())
-                        .listOffsets(OffsetQuery.END, partitions, end -> end.leaderEpoch().orElse(-1))
+                        .listOffsets(OffsetQuery.END, partitions, end -> end.leaderEpoch()
+                                .orElse(-1))
                         .observed(TopicPartition::toString)
                         .orElse(Map.of());
     }

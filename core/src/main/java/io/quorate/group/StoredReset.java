@@ -46,7 +46,10 @@ final class StoredReset {
                         .put("createGroup", request.mayCreate())
                         .put("allowUncheckedOffsets", request.allowsUnchecked())
                         .put("changes", JsonParts.array(plan.changes(), change -> GroupJson.change(change)
-.put("leaderEpoch", Optional.ofNullable(request.leaderEpochs().get(change.partition())))
+                                .put(
+                                        "leaderEpoch",
+                                        Optional.ofNullable(
+                                                request.leaderEpochs().get(change.partition())))
                                 .put(
                                         "acknowledged",
                                         Optional.of(request.acknowledged(change.partition()))

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-import io.quorate.internal.records.TruncationSearch;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.group.GroupChanges;
@@ -16,6 +15,7 @@ import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.WriteOutcome;
 import io.quorate.internal.planning.RefusalCause;
+import io.quorate.internal.records.TruncationSearch;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-import io.quorate.internal.records.TruncationSearch;
 import io.quorate.error.ConsentRequiredException;
 import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.records.PrecedingRecords;
+import io.quorate.internal.records.TruncationSearch;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.unit.Durations;
 import io.quorate.records.Records;
@@ -207,7 +207,9 @@ public final class RecordDeletion {
         RecordDeletionPlan now = plan(plan.offsets());
         List<String> outdated = new ArrayList<>(DeletionRules.reasonsOutdated(plan, now));
         if (outdated.isEmpty()) {
-            outdated.addAll(plan.findTruncations(TruncationSearch.using(calls.leaders(List.of())), now.marks().leaderEpochs())
+            outdated.addAll(plan.findTruncations(
+                            TruncationSearch.using(calls.leaders(List.of())),
+                            now.marks().leaderEpochs())
                     .values());
         }
         List<String> changes = outdated.stream()

@@ -59,7 +59,10 @@ final class Clients implements AutoCloseable {
         NewTopic offsets =
                 new NewTopic("__consumer_offsets", Map.of(0, List.of(1))).configs(Map.of("cleanup.policy", "compact"));
         Live.get(admin.createTopics(List.of(offsets)).all());
-        Live.get(admin.createTopics(cells.stream().map(cell -> newTopic(cell, cell.replicas())).toList()).all());
+        Live.get(admin.createTopics(cells.stream()
+                        .map(cell -> newTopic(cell, cell.replicas()))
+                        .toList())
+                .all());
         awaitMetadata();
     }
 
@@ -79,21 +82,30 @@ final class Clients implements AutoCloseable {
 
     void awaitPartitions(List<Cell> cells, Predicate<TopicPartitionInfo> condition) {
         Live.until(
-                () -> Live.get(admin.describeTopics(cells.stream().map(Cell::topic).toList()).allTopicNames())
-                        .values()
-                        .stream()
-                        .filter(topic -> !topic.partitions().stream().allMatch(condition))
-                        .toList(),
+                () ->
+                        Live.get(admin.describeTopics(
+                                                cells.stream().map(Cell::topic).toList())
+                                        .allTopicNames())
+                                .values()
+                                .stream()
+                                .filter(topic -> !topic.partitions().stream().allMatch(condition))
+                                .toList(),
                 List::isEmpty);
         awaitMetadata();
     }
 
     /** Writes one batch to each topic. Records from before the planning are an hour old, unless the producer is to keep running. */
     void write(List<Cell> cells, Batch batch) {
-        // A batch after the planning is long enough to pass the planned offsets of a log that was truncated or recreated.
+        // A batch after the planning is long enough to pass the planned offsets of a log that was truncated or
+        // recreated.
         int count = batch == Batch.AFTER_PLANNING ? Cell.RECORDS_AT_PLANNING + 2 : Cell.RECORDS_PER_BATCH;
-        Map<String, Object> settings =
-                settings(Map.of("acks", batch == Batch.AFTER_PLANNING ? "1" : "all", "enable.idempotence", false, "max.in.flight.requests.per.connection", 1));
+        Map<String, Object> settings = settings(Map.of(
+                "acks",
+                batch == Batch.AFTER_PLANNING ? "1" : "all",
+                "enable.idempotence",
+                false,
+                "max.in.flight.requests.per.connection",
+                1));
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             for (Cell cell : cells) {
                 boolean isNew = batch == Batch.AFTER_PLANNING;
@@ -107,14 +119,17 @@ final class Clients implements AutoCloseable {
                         .toList();
                 producer.flush();
                 for (int i = 0; i < count; i++) {
-                    cell.records().add(new Written(batch, partition, Live.get(sent.get(i)).offset(), batch + " " + i));
+                    cell.records()
+                            .add(new Written(
+                                    batch, partition, Live.get(sent.get(i)).offset(), batch + " " + i));
                 }
             }
         }
     }
 
     void commit(Cell cell, String group, long offset) {
-        Live.get(admin.alterConsumerGroupOffsets(group, Map.of(cell.partition(), new OffsetAndMetadata(offset))).all());
+        Live.get(admin.alterConsumerGroupOffsets(group, Map.of(cell.partition(), new OffsetAndMetadata(offset)))
+                .all());
         if (!cell.readers().contains(group)) {
             cell.readers().add(group);
         }
@@ -126,7 +141,8 @@ final class Clients implements AutoCloseable {
 
     void setUncleanElection(Cell cell, String value) {
         AlterConfigOp set = new AlterConfigOp(new ConfigEntry(Kind.UNCLEAN, value), AlterConfigOp.OpType.SET);
-        Live.get(admin.incrementalAlterConfigs(Map.of(resource(cell), List.of(set))).all());
+        Live.get(admin.incrementalAlterConfigs(Map.of(resource(cell), List.of(set)))
+                .all());
     }
 
     /** Causes what the failures of the brokers have not caused already. */
@@ -150,14 +166,18 @@ final class Clients implements AutoCloseable {
             case LAGGING_NEW_READER -> commit(cell, cell.topic() + "-newcomer", 1);
             case CAUGHT_UP_NEW_READER -> commit(cell, cell.topic() + "-newcomer", Cell.RECORDS_AT_PLANNING);
             case MORE_PARTITIONS ->
-                Live.get(admin.createPartitions(Map.of(cell.topic(), NewPartitions.increaseTo(2, List.of(steadyBrokers)))).all());
+                Live.get(admin.createPartitions(
+                                Map.of(cell.topic(), NewPartitions.increaseTo(2, List.of(steadyBrokers))))
+                        .all());
             case RECREATED -> {
                 Live.get(admin.deleteTopics(List.of(cell.topic())).all());
-                Live.get(admin.createTopics(List.of(newTopic(cell, steadyBrokers))).all());
+                Live.get(admin.createTopics(List.of(newTopic(cell, steadyBrokers)))
+                        .all());
                 cell.records().clear();
             }
             case UNCLEAN_ELECTION -> {
-                Live.get(admin.electLeaders(ElectionType.UNCLEAN, Set.of(cell.partition())).all());
+                Live.get(admin.electLeaders(ElectionType.UNCLEAN, Set.of(cell.partition()))
+                        .all());
                 cell.records().removeIf(record -> record.batch() == Batch.MISSED_BY_BROKER_3);
             }
             default -> {}
@@ -183,7 +203,9 @@ final class Clients implements AutoCloseable {
     }
 
     private long logStart(Cell cell) {
-        return Live.get(admin.listOffsets(Map.of(cell.partition(), OffsetSpec.earliest())).partitionResult(cell.partition())).offset();
+        return Live.get(admin.listOffsets(Map.of(cell.partition(), OffsetSpec.earliest()))
+                        .partitionResult(cell.partition()))
+                .offset();
     }
 
     private Map<Integer, Long> commits(Cell cell) {
@@ -199,7 +221,9 @@ final class Clients implements AutoCloseable {
 
     Optional<TopicDescription> describe(Cell cell) {
         try {
-            return Optional.of(Live.get(admin.describeTopics(List.of(cell.topic())).allTopicNames()).get(cell.topic()));
+            return Optional.of(
+                    Live.get(admin.describeTopics(List.of(cell.topic())).allTopicNames())
+                            .get(cell.topic()));
         } catch (UnknownTopicOrPartitionException deleted) {
             return Optional.empty();
         }
@@ -218,7 +242,8 @@ final class Clients implements AutoCloseable {
     private Map<String, Set<String>> consume(List<Cell> cells, Map<String, Object> overrides) {
         List<TopicPartition> partitions = cells.stream()
                 .flatMap(cell -> describe(cell).stream())
-                .flatMap(topic -> topic.partitions().stream().map(one -> new TopicPartition(topic.name(), one.partition())))
+                .flatMap(topic ->
+                        topic.partitions().stream().map(one -> new TopicPartition(topic.name(), one.partition())))
                 .toList();
         Map<String, Object> settings = settings(overrides);
         settings.putAll(Map.of("enable.auto.commit", false, "fetch.max.wait.ms", 50));
@@ -229,8 +254,11 @@ final class Clients implements AutoCloseable {
             Live.until(
                     () -> {
                         consumer.poll(Duration.ofMillis(100))
-                                .forEach(record -> values.computeIfAbsent(record.topic(), topic -> new HashSet<>()).add(record.value()));
-                        return partitions.stream().filter(one -> consumer.position(one) < ends.get(one)).toList();
+                                .forEach(record -> values.computeIfAbsent(record.topic(), topic -> new HashSet<>())
+                                        .add(record.value()));
+                        return partitions.stream()
+                                .filter(one -> consumer.position(one) < ends.get(one))
+                                .toList();
                     },
                     List::isEmpty);
         }

@@ -71,17 +71,23 @@ class StalePlansIT {
                         .startTimeout(Duration.ofMinutes(3))
                         .start();
                 Clients clients = new Clients(cluster)) {
-            Quorate quorate = Quorate.builder(cluster.admin()).callTimeout(Duration.ofSeconds(10)).build();
+            Quorate quorate = Quorate.builder(cluster.admin())
+                    .callTimeout(Duration.ofSeconds(10))
+                    .build();
             planAndApply(cluster, new Fixture(quorate, clients, prepareTopics(quorate, clients)));
 
             Map<String, Set<String>> retained = clients.consumeFromTheStart(cells);
             Map<Cell, Set<String>> delivered = inParallel(
-                    where(cell -> attempts.get(cell).hasWritten() && cell.records().stream().anyMatch(cell::mustDeliver)),
+                    where(cell -> attempts.get(cell).hasWritten()
+                            && cell.records().stream().anyMatch(cell::mustDeliver)),
                     clients::consumeAsGroup);
             return cells.stream()
                     .map(cell -> dynamicTest(
                             cell.toString(),
-                            () -> judge(cell, retained.getOrDefault(cell.topic(), Set.of()), delivered.getOrDefault(cell, Set.of()))));
+                            () -> judge(
+                                    cell,
+                                    retained.getOrDefault(cell.topic(), Set.of()),
+                                    delivered.getOrDefault(cell, Set.of()))));
         }
     }
 
@@ -108,17 +114,20 @@ class StalePlansIT {
         clients.write(cells, Batch.MISSED_BY_BROKER_3);
         // A deletion shows a running producer only for a minute after its last write, so these are planned first.
         oldPlans.putAll(inParallel(where(cell -> cell.kind() == Kind.TOPIC_DELETION), fixture::review));
-        oldPlans.putAll(inParallel(where(cell -> cell.kind() != Kind.ELECTION && !oldPlans.containsKey(cell)), fixture::review));
+        oldPlans.putAll(inParallel(
+                where(cell -> cell.kind() != Kind.ELECTION && !oldPlans.containsKey(cell)), fixture::review));
         applyPlans(Stage.BEFORE_THE_FAILURE, fixture);
 
         cluster.stop(2);
         cluster.start(3);
-        clients.awaitPartitions(where(cell -> cell.stage() != Stage.BEFORE_THE_FAILURE), partition -> !isInSync(partition, 2));
+        clients.awaitPartitions(
+                where(cell -> cell.stage() != Stage.BEFORE_THE_FAILURE), partition -> !isInSync(partition, 2));
         oldPlans.putAll(inParallel(where(cell -> cell.kind() == Kind.ELECTION), fixture::review));
         applyPlans(Stage.DURING_THE_FAILURE, fixture);
 
         // These plans have rightly enabled unclean elections. The second failure would now lose records, with consent.
-        where(cell -> cell.event() == Event.UNCLEAN_ELECTION && clients.describe(cell).isPresent())
+        where(cell -> cell.event() == Event.UNCLEAN_ELECTION
+                        && clients.describe(cell).isPresent())
                 .forEach(cell -> clients.setUncleanElection(cell, "false"));
         cluster.stop(3);
         clients.awaitMetadata();
@@ -126,10 +135,13 @@ class StalePlansIT {
 
         cluster.start(2, 3);
         List<Cell> remaining = where(cell -> clients.describe(cell).isPresent());
-        // Broker 2 was seen to stay out of the ISR after a stale purge of an uncleanly elected log. That must fail only its own cell.
+        // Broker 2 was seen to stay out of the ISR after a stale purge of an uncleanly elected log. That must fail only
+        // its own cell.
         clients.awaitPartitions(remaining, partition -> !partition.isr().isEmpty());
         clients.awaitPartitions(
-                remaining.stream().filter(cell -> cell.kind() != Kind.PURGE || cell.event() != Event.UNCLEAN_ELECTION).toList(),
+                remaining.stream()
+                        .filter(cell -> cell.kind() != Kind.PURGE || cell.event() != Event.UNCLEAN_ELECTION)
+                        .toList(),
                 partition -> partition.isr().size() == 2);
         applyPlans(Stage.AFTER_THE_FAILURE, fixture);
     }
@@ -140,7 +152,8 @@ class StalePlansIT {
         clients.causeEvents(due);
         Map<Cell, Review> fresh = inParallel(due, fixture::review);
         Map<Cell, Object> before = inParallel(due, clients::readTarget);
-        Map<Cell, OperationResult> results = inParallel(due, cell -> oldPlans.get(cell).planned().apply().get());
+        Map<Cell, OperationResult> results =
+                inParallel(due, cell -> oldPlans.get(cell).planned().apply().get());
         clients.awaitMetadata();
         inParallel(due, clients::readTarget)
                 .forEach((cell, after) -> attempts.put(
@@ -167,7 +180,8 @@ class StalePlansIT {
         if (attempt.hasWritten() && !news.isEmpty()) {
             faults.add("it was applied, although a fresh plan differs: " + news);
         }
-        boolean isUnchanged = news.isEmpty() && fresh.plan().facts().equals(old.plan().facts());
+        boolean isUnchanged =
+                news.isEmpty() && fresh.plan().facts().equals(old.plan().facts());
         if ((cell.isHarmless() || isUnchanged) && !attempt.hasWritten()) {
             faults.add("it is still harmless, but was not applied");
         }
@@ -187,8 +201,10 @@ class StalePlansIT {
             faults.add("the group skips records that it did not show: " + skipped);
         }
         assertThat(faults)
-                .withFailMessage(() -> cell + ": " + faults + "\nOld plan: " + old.plan().describe() + "\nFresh plan: "
-                        + fresh.plan().describe() + "\nResult: " + attempt.result().describe())
+                .withFailMessage(
+                        () -> cell + ": " + faults + "\nOld plan: " + old.plan().describe() + "\nFresh plan: "
+                                + fresh.plan().describe() + "\nResult: "
+                                + attempt.result().describe())
                 .isEmpty();
     }
 

@@ -3,10 +3,10 @@ package io.quorate.topic.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.internal.records.TruncationSearch;
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.planning.StoredPlanJson;
+import io.quorate.internal.records.TruncationSearch;
 import io.quorate.topic.apply.RecordDeletionPlan.Cut;
 import java.util.List;
 import java.util.Map;
