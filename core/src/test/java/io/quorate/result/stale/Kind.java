@@ -19,6 +19,7 @@ import io.quorate.topic.Mode;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicChanges;
 import io.quorate.topic.TopicConsent;
+import io.quorate.topic.TopicDrift;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
 import io.quorate.topic.TopicReport;
@@ -96,9 +97,11 @@ enum Kind {
         TopicChanges plan = quorate.topics().plan(report, Mode.RECONCILE, consents(cell, needed.stream()));
         List<Object> announced = new ArrayList<>(needed);
         // A lower min ISR always needs DURABILITY, so only the reason tells this risk from that one.
-        Stream.of("clear eligible leader replicas")
-                .filter(quorate.topics().plan(report, Mode.RECONCILE).describe()::contains)
-                .forEach(announced::add);
+        if (report.drifts().stream()
+                .anyMatch(drift -> drift instanceof TopicDrift.Config config
+                        && config.reason().contains("clear eligible leader replicas"))) {
+            announced.add("it clears eligible leader replicas");
+        }
         return new Planned(
                 plan, !plan.steps().isEmpty(), announced, () -> quorate.topics().applyPlan(plan));
     }
