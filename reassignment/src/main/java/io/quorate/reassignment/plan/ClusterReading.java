@@ -21,6 +21,7 @@ import io.quorate.reassignment.plan.internal.retention.ReceiverRetention;
 import io.quorate.reassignment.plan.internal.targeted.MetadataLogWarning;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +46,7 @@ import org.apache.kafka.common.TopicPartition;
  *       broker that was asked for its log dirs and did not answer, because it may be about to fail. But if the log dirs of no broker were
  *       read, every unfenced broker is available; {@code findMissingObservations} then refuses the goals that copy data.
  *   <li>A partition that is being reassigned has its target replicas. Those that are still being copied are out of sync, and those that are
- *       being removed are left out.
+ *       being removed are left out. The bytes that those copies still have to write do not count as free space.
  * </ul>
  */
 final class ClusterReading {
@@ -285,11 +286,13 @@ final class ClusterReading {
         PlacementBroker.Status status = broker.fenced()
                 ? PlacementBroker.Status.OFFLINE
                 : mayReceive ? PlacementBroker.Status.AVAILABLE : PlacementBroker.Status.NOT_RECEIVING;
+        Map<String, Long> toCome = bytesToComeByLogDir(broker.nodeId());
         List<LogDirRoom> rooms = healthy.stream()
                 .map(dir -> new LogDirRoom(
                         dir.path(),
                         dir.space()
-                                .map(space -> OptionalLong.of(space.usableBytes()))
+                                .map(space -> OptionalLong.of(
+                                        Math.max(0, space.usableBytes() - toCome.getOrDefault(dir.path(), 0L))))
                                 .orElse(OptionalLong.empty()),
                         dir.cordoned(),
                         dir.space()
@@ -297,6 +300,30 @@ final class ClusterReading {
                                 .orElse(OptionalLong.empty())))
                 .toList();
         return new PlacementBroker(broker.nodeId(), broker.rack(), status, 1, rooms);
+    }
+
+    /**
+     * Returns, by path, the bytes that the copies in flight have yet to write to a broker's log dirs. A replica that the broker has not
+     * created yet counts for the log dir that it would choose, which is the uncordoned one with the fewest replicas.
+     */
+    private Map<String, Long> bytesToComeByLogDir(int nodeId) {
+        List<LogDir> dirs = healthyLogDirs(nodeId);
+        Map<String, Long> toCome = new HashMap<>();
+        for (OngoingReassignment inFlight : ongoing.values()) {
+            if (inFlight.adding().contains(nodeId)) {
+                TopicPartition name = inFlight.partition();
+                long size = state.sizeOf(name).orElse(0);
+                dirs.stream()
+                        .filter(dir -> dir.size(name).isPresent())
+                        .findFirst()
+                        .or(() -> dirs.stream()
+                                .filter(dir -> !dir.cordoned())
+                                .min(Comparator.comparingInt(dir -> dir.sizes().size())))
+                        .ifPresent(dir -> toCome.merge(
+                                dir.path(), Math.max(0, size - dir.size(name).orElse(0)), Long::sum));
+            }
+        }
+        return toCome;
     }
 
     private static IllegalArgumentException notObservedException(String section, Observed<?> observed) {

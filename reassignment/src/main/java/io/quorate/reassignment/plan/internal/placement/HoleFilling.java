@@ -32,6 +32,7 @@ public final class HoleFilling {
     private int partition;
 
     private final IntPredicate mayTakePartition = this::mayTake;
+    private final IntPredicate mayTakePartitionForBalance = this::mayTakeForBalance;
 
     public HoleFilling(ReplicaSlots slots, BrokerHeaps heaps, PlacementFindings findings) {
         this.slots = slots;
@@ -95,7 +96,7 @@ public final class HoleFilling {
         int to = -1;
         for (int rack = 0; rack < task.rackCount; rack++) {
             if (rack == fromRack || slots.replicasInRack(partition, rack) < replicasInFromRack) {
-                to = heaps.lessLoaded(to, heaps.leastLoadedInRack(rack, fromLoad, mayTakePartition));
+                to = heaps.lessLoaded(to, heaps.leastLoadedInRack(rack, fromLoad, mayTakePartitionForBalance));
             }
         }
         if (to < 0 || loadWithExtra(to, 1) >= fromLoad) {
@@ -207,5 +208,9 @@ public final class HoleFilling {
 
     private boolean mayTake(int broker) {
         return slots.mayTake(partition, broker);
+    }
+
+    private boolean mayTakeForBalance(int broker) {
+        return slots.mayTakeForBalance(partition, broker);
     }
 }

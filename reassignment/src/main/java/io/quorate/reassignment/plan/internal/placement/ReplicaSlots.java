@@ -4,6 +4,7 @@ package io.quorate.reassignment.plan.internal.placement;
 import io.quorate.reassignment.plan.MovementPolicy;
 import io.quorate.reassignment.plan.ReplicaMap;
 import java.util.Arrays;
+import java.util.function.Function;
 
 /**
  * The placement that an algorithm is changing: the original and the current broker of each slot, and the resulting load of each broker.
@@ -14,9 +15,9 @@ import java.util.Arrays;
  * replica that stays keeps its position in the list, a new replica takes the position of the one that it replaces, and a slot holds a move
  * exactly if its current broker is neither missing nor the original one.
  *
- * <p>This class also has the rules that the algorithms share: {@link #mayTake} for the receiving broker, {@link #keepsRackSpread} for racks,
- * {@link #isLocked} for the slot, and {@link #mayMove}, which combines them. {@link #put} checks none of them. Bands and the broker cap are
- * left to the callers.
+ * <p>This class also has the rules that the algorithms share: {@link #mayTake} and {@link #mayTakeForBalance} for the receiving broker,
+ * {@link #keepsRackSpread} for racks, {@link #isLocked} for the slot, and {@link #mayMove}, which combines them. {@link #put} checks none of
+ * them. Bands and the broker cap are left to the callers.
  */
 public final class ReplicaSlots {
     /** Stands for no broker, and for no slot. */
@@ -45,6 +46,11 @@ public final class ReplicaSlots {
     private final TopicLoad topicLoad;
     private boolean hitLimit;
 
+    /** Whether {@link #mayTakeForBalance} accepts a copy that takes a disk to high usage. */
+    private boolean allowsHighUsage;
+
+    private boolean refusedForHighUsage;
+
     public ReplicaSlots(PlacementTask task) {
         this.task = task;
         ReplicaMap cluster = task.cluster;
@@ -72,6 +78,22 @@ public final class ReplicaSlots {
             Arrays.fill(originalBroker, firstSlot[partition] + replicas, firstSlot[partition + 1], NONE);
         }
         this.currentBroker = originalBroker.clone();
+    }
+
+    /**
+     * Runs an algorithm on new slots. If it fails after {@link #mayTakeForBalance} has protected a disk, runs it again without that
+     * protection: the moves that balance the brokers also bring them below the broker cap, and those replicas must move.
+     */
+    public static Placement placeBelowHighUsageIfPossible(
+            PlacementTask task, Function<ReplicaSlots, Placement> algorithm) {
+        ReplicaSlots slots = new ReplicaSlots(task);
+        Placement placement = algorithm.apply(slots);
+        if (placement.problems().isEmpty() || !slots.refusedForHighUsage) {
+            return placement;
+        }
+        ReplicaSlots unprotected = new ReplicaSlots(task);
+        unprotected.allowsHighUsage = true;
+        return algorithm.apply(unprotected);
     }
 
     public int firstSlot(int partition) {
@@ -205,6 +227,24 @@ public final class ReplicaSlots {
         return task.receives[broker] && fits;
     }
 
+    /**
+     * Returns whether a broker may get a replica that could also stay where it is now. In addition to {@link #mayTake}, whose side effect it
+     * shares, a copy must not take a disk to high usage. A return to the original broker copies nothing.
+     */
+    public boolean mayTakeForBalance(int partition, int broker) {
+        if (!mayTake(partition, broker)) {
+            return false;
+        }
+        if (allowsHighUsage
+                || disks.staysBelowHighUsage(broker, size(partition))
+                || originalSlot(partition, broker) != NONE) {
+            return true;
+        }
+        hitLimit = true;
+        refusedForHighUsage = true;
+        return false;
+    }
+
     /** Returns whether the slot's original replica is replaced because its log dir has failed. Accepts {@link #NONE}. */
     boolean isLost(int slot) {
         // Replicas are lost only if no factor changes, and then these slots are numbered as the cluster's are.
@@ -245,11 +285,11 @@ public final class ReplicaSlots {
     }
 
     /**
-     * Returns whether the replica in a slot may move to a broker. Bands and the broker cap are not checked. It has the side effect of
-     * {@link #mayTake}.
+     * Returns whether the replica in a slot may move to a broker for the sake of balance. Bands and the broker cap are not checked. It has
+     * the side effect of {@link #mayTake}.
      */
     public boolean mayMove(int partition, int slot, int to) {
-        if (isLocked(partition, slot) || staysUnderForcedOnly(slot) || !mayTake(partition, to)) {
+        if (isLocked(partition, slot) || staysUnderForcedOnly(slot) || !mayTakeForBalance(partition, to)) {
             return false;
         }
         return keepsRackSpread(partition, currentBroker[slot], to);

@@ -135,8 +135,9 @@
  *       this item and the next.
  *   <li><em>The test.</em> {@link ReplicaSlots#mayTake} is the one test that all algorithms ask, so they need no change themselves.
  *       {@code mayMove} is the wrong place: it adds racks and locks, but {@link HoleFilling}, {@code Relief}, {@code MoveRules} in
- *       {@code spread} and the main passes of {@code SurplusShedding} and {@code ByteShift} call {@code mayTake} directly. A return to the
- *       original broker is tested too, but {@code mayTake} accepts it early, so the rule must come before that branch.
+ *       {@code spread} and the main passes of {@code SurplusShedding} and {@code ByteShift} do not call it. So is
+ *       {@code mayTakeForBalance}, which forced moves do not ask. A return to the original broker is tested too, but {@code mayTake}
+ *       accepts it early, so the rule must come before that branch.
  *   <li><em>Replicas that break the rule already</em> stay unless {@link Drops} removes them. It skips frozen partitions, and does not run
  *       for a relief or a leader goal.
  *   <li><em>The lower bounds</em> assume that each drop was unavoidable and that racks can be even. So the rule must set

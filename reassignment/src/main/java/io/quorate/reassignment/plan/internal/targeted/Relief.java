@@ -281,7 +281,7 @@ public final class Relief {
                 .toArray();
     }
 
-    /** Returns the placement, or a failure if {@code placed} breaks a strict rack rule. A relief makes no move to repair racks. */
+    /** Returns the placement, or a failure if a partition that moves breaks a strict rack rule. A relief makes no move to repair racks. */
     private Placement checkRacksAndFinish(ReplicaSlots placed, ReplicaMap after, MovementBound bound) {
         findings.checkRackSpread(placed);
         return findings.hasProblems()
@@ -315,13 +315,16 @@ public final class Relief {
     }
 
     /**
-     * The unit that holds the replica of a slot. For {@code RelieveDisks}, it is -1 if the broker has no known log dir, or has several and
-     * it is not known which one holds the replica. Valid only before any move.
+     * The unit that holds the replica of a slot. For {@code RelieveDisks}, it is -1 if the replica is in a failed log dir, if the broker
+     * has no known log dir, or if it has several and it is not known which one holds the replica. Valid only before any move.
      */
     private int unitOf(int slot) {
+        // A relief changes no replication factor, so ReplicaSlots and the cluster number their slots alike.
+        if (relievesDisks && task.cluster.isInFailedLogDir(slot)) {
+            return -1;
+        }
         int broker = slots.currentBroker(slot);
         int unitCount = firstUnit[broker + 1] - firstUnit[broker];
-        // A relief changes no replication factor, so ReplicaSlots and the cluster number their slots alike.
         int dir = unitCount == 1 ? 0 : task.cluster.logDirAt(slot);
         return dir < 0 || unitCount == 0 ? -1 : firstUnit[broker] + dir;
     }

@@ -54,13 +54,13 @@ public final class BytePlacement {
     private final ReplicaSlots slots;
     private final PlacementFindings findings = new PlacementFindings();
 
-    private BytePlacement(PlacementTask task) {
-        this.task = task;
-        this.slots = new ReplicaSlots(task);
+    private BytePlacement(ReplicaSlots slots) {
+        this.task = slots.task;
+        this.slots = slots;
     }
 
     public static Placement place(PlacementTask task) {
-        return new BytePlacement(task).place();
+        return ReplicaSlots.placeBelowHighUsageIfPossible(task, slots -> new BytePlacement(slots).place());
     }
 
     private Placement place() {
@@ -134,7 +134,7 @@ public final class BytePlacement {
                     Text.count(brokersOutside, "broker ends", "brokers end") + " up outside the tolerance, with "
                             + Math.round(minShareRatio * 1000) / 10.0 + " % to "
                             + Math.round(maxShareRatio * 1000) / 10.0
-                            + " % of their share of bytes: partitions cannot be split, and pins and limits keep some in place.");
+                            + " % of their share of bytes: partitions cannot be split, and pins, limits and disk space keep some in place.");
         }
     }
 }

@@ -230,6 +230,6 @@ final class ByteShift {
     }
 
     private boolean mayTakeCurrentPartition(int broker) {
-        return slots.mayTake(partition, broker);
+        return slots.mayTakeForBalance(partition, broker);
     }
 }

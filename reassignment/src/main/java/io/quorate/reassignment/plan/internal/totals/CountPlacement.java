@@ -71,13 +71,13 @@ public final class CountPlacement {
     private final ReplicaSlots slots;
     private final PlacementFindings findings = new PlacementFindings();
 
-    private CountPlacement(PlacementTask task) {
-        this.task = task;
-        this.slots = new ReplicaSlots(task);
+    private CountPlacement(ReplicaSlots slots) {
+        this.task = slots.task;
+        this.slots = slots;
     }
 
     public static Placement place(PlacementTask task) {
-        return new CountPlacement(task).place();
+        return ReplicaSlots.placeBelowHighUsageIfPossible(task, slots -> new CountPlacement(slots).place());
     }
 
     private Placement place() {

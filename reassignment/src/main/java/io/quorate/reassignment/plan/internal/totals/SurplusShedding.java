@@ -220,6 +220,6 @@ final class SurplusShedding {
     }
 
     private boolean mayTakeCurrentPartition(int broker) {
-        return slots.mayTake(partition, broker);
+        return slots.mayTakeForBalance(partition, broker);
     }
 }
