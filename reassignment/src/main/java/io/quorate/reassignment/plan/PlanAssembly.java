@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Turns the result of a placement algorithm into a {@link ReassignmentPlan}. It adds the warnings of {@link PlanNotes} and
- * {@link SurpriseNotes}, the log dirs of {@link LogDirChoice}, the reasons of {@link MoveReasons}, and why an empty plan is empty. A
- * placement with problems gives a plan that moves nothing.
+ * Turns the result of a placement algorithm into a {@link ReassignmentPlan}. It adds the warnings of {@link PlanNotes},
+ * {@link SurpriseNotes} and {@link StrictRackNotes}, the log dirs of {@link LogDirChoice}, the reasons of {@link MoveReasons}, and why an
+ * empty plan is empty. A placement with problems gives a plan that moves nothing.
  *
  * <p>It is the last step of {@link ReassignmentPlanner} for a replica map. {@link ClusterReading} calls it again to refuse a plan.
  */
@@ -26,6 +26,7 @@ final class PlanAssembly {
         if (!failed) {
             warnings.addAll(PlanNotes.collectWarnings(cluster, after, request, changed));
             warnings.addAll(SurpriseNotes.collectWarnings(cluster, after, request, changed));
+            StrictRackNotes.findWarning(after, request).ifPresent(warnings::add);
         }
         LogDirChoice choice = new LogDirChoice(cluster, after, changed, request.goal());
         choice.warning().ifPresent(warnings::add);

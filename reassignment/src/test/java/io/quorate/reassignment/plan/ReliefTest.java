@@ -250,8 +250,8 @@ class ReliefTest {
                         .racks(RackRule.STRICT)
                         .build());
 
-        assertThat(plan.isExecutable()).isFalse();
-        assertThat(plan.describe()).contains("cannot be spread over racks (t-4)");
+        assertThat(plan.problems()).isEmpty();
+        assertThat(plan.warnings()).anyMatch(warning -> warning.text().contains("two replicas in one rack (t-4)"));
         assertThat(plan.warnings()).anyMatch(warning -> warning.text().contains("barely relieve broker 0"));
     }
 

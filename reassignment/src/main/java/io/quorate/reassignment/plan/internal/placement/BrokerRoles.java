@@ -167,11 +167,11 @@ public final class BrokerRoles {
         rackCount = Math.max(1, nextRack);
     }
 
-    int[] rackOf() {
+    public int[] rackOf() {
         return rackOf;
     }
 
-    int rackCount() {
+    public int rackCount() {
         return rackCount;
     }
 

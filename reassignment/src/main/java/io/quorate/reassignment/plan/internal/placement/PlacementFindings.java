@@ -98,7 +98,8 @@ public final class PlacementFindings {
     /**
      * Reports the partitions that end up with two replicas in one rack.
      *
-     * <p>With {@link RackRule#STRICT}, that is a problem unless all of them are frozen. Otherwise there is one warning for each remedy. A
+     * <p>With {@link RackRule#STRICT}, that is a problem, except for partitions that are frozen or that a relief does not move.
+     * {@code StrictRackNotes} warns of those. With another rule, there is one warning for each remedy. A
      * partition that the request covers is included if it could be spread better, the plan spreads it worse, its factor grows, or the goal
      * is to repair racks. The others are no worse than before, and cannot be improved.
      */
@@ -110,14 +111,8 @@ public final class PlacementFindings {
         int[] sharingRack = IntStream.range(0, task.cluster.partitionCount())
                 .filter(slots::hasTwoInOneRack)
                 .toArray();
-        int[] movableSharingRack = Arrays.stream(sharingRack)
-                .filter(partition -> !task.frozen.get(partition))
-                .toArray();
-        if (movableSharingRack.length > 0 && task.request.racks() == RackRule.STRICT) {
-            otherProblems.add(new PlanProblem.RacksNotSpread(
-                    firstPartitionNames(task, movableSharingRack),
-                    movableSharingRack.length,
-                    "two replicas stay in one rack (" + describeReplicasAndRacks(task, movableSharingRack) + ")."));
+        if (task.request.racks() == RackRule.STRICT) {
+            refuseSharedRacks(slots, sharingRack);
             return;
         }
         boolean goalIsRackRepair = task.request.goal() instanceof ReassignmentGoal.RepairRacks;
@@ -150,6 +145,25 @@ public final class PlacementFindings {
                             + (partitions.length > MAX_NAMED_PARTITIONS ? ", ..." : "")
                             + "): " + describeReplicasAndRacks(task, partitions) + ". " + remedy);
         });
+    }
+
+    private void refuseSharedRacks(ReplicaSlots slots, int[] sharingRack) {
+        PlacementTask task = slots.task;
+        int[] refused = Arrays.stream(sharingRack)
+                .filter(partition ->
+                        task.request.goal().relieves() ? hasMoved(slots, partition) : !task.frozen.get(partition))
+                .toArray();
+        if (refused.length > 0) {
+            otherProblems.add(new PlanProblem.RacksNotSpread(
+                    firstPartitionNames(task, refused),
+                    refused.length,
+                    "two replicas stay in one rack (" + describeReplicasAndRacks(task, refused) + ")."));
+        }
+    }
+
+    private static boolean hasMoved(ReplicaSlots slots, int partition) {
+        return IntStream.range(slots.firstSlot(partition), slots.endSlot(partition))
+                .anyMatch(slot -> slots.currentBroker(slot) != slots.originalBroker(slot));
     }
 
     /**
@@ -223,7 +237,7 @@ public final class PlacementFindings {
         warn(
                 PlanWarning.Kind.BALANCE,
                 "Brokers end up with " + fewest + " to " + most
-                        + " replicas: pinned or out-of-scope partitions, or the request's limits, prevent a better balance.");
+                        + " replicas: pinned or out-of-scope partitions, disk space, or the request's limits prevent a better balance.");
     }
 
     /** Adds a problem for each broker that holds more replicas than the broker cap. */
