@@ -382,6 +382,10 @@ public final class ReassignmentRequest {
         /**
          * Sets the maximum number of replicas of one topic that a broker may hold. If not set, there is no limit.
          *
+         * <p>No broker receives replicas beyond the limit. A broker that is above it already may stay there, because a plan does not move
+         * pinned or out-of-scope partitions, and some goals, such as a relief or a repair of log dirs, move only the replicas that they are
+         * about.
+         *
          * @param replicas the limit; must be at least 1
          * @return this builder
          * @throws IllegalArgumentException if the value is less than 1
@@ -394,6 +398,9 @@ public final class ReassignmentRequest {
         /**
          * Sets the maximum number of replicas that a broker may hold. If not set, there is no limit, and the plan warns if a broker holds
          * more than 4,000 replicas (the maximum that the Kafka documentation advises).
+         *
+         * <p>{@code RelieveBrokers} and {@code RelieveDisks} give no broker replicas beyond the limit, but make no move for a broker that is
+         * above it already. Neither do the goals that change only leaders or log dirs.
          *
          * @param replicas the limit; must be at least 1
          * @return this builder
