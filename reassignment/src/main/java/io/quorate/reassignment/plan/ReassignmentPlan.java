@@ -175,8 +175,13 @@ public final class ReassignmentPlan implements Plan {
     }
 
     /**
-     * Verifies the plan with code that is independent of the planner. The method checks that the plan follows every constraint of the
-     * request, and that its figures are correct. It also checks whether the cluster has changed since the plan was made.
+     * Verifies the plan with code that is independent of the planner. The method checks the plan's figures, and these constraints of
+     * the request: scope and pins, which brokers may receive replicas, replication factors, limits on replicas, strict racks, and the
+     * replicas and log dirs of an explicit target. It also checks whether the cluster has changed since the plan was made.
+     *
+     * <p>The copies to a broker are compared with the free space of all its disks together, up to the limit of {@code RelieveDisks}. The
+     * method does not check each of those disks, their reserves, the quality of the balance, or that excluded brokers gain no leadership. A
+     * run does not call this method.
      *
      * @param state the cluster as it is now. To check only the plan itself, pass {@link #before()}
      * @return the errors in the plan and the changes in the cluster

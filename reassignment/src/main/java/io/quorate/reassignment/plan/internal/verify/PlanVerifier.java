@@ -17,7 +17,8 @@ import java.util.List;
  * <ol>
  *   <li>The list of moves must match the difference between the two placements.
  *   <li>{@link VerifierRules} checks the placement rules, and {@link VerifierFigures} the totals and lower bounds. For the goals that only
- *       move replicas between log dirs, {@link VerifierLogDirs} does both instead.
+ *       move replicas between log dirs, {@link VerifierLogDirs} does both instead. {@link VerifierTarget} also compares the plan with an
+ *       explicit target.
  *   <li>{@link VerifierDrift} lists how the cluster has changed since the plan was made.
  * </ol>
  */
@@ -43,6 +44,10 @@ public final class PlanVerifier {
                 return new PlanVerification(findings.toList(), VerifierDrift.findDrift(plan, state), found);
             }
             new VerifierRules(plan, findings).check();
+            if (plan.request().goal() instanceof ReassignmentGoal.ExplicitTarget target
+                    && plan.problems().isEmpty()) {
+                new VerifierTarget(plan, findings).check(target);
+            }
             recomputed = new VerifierFigures(plan).check(findings);
         }
         return new PlanVerification(findings.toList(), VerifierDrift.findDrift(plan, state), recomputed);

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -27,7 +28,9 @@ final class VerifierBrokers {
 
     private final Set<Integer> receiving = new HashSet<>();
     private final boolean offlineReplicasStay;
+    private final double maxDiskUsage;
     private final boolean hasRacks;
+    private final boolean hasSeveralRacks;
 
     VerifierBrokers(ReplicaMap before, ReassignmentRequest request) {
         ReassignmentGoal goal = request.goal();
@@ -48,17 +51,25 @@ final class VerifierBrokers {
             before.loads().stream().filter(load -> load.replicas() == 0).forEach(load -> arriving.add(load.broker()));
         }
         boolean newBrokersOnly = request.movement() == MovementPolicy.NEW_BROKERS_ONLY;
+        this.maxDiskUsage = goal instanceof ReassignmentGoal.RelieveDisks relieve ? relieve.maxDiskUsage() : 1;
         this.hasRacks = before.brokers().stream().anyMatch(broker -> broker.rack() != null);
+        this.hasSeveralRacks = before.brokers().stream()
+                        .map(PlacementBroker::rack)
+                        .filter(Objects::nonNull)
+                        .distinct()
+                        .count()
+                > 1;
         this.offlineReplicasStay = request.movement() != MovementPolicy.FULL_BALANCE
                 || goal.relieves()
+                || goal instanceof ReassignmentGoal.ExplicitTarget
                 || goal instanceof ReassignmentGoal.ChangeReplicationFactor;
         for (PlacementBroker broker : before.brokers()) {
             brokersById.put(broker.id(), broker);
-            // A receiver is available, not leaving, not excluded and, with NEW_BROKERS_ONLY, new. The last two
-            // conditions do not apply to an explicit target.
+            // A receiver is available, not leaving, not excluded and, with NEW_BROKERS_ONLY, new. The last
+            // condition does not apply to an explicit target.
             boolean receives = isAvailable(broker.id())
                     && !leaving.contains(broker.id())
-                    && !(request.excluded().contains(broker.id()) && !(goal instanceof ReassignmentGoal.ExplicitTarget))
+                    && !request.excluded().contains(broker.id())
                     && (!newBrokersOnly
                             || goal instanceof ReassignmentGoal.ExplicitTarget
                             || arriving.contains(broker.id()));
@@ -93,7 +104,10 @@ final class VerifierBrokers {
         return isLeaving(node) || (!isLive(node) && !offlineReplicasStay);
     }
 
-    /** The free bytes of the broker's uncordoned log dirs together; {@code Long.MAX_VALUE} if no log dir reports its free space. */
+    /**
+     * The bytes that the broker's uncordoned log dirs can take together until they are full, or reach the limit of {@code RelieveDisks};
+     * {@code Long.MAX_VALUE} if no log dir reports its free space.
+     */
     long usableBytes(int node) {
         PlacementBroker broker = brokersById.get(node);
         if (broker == null
@@ -102,7 +116,10 @@ final class VerifierBrokers {
         }
         return broker.logDirs().stream()
                 .filter(dir -> !dir.cordoned())
-                .mapToLong(dir -> dir.usableBytes().orElse(0))
+                .mapToLong(dir -> Math.max(
+                        0,
+                        dir.usableBytes().orElse(0)
+                                - (long) ((1 - maxDiskUsage) * dir.totalBytes().orElse(0))))
                 .sum();
     }
 
@@ -144,6 +161,19 @@ final class VerifierBrokers {
             }
         }
         return Math.max(0, Math.min(replicas.size(), replicationFactor) - staying);
+    }
+
+    /** How many pairs of these replicas share a rack; 0 if the cluster has only one rack. */
+    int pairsInOneRack(List<Integer> replicas) {
+        if (!hasSeveralRacks) {
+            return 0;
+        }
+        Map<String, Integer> replicasByRack = new HashMap<>();
+        int pairs = 0;
+        for (int node : replicas) {
+            pairs += replicasByRack.merge(rackOf(node), 1, Integer::sum) - 1;
+        }
+        return pairs;
     }
 
     List<String> racksOf(List<Integer> replicas) {

@@ -23,7 +23,8 @@ import java.util.function.Predicate;
  *
  * <ul>
  *   <li>{@code FORCED}: all replicas after the plan, minus those that the rules for brokers and racks allow to stay where they are.
- *   <li>{@code OVERFLOW}: the same, but each broker of the cut keeps no more than it has after the plan.
+ *   <li>{@code OVERFLOW}: the same, but each broker of the cut keeps no more than it has after the plan. The bound of
+ *       {@code RelieveDisks} is about single disks instead of brokers, and is not recomputed.
  *   <li>{@code UNDERFLOW}: what each broker of the cut has after the plan, minus what it may keep of its old replicas; at least the
  *       value of {@code FORCED}.
  *   <li>{@code POOLS} and {@code FLOW_DUAL}: these proofs are not recomputed. The bound only must not exceed what the plan moves.
@@ -177,12 +178,17 @@ final class VerifierFigures {
             List<Integer> from = before.replicas(partition);
             List<Integer> to = after.replicas(partition);
             ReplicaMap.Topic topic = before.topics().get(before.topicOf(partition));
-            // A fixed partition is out of scope, pinned, or left unchanged by RepairLogDirs. All its replicas may stay.
+            // A fixed partition is out of scope, pinned, left unchanged by RepairLogDirs, or of a topic that a change
+            // of the replication factor does not name. All its replicas may stay.
             boolean isFixed = !plan.request().inScope(topic.name())
                     || plan.request().isPinned(topic.name(), partition - topic.firstPartition())
+                    || (plan.request().goal() instanceof ReassignmentGoal.ChangeReplicationFactor change
+                            && change.factorOf(topic.name()) <= 0)
                     || (plan.request().goal() instanceof ReassignmentGoal.RepairLogDirs && from.equals(to));
             List<Integer> kept = new ArrayList<>(from);
-            if (!isFixed && !goalForcesNoReplicaOff()) {
+            if (plan.request().goal() instanceof ReassignmentGoal.ExplicitTarget) {
+                kept.retainAll(to);
+            } else if (!isFixed && !goalForcesNoReplicaOff()) {
                 kept.removeIf(brokers::mustGiveUpReplicas);
                 int firstSlot = before.firstSlot(partition);
                 // The replacement of a replica in a failed log dir counts as forced only if there is an in-sync replica
@@ -250,7 +256,10 @@ final class VerifierFigures {
         long supportedLowerBound(MovementBound claimed) {
             return switch (claimed.proof()) {
                 case FORCED -> hasCapacityLimits ? moved : forced;
-                case OVERFLOW -> hasCapacityLimits && inBytes ? moved : Math.max(forced, overflowBound(claimed.cut()));
+                case OVERFLOW ->
+                    (hasCapacityLimits && inBytes) || plan.request().goal() instanceof ReassignmentGoal.RelieveDisks
+                            ? moved
+                            : Math.max(forced, overflowBound(claimed.cut()));
                 case UNDERFLOW -> Math.max(forced, underflowBound(claimed.cut()));
                 case POOLS, FLOW_DUAL -> moved;
             };

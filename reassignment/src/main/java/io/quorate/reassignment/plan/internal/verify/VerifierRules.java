@@ -31,7 +31,7 @@ final class VerifierRules {
     private final VerifierBrokers brokers;
     private final boolean isExecutable;
 
-    /** Whether the goal only reorders replicas, or places them where the caller says. */
+    /** Whether the goal repairs no racks: it only reorders replicas, places them where the caller says, or relieves. */
     private final boolean isExemptFromRackRule;
 
     private final Map<Integer, Long> incomingBytesByNode = new HashMap<>();
@@ -44,7 +44,8 @@ final class VerifierRules {
         this.goal = request.goal();
         this.isExemptFromRackRule = goal instanceof ReassignmentGoal.BalanceLeaders
                 || goal instanceof ReassignmentGoal.EvacuateLeadership
-                || goal instanceof ReassignmentGoal.ExplicitTarget;
+                || goal instanceof ReassignmentGoal.ExplicitTarget
+                || goal.relieves();
         this.findings = findings;
         this.isExecutable = plan.problems().isEmpty();
         this.brokers = new VerifierBrokers(before, request);
@@ -68,14 +69,16 @@ final class VerifierRules {
                     }
                 }
             }
-            checkTopicLimit(topic, topicReplicasByNode, receivers);
+            // An explicit target may exceed this limit, with a warning.
+            if (!(goal instanceof ReassignmentGoal.ExplicitTarget)) {
+                checkTopicLimit(topic, topicReplicasByNode, receivers);
+            }
         }
         checkBrokerLimits();
     }
 
     /**
-     * Checks one partition. A changed partition must obey all rules, except that an explicit target may ignore pins and scope. An unchanged
-     * one is checked only for whether it should have changed,
+     * Checks one partition. A changed partition must obey all rules. An unchanged one is checked only for whether it should have changed,
      * and not at all if it is pinned or out of scope, or if the plan has problems and therefore moves nothing.
      */
     private void checkPartition(ReplicaMap.Topic topic, int number, List<Integer> from, List<Integer> to) {
@@ -96,7 +99,7 @@ final class VerifierRules {
             }
             return;
         }
-        if (isFixed && !(goal instanceof ReassignmentGoal.ExplicitTarget)) {
+        if (isFixed) {
             findings.add(name + " is out of scope or pinned, but changes from " + from + " to " + to + ".");
         }
         if (new HashSet<>(to).size() < to.size() || to.isEmpty()) {
@@ -108,6 +111,9 @@ final class VerifierRules {
                 .forEach(node -> findings.add(name + " would get a replica on broker " + node
                         + ", which cannot receive replicas: " + from + " -> " + to));
         checkFinalReplicas(name, to, inFailedLogDir, false);
+        if (request.racks() == RackRule.STRICT && brokers.pairsInOneRack(to) > brokers.pairsInOneRack(from)) {
+            findings.add(name + " gets two replicas in one rack: " + to + " is " + brokers.racksOf(to));
+        }
         checkReplicationFactor(topic, name, from, to, inFailedLogDir);
         // RepairLogDirs has to remove the replicas in failed log dirs, so they do not count as needless moves.
         checkMovementPolicy(

@@ -13,12 +13,13 @@
  *       policy), and the limits for each broker (replicas, replicas of one topic, bytes).
  *   <li>{@link VerifierLogDirs}: the rules and the figures of {@code EvenLogDirs} and {@code EmptyLogDir}, which it checks instead of
  *       {@code VerifierRules} and {@code VerifierFigures}.
+ *   <li>{@link VerifierTarget}: that the replicas and log dirs are those of an explicit target.
  *   <li>{@link VerifierFigures}: the totals and the lower bounds. It must know every rule that forces a replica to move.
  * </ul>
  *
- * <p>Some checks are weaker than the planner's rules. Disk space is compared only with the free bytes, without reserves or usage limits.
- * The spread over racks is required only with {@code RackRule.STRICT}, and only as an even spread, which accepts two replicas in one rack
- * if there are too few racks. The quality of the balance is not checked.
+ * <p>Some checks are weaker than the planner's rules. A broker's disks count together, and without reserves.
+ * The spread over racks is required only with {@code RackRule.STRICT}, and a partition that had two replicas in one rack may keep them
+ * if there are too few racks, or if the goal repairs no racks. The quality of the balance is not checked.
  *
  * <p>{@link VerifierDrift} compares the current cluster with the one that the plan was made from. {@link VerifierNotes} collects the
  * messages.
