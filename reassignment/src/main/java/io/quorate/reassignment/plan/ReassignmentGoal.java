@@ -269,7 +269,15 @@ public sealed interface ReassignmentGoal {
     }
 
     /**
-     * Applies exactly this placement to the listed partitions. The resulting plan is checked like any other plan.
+     * Applies exactly this placement to the listed partitions. The planner checks the placement, but never corrects it. A target that is
+     * already met, including its log dirs, gives an empty plan.
+     *
+     * <p>The plan is refused if a new replica goes to a broker that is offline, excluded or without room, or if a replica goes to a log dir
+     * that is cordoned or cannot hold it. It is also refused if a broker ends above {@code maxReplicasPerBroker}, or if a partition whose
+     * brokers change breaks {@link RackRule#STRICT}.
+     *
+     * <p>The plan only warns if it spreads a partition worse over racks under {@link RackRule#BEST_EFFORT}, may fill a disk beyond 85 %, or
+     * exceeds {@code maxReplicasPerTopicAndBroker}.
      *
      * @param placements the replicas that partitions should have
      */

@@ -380,7 +380,8 @@ public final class ReassignmentRequest {
         }
 
         /**
-         * Sets the maximum number of replicas of one topic that a broker may hold. If not set, there is no limit.
+         * Sets the maximum number of replicas of one topic that a broker may hold. If not set, there is no limit. An
+         * {@link ReassignmentGoal.ExplicitTarget} that exceeds the limit gets a warning, and is not refused.
          *
          * <p>No broker receives replicas beyond the limit. A broker that is above it already may stay there, because a plan does not move
          * pinned or out-of-scope partitions, and some goals, such as a relief or a repair of log dirs, move only the replicas that they are

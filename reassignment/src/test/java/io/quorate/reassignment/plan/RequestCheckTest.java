@@ -157,8 +157,8 @@ class RequestCheckTest {
 
         assertThat(Clusters.plan(MAP, goal).logDirMoves()).containsExactly(new LogDirMove("t", 0, 0, "/x"));
         assertThat(Clusters.plan(
-                                MAP,
-                                ReassignmentRequest.builder(goal)
+                                Plans.map(4, 2, new int[][] {{0, 1}}),
+                                ReassignmentRequest.builder(target(TargetReplicas.of("t", 0, List.of(0, 2))))
                                         .racks(RackRule.STRICT)
                                         .build())
                         .problems())

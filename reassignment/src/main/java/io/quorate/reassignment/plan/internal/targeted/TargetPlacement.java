@@ -10,7 +10,6 @@ import io.quorate.reassignment.plan.MovementBound;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.PlanProblem;
 import io.quorate.reassignment.plan.PlanWarning;
-import io.quorate.reassignment.plan.RackRule;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
@@ -31,19 +30,19 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * target is accepted as it is, or refused with a list of problems. Every move is forced, so the lower bound equals the moves.
  *
  * <p>{@link #place} checks each listed partition and its replicas, then the disk space of the receivers, and then the limit on replicas per
- * broker and a strict rack rule. These checks are this class's own. It uses neither {@code PlacementTask} nor {@code ReplicaSlots}, so a
- * placement rule that is added there does not apply to an explicit target. The request's limit per topic and broker is not checked.
+ * broker. {@link TargetLogDirs} checks the log dirs that the target names, and {@link TargetSpread} the racks and the limit per topic and
+ * broker. None of them uses {@code PlacementTask} or {@code ReplicaSlots}, so a placement rule that is added there does not apply to an
+ * explicit target.
  */
 public final class TargetPlacement {
-    /** The most partitions that a problem about racks lists by name. */
-    private static final int MAX_NAMED_PARTITIONS = 5;
-
     private final ReplicaMap cluster;
     private final ReassignmentRequest request;
     private final List<PlanProblem> problems = new ArrayList<>();
     private final Map<TopicPartition, TargetReplicas> targetByPartition = new HashMap<>();
     private final Map<String, ReplicaMap.Topic> topicsByName = new HashMap<>();
     private final IncomingBytes disks;
+    private final TargetLogDirs logDirs;
+    private final TargetSpread spread;
 
     /**
      * The sizes of the new replicas in bytes, by broker index and then by the log dir that the target names, which may be
@@ -61,6 +60,8 @@ public final class TargetPlacement {
         this.cluster = cluster;
         this.disks = new IncomingBytes(cluster, request.goal());
         this.request = request;
+        this.logDirs = new TargetLogDirs(cluster);
+        this.spread = new TargetSpread(cluster, request);
         cluster.topics().forEach(topic -> topicsByName.put(topic.name(), topic));
     }
 
@@ -69,10 +70,21 @@ public final class TargetPlacement {
         TargetPlacement placement = new TargetPlacement(cluster, request);
         target.placements().forEach(placement::checkAndRecordPartition);
         placement.addDiskSpaceProblems();
+        List<PlanWarning> warnings = new ArrayList<>();
+        placement.logDirs.check(placement.problems, warnings);
         ReplicaMap after = placement.problems.isEmpty() ? placement.buildClusterAfter() : cluster;
-        placement.addBrokerCapAndRackProblems(after);
-        List<PlanWarning> warnings =
-                target.placements() instanceof AssignmentBeforeProposal ? placement.reportIgnoredProposal() : List.of();
+        if (placement.changesAnything) {
+            placement.addBrokerCapProblems(after);
+        }
+        placement.spread.checkRacks(placement.problems, warnings);
+        placement.spread.checkTopicLimit(after, warnings);
+        if (target.placements() instanceof AssignmentBeforeProposal) {
+            warnings.addAll(placement.reportIgnoredProposal());
+        }
+        if (!placement.problems.isEmpty()) {
+            return Placement.failed(cluster, warnings, placement.problems);
+        }
+        boolean isMet = !placement.changesAnything && placement.logDirs.areAllInPlace();
         return new Placement(
                 after,
                 new MovementBound(
@@ -84,7 +96,7 @@ public final class TargetPlacement {
                         List.of()),
                 warnings,
                 placement.problems,
-                logDirMoves(target));
+                isMet ? List.of() : logDirMoves(target));
     }
 
     /**
@@ -103,7 +115,10 @@ public final class TargetPlacement {
         return List.of(new PlanWarning(PlanWarning.Kind.BALANCE, "Check the file: " + text));
     }
 
-    /** Returns a move for each log dir that the target names, both for new replicas and for those that stay on their broker. */
+    /**
+     * Returns a move for each log dir that the target names, even if the replica is there already. A run skips such a move. Listing it
+     * keeps the plan's id the same while copies between log dirs finish, so that planning the target again resumes its run.
+     */
     private static List<LogDirMove> logDirMoves(ReassignmentGoal.ExplicitTarget target) {
         List<LogDirMove> moves = new ArrayList<>();
         for (TargetReplicas placement : target.placements()) {
@@ -152,6 +167,8 @@ public final class TargetPlacement {
                     new PlanProblem.BelowMinIsr(name.topic(), target.replicas().size(), topic.minInSyncReplicas()));
         }
         changesAnything |= !currentReplicas.equals(target.replicas());
+        logDirs.add(topic.firstPartition() + target.partition(), target);
+        spread.add(topic.firstPartition() + target.partition(), target.replicas());
         for (int i = 0; i < target.replicas().size(); i++) {
             checkAndRecordReplica(target, i, currentReplicas, topic.firstPartition() + target.partition());
         }
@@ -264,39 +281,13 @@ public final class TargetPlacement {
         return after.build();
     }
 
-    /**
-     * Adds a problem for each broker that holds more replicas in {@code after} than the request allows. With a strict rack rule, adds one
-     * for the listed partitions that have two replicas in one rack. Brokers without a rack count as one rack.
-     */
-    private void addBrokerCapAndRackProblems(ReplicaMap after) {
+    /** Adds a problem for each broker that holds more replicas in {@code after} than the request allows. */
+    private void addBrokerCapProblems(ReplicaMap after) {
         request.limits().replicasPerBroker().ifPresent(cap -> after.loads().stream()
                 .filter(load -> load.replicas() > cap)
                 .forEach(load -> problems.add(new PlanProblem.NoRoom(
                         load.broker(),
                         "it would host " + Text.count(load.replicas(), "replica") + ", but the request allows " + cap
                                 + "."))));
-        if (request.racks() != RackRule.STRICT) {
-            return;
-        }
-        List<String> partitionsSharingRack = new ArrayList<>();
-        for (TargetReplicas target : targetByPartition.values()) {
-            List<Integer> replicas = target.replicas();
-            long racks = replicas.stream()
-                    .map(cluster::brokerIndex)
-                    .filter(index -> index >= 0)
-                    .map(index -> String.valueOf(cluster.brokers().get(index).rack()))
-                    .distinct()
-                    .count();
-            if (racks < replicas.size()) {
-                partitionsSharingRack.add(target.topic() + "-" + target.partition());
-            }
-        }
-        if (!partitionsSharingRack.isEmpty()) {
-            partitionsSharingRack.sort(null);
-            problems.add(new PlanProblem.RacksNotSpread(
-                    partitionsSharingRack.subList(0, Math.min(MAX_NAMED_PARTITIONS, partitionsSharingRack.size())),
-                    partitionsSharingRack.size(),
-                    "the target puts two replicas into one rack."));
-        }
     }
 }
