@@ -92,6 +92,18 @@ class ExplicitTargetTest {
     }
 
     @Test
+    void aReplicaIsInTheOnlyLogDirOfItsBroker() {
+        List<LogDirRoom> dirs = List.of(new LogDirRoom("/a", OptionalLong.of(GIB), false));
+        ReplicaMap cluster = ReplicaMap.builder(
+                        List.of(new PlacementBroker(0, null, PlacementBroker.Status.AVAILABLE, 1, dirs)))
+                .topic("t", Uuid.ZERO_UUID, 1)
+                .partition(GIB, 0)
+                .build();
+
+        assertThat(plan(cluster, request(intoLogDir(0, "/a"))).whyEmpty()).isPresent();
+    }
+
+    @Test
     void aLogDirMoveIsKeptIfTheCurrentLogDirIsUnknown() {
         assertThat(plan(Plans.map(1, 0, new int[][] {{0}}), request(intoLogDir(0, "/b")))
                         .logDirMoves())

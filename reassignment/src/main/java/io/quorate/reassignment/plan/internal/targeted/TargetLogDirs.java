@@ -77,11 +77,11 @@ final class TargetLogDirs {
                 .map(LogDirRoom::path)
                 .toList()
                 .indexOf(path);
-        if (dir >= 0 && slot >= 0 && cluster.logDirAt(slot) == dir) {
+        if (dir >= 0 && slot >= 0 && currentLogDir(slot) == dir) {
             return;
         }
         areAllInPlace = false;
-        boolean mayBeThereAlready = slot >= 0 && cluster.logDirAt(slot) < 0 && !cluster.isInFailedLogDir(slot);
+        boolean mayBeThereAlready = slot >= 0 && currentLogDir(slot) < 0 && !cluster.isInFailedLogDir(slot);
         if (dir < 0 || mayBeThereAlready) {
             return;
         }
@@ -95,9 +95,15 @@ final class TargetLogDirs {
     }
 
     private void addLeaving(int slot, long size) {
-        if (cluster.logDirAt(slot) >= 0) {
-            changes.get(cluster.brokerAt(slot)).get(cluster.logDirAt(slot)).leavingBytes += size;
+        if (currentLogDir(slot) >= 0) {
+            changes.get(cluster.brokerAt(slot)).get(currentLogDir(slot)).leavingBytes += size;
         }
+    }
+
+    /** The index of a replica's log dir, or -1. The map need not record it for a broker that has only one working log dir. */
+    private int currentLogDir(int slot) {
+        boolean isInOnlyLogDir = changes.get(cluster.brokerAt(slot)).size() == 1 && !cluster.isInFailedLogDir(slot);
+        return isInOnlyLogDir ? 0 : cluster.logDirAt(slot);
     }
 
     /** Whether every replica whose log dir the target names is known to be in that log dir. */

@@ -51,6 +51,11 @@ final class VerifierTarget {
                 .forEach(move -> findings.add(move + ": the target does not name this log dir."));
     }
 
+    /** A replica that has not failed is in its broker's only log dir, even if the map does not say so. */
+    private int logDirAt(int slot, List<LogDirRoom> dirs) {
+        return dirs.size() == 1 && !before.isInFailedLogDir(slot) ? 0 : before.logDirAt(slot);
+    }
+
     private void checkLogDirs(int partition, TargetReplicas target) {
         for (int i = 0; i < target.logDirs().size(); i++) {
             String path = target.logDirs().get(i);
@@ -63,7 +68,7 @@ final class VerifierTarget {
             List<LogDirRoom> dirs =
                     before.brokers().get(before.brokerIndex(node)).logDirs();
             int position = before.replicas(partition).indexOf(node);
-            int currentDir = position < 0 ? -1 : before.logDirAt(before.firstSlot(partition) + position);
+            int currentDir = position < 0 ? -1 : logDirAt(before.firstSlot(partition) + position, dirs);
             if (currentDir >= 0 && dirs.get(currentDir).path().equals(path)) {
                 continue;
             }
