@@ -39,6 +39,9 @@ final class PlanNotes {
             ReplicaMap before, ReplicaMap after, ReassignmentRequest request, int[] changed) {
         PlanNotes notes = new PlanNotes(before, after, request, changed);
         notes.warnIfFactorEqualsMinIsr();
+        if (request.goal() instanceof ReassignmentGoal.ChangeReplicationFactor) {
+            LowerFactorRisks.warningOfLaggingLeaders(before, after, changed).ifPresent(notes.warnings::add);
+        }
         notes.warnOfTooManyReplicas();
         notes.warnOfReplicasLeftOffline();
         notes.warnOfReplicasLeftInFailedLogDirs();

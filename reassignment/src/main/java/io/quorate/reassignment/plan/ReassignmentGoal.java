@@ -80,8 +80,8 @@ public sealed interface ReassignmentGoal {
 
     /**
      * Replaces a broker: each of its replicas moves to the replacement. The replacement also takes over the old broker's preferred
-     * leadership. A replica moves to another broker instead if the replacement already hosts that partition, or if the {@link RackRule}
-     * forbids the move.
+     * leadership. A replica moves to another broker instead if the replacement already hosts that partition, or if the {@link RackRule},
+     * its free disk space or the request's limits forbid the move.
      *
      * @param broker the node id of the broker to remove
      * @param replacement the node id of the new broker
@@ -103,7 +103,14 @@ public sealed interface ReassignmentGoal {
     /**
      * Sets the replication factor of every partition that the request covers. An increase only adds replicas. A decrease only removes
      * replicas: first offline replicas, then out-of-sync replicas, then replicas that share a rack, and then replicas on the fullest
-     * broker. The preferred leader is never removed while it is live. Uses {@link MovementPolicy#FORCED_ONLY} by default.
+     * broker. Uses {@link MovementPolicy#FORCED_ONLY} by default. With {@link MovementPolicy#FULL_BALANCE}, the plan may also move replicas,
+     * and with them the leadership of partitions that have the requested factor already.
+     *
+     * <p>A decrease keeps a live preferred leader even if it is out of sync, because that is normal after a restart. The plan warns if it
+     * removes an in-sync replica instead.
+     *
+     * <p>An offline partition keeps the replica that has all records before any other, even before a live preferred leader. If its ISR is
+     * empty, any offline replica may be that one. The plan is then refused if it cannot keep them all.
      *
      * @param replicationFactor the replication factor of topics that {@code byTopic} does not name; 0 leaves them unchanged
      * @param byTopic the replication factors of individual topics
@@ -254,6 +261,10 @@ public sealed interface ReassignmentGoal {
 
     /**
      * Moves preferred leadership off brokers by reordering replica lists. The brokers keep their replicas. Copies no data.
+     *
+     * <p>The new preferred leader is a replica that is in sync, if there is one that may lead. The goal also covers a partition that one of
+     * the brokers leads only because its preferred leader is offline or out of sync: an in-sync replica becomes its preferred leader. A
+     * {@link ReplicaMap} has no current leaders, so a plan made from one assumes that the first replica that is online and in sync leads.
      *
      * @param brokers the node ids of the brokers that should not lead
      */

@@ -2,6 +2,7 @@
 package io.quorate.reassignment.plan;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.reassignment.plan.internal.leaders.LeaderCorrection;
 import io.quorate.reassignment.plan.internal.leaders.LeaderGoals;
 import io.quorate.reassignment.plan.internal.placement.Placement;
 import io.quorate.reassignment.plan.internal.placement.PlacementTask;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -70,8 +72,13 @@ public final class ReassignmentPlanner {
             Function<Set<TopicPartition>, Map<TopicPartition, Instant>> oldestRecords) {
         List<PlanProblem> unseen = ClusterReading.findMissingObservations(state, request);
         if (unseen.isEmpty()) {
+            ReplicaMap cluster = ReplicaMap.of(state);
+            IntUnaryOperator currentLeader = partition -> {
+                TopicPartition name = cluster.name(partition);
+                return state.topic(name.topic()).orElseThrow().leader(name.partition());
+            };
             return ClusterReading.withClusterFindings(
-                    plan(state.clusterId(), ReplicaMap.of(state), request), state, oldestRecords);
+                    planWithLeaders(state.clusterId(), cluster, request, currentLeader), state, oldestRecords);
         }
         ReplicaMap nothing = ReplicaMap.builder(List.of()).build();
         Placement none = Placement.failed(nothing, List.of(), unseen);
@@ -87,13 +94,21 @@ public final class ReassignmentPlanner {
      * @return the plan, which lists the blocking problems if the goal cannot be reached
      */
     public static ReassignmentPlan plan(String clusterId, ReplicaMap cluster, ReassignmentRequest request) {
+        return planWithLeaders(
+                clusterId, cluster, request, partition -> LeaderCorrection.presumedLeader(cluster, partition));
+    }
+
+    /** {@code currentLeader} returns the node id of the leader for a partition's index in the map, or -1 if it has none. */
+    private static ReassignmentPlan planWithLeaders(
+            String clusterId, ReplicaMap cluster, ReassignmentRequest request, IntUnaryOperator currentLeader) {
         List<PlanProblem> problems = RequestCheck.findProblems(cluster, request);
-        Placement placement =
-                problems.isEmpty() ? place(cluster, request) : Placement.failed(cluster, List.of(), problems);
+        Placement placement = problems.isEmpty()
+                ? place(cluster, request, currentLeader)
+                : Placement.failed(cluster, List.of(), problems);
         return PlanAssembly.toPlan(clusterId, cluster, request, placement);
     }
 
-    private static Placement place(ReplicaMap cluster, ReassignmentRequest request) {
+    private static Placement place(ReplicaMap cluster, ReassignmentRequest request, IntUnaryOperator currentLeader) {
         ReassignmentGoal goal = request.goal();
         if (goal instanceof ReassignmentGoal.ExplicitTarget target) {
             return TargetPlacement.place(cluster, request, target);
@@ -105,7 +120,14 @@ public final class ReassignmentPlanner {
             return LogDirBalance.emptyLogDir(cluster, request, empty);
         }
         PlacementTask task = new PlacementTask(cluster, request, cluster::with);
-        if (goal.relieves()) {
+        Placement placement = LeaderCorrection.apply(task, chooseBrokers(task), currentLeader);
+        return task.changesFactor ? LowerFactorRisks.refuseIfRecordsMayBeLost(cluster, placement) : placement;
+    }
+
+    private static Placement chooseBrokers(PlacementTask task) {
+        ReplicaMap cluster = task.cluster;
+        ReassignmentRequest request = task.request;
+        if (request.goal().relieves()) {
             return Relief.place(task);
         }
         if ((task.repairsLogDirs() || task.replacesFailedReplicas()) && cluster.partitionCount() > 0) {

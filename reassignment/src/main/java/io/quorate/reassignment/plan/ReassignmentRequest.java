@@ -333,7 +333,8 @@ public final class ReassignmentRequest {
          * Sets which brokers receive neither replicas nor leadership. The default is none. Even without this setting, offline brokers
          * receive neither, and brokers without a usable log dir receive no replicas.
          * A plan may move replicas away from an excluded broker. An excluded broker keeps its preferred leadership of the
-         * partitions that stay on it, unless the goal moves leadership off that broker.
+         * partitions that stay on it, unless the goal moves leadership off that broker, or off a broker that leads in its place.
+         * An excluded or offline broker becomes the preferred leader only if a partition keeps no other replica that may lead.
          *
          * @param brokers their node ids
          * @return this builder

@@ -6,6 +6,7 @@ import io.quorate.internal.text.Text;
 import io.quorate.reassignment.internal.disk.DiskSpace;
 import io.quorate.reassignment.plan.internal.placement.BrokerRoles;
 import io.quorate.reassignment.plan.internal.placement.IncomingBytes;
+import io.quorate.reassignment.plan.internal.placement.ReplicaHealth;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -99,16 +100,14 @@ final class SurpriseNotes {
 
     private void warnOfMovesWithoutSource(int[] changed) {
         int[] offline = Arrays.stream(changed)
-                .filter(partition -> isOffline(before.brokerAt(before.firstSlot(partition))))
-                .filter(partition -> IntStream.range(before.firstSlot(partition), before.firstSlot(partition + 1))
-                        .allMatch(slot -> isOffline(before.brokerAt(slot))))
+                .filter(partition -> ReplicaHealth.isPartitionOffline(before, partition))
                 .toArray();
         if (offline.length > 0) {
             warn(
                     PlanWarning.Kind.OFFLINE,
-                    "All replicas of " + before.name(offline[0])
+                    "No replica of " + before.name(offline[0])
                             + Text.more(offline.length - 1, " ")
-                            + " are offline, so there is nothing to copy from. Start one of their brokers first. "
+                            + " is online and in sync, so there is nothing to copy from. Bring the offline replicas back first. "
                             + LostNodeRemedies.ELECT_UNCLEANLY);
         }
     }

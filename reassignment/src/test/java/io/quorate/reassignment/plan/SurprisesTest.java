@@ -77,7 +77,7 @@ class SurprisesTest {
                         PlacementBroker.offline(2, null)));
 
         assertThat(Clusters.plan(map, ReassignmentGoal.rebalance()).describe())
-                .contains("offline or not listed: [2]", "All replicas of t-2 are offline", "planUnclean");
+                .contains("offline or not listed: [2]", "No replica of t-2 is online and in sync", "planUnclean");
         assertThat(Clusters.plan(map, ReassignmentGoal.decommission(2)).describe())
                 .doesNotContain("offline or not listed");
     }

@@ -2,7 +2,6 @@
 package io.quorate.reassignment.plan.internal.placement;
 
 import io.quorate.reassignment.plan.MovementPolicy;
-import io.quorate.reassignment.plan.PlacementBroker;
 import java.util.function.IntToDoubleFunction;
 
 /**
@@ -21,18 +20,19 @@ import java.util.function.IntToDoubleFunction;
  * a replica that was dropped from a crowded rack may have to stay if the cap or disk space closes the other racks.
  */
 public final class Drops {
-    /** The drop priority of a replica that is out of sync. It exceeds any number of replicas in a rack, which is added to it. */
-    private static final int OUT_OF_SYNC_PRIORITY = 1 << 20;
-
-    /** The drop priority of a replica on an offline broker or in a failed log dir, which is the highest. */
-    private static final int OFFLINE_PRIORITY = 2 * OUT_OF_SYNC_PRIORITY;
+    /** What a replica is worth when the factor falls. The constants are in the order in which replicas are dropped. */
+    private enum Worth {
+        OFFLINE,
+        OUT_OF_SYNC,
+        IN_SYNC,
+        LIVE_PREFERRED_LEADER,
+        /** An offline replica that may be the last with all records of an offline partition. */
+        LAST_COMPLETE
+    }
 
     private final PlacementTask task;
     private final ReplicaSlots slots;
     private final RackSpread spread;
-
-    /** Indexed by broker: whether it is offline. */
-    private final boolean[] offline;
 
     private final IntToDoubleFunction loadOf;
 
@@ -57,10 +57,6 @@ public final class Drops {
         this.slots = slots;
         this.spread = new RackSpread(task);
         this.onlyChangesFactor = task.changesFactor && task.request.movement() == MovementPolicy.FORCED_ONLY;
-        this.offline = new boolean[task.brokerCount()];
-        for (int broker = 0; broker < offline.length; broker++) {
-            offline[broker] = task.cluster.brokers().get(broker).status() == PlacementBroker.Status.OFFLINE;
-        }
     }
 
     public void run() {
@@ -75,7 +71,7 @@ public final class Drops {
                 continue;
             }
             for (int filled = slots.filledSlotCount(partition); filled > task.targetFactor[partition]; filled--) {
-                slots.clear(partition, mostDispensableSlot(partition));
+                dropSurplusReplica(partition);
             }
             if (task.repairsRacks()) {
                 dropFromCrowdedRacks(partition);
@@ -147,41 +143,48 @@ public final class Drops {
     }
 
     /**
-     * Chooses the replica to drop when the factor falls: an offline one, else one that is out of sync, else one in the rack with the most
-     * replicas of the partition, else the one on the fullest broker. The preferred leader is a candidate only if it is offline.
+     * Drops one replica because the factor falls: the one of the least {@link Worth}, else one in the rack with the most replicas of the
+     * partition, else the one on the fullest broker.
      */
-    private int mostDispensableSlot(int partition) {
+    private void dropSurplusReplica(int partition) {
         int slotToDrop = ReplicaSlots.NONE;
         for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
-            boolean leads = slot == slots.firstSlot(partition) && slots.currentBroker(slot) != ReplicaSlots.NONE;
             if (slots.currentBroker(slot) != ReplicaSlots.NONE
-                    && !(leads && !isOffline(partition, slot))
                     && (slotToDrop == ReplicaSlots.NONE || isMoreDispensable(partition, slot, slotToDrop))) {
                 slotToDrop = slot;
             }
         }
-        return slotToDrop;
+        if (worth(partition, slotToDrop) != Worth.IN_SYNC) {
+            slots.forbidReturn(slotToDrop);
+        }
+        slots.clear(partition, slotToDrop);
     }
 
     private boolean isMoreDispensable(int partition, int slot, int otherSlot) {
-        int byPriority = Integer.compare(dropPriority(partition, slot), dropPriority(partition, otherSlot));
-        return byPriority != 0 ? byPriority > 0 : brokerLoadAt(slot) >= brokerLoadAt(otherSlot);
+        int byWorth = worth(partition, slot).compareTo(worth(partition, otherSlot));
+        if (byWorth != 0) {
+            return byWorth < 0;
+        }
+        int byRack = Integer.compare(replicasInRackOf(partition, slot), replicasInRackOf(partition, otherSlot));
+        return byRack != 0 ? byRack > 0 : brokerLoadAt(slot) >= brokerLoadAt(otherSlot);
     }
 
-    /** Returns a number that is higher for a replica that should be dropped sooner. */
-    private int dropPriority(int partition, int slot) {
-        int broker = slots.currentBroker(slot);
+    private Worth worth(int partition, int slot) {
         int position = slot - slots.firstSlot(partition);
-        int syncPriority =
-                task.cluster.isInSync(task.cluster.firstSlot(partition) + position) ? 0 : OUT_OF_SYNC_PRIORITY;
-        return (isOffline(partition, slot) ? OFFLINE_PRIORITY : syncPriority)
-                + slots.replicasInRack(partition, task.rackOf[broker]);
+        int clusterSlot = task.cluster.firstSlot(partition) + position;
+        if (ReplicaHealth.isOffline(task.cluster, clusterSlot)) {
+            return ReplicaHealth.mayBeLastComplete(task.cluster, partition, clusterSlot)
+                    ? Worth.LAST_COMPLETE
+                    : Worth.OFFLINE;
+        }
+        if (position == 0) {
+            return Worth.LIVE_PREFERRED_LEADER;
+        }
+        return task.cluster.isInSync(clusterSlot) ? Worth.IN_SYNC : Worth.OUT_OF_SYNC;
     }
 
-    /** Returns whether the replica is on an offline broker or in a failed log dir. */
-    private boolean isOffline(int partition, int slot) {
-        return offline[slots.currentBroker(slot)]
-                || PlacementTask.isInFailedLogDir(task.cluster, partition, slots.currentBroker(slot));
+    private int replicasInRackOf(int partition, int slot) {
+        return slots.replicasInRack(partition, task.rackOf[slots.currentBroker(slot)]);
     }
 
     private double brokerLoadAt(int slot) {

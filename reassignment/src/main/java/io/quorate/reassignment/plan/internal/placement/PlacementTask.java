@@ -249,7 +249,7 @@ public final class PlacementTask {
 
     /**
      * Returns whether the preferred leader's slot is locked: the partition's factor changes, and that broker keeps its replicas.
-     * {@link Drops} can still drop an offline preferred leader when the factor falls.
+     * {@link Drops} can still drop the preferred leader when the factor falls, if it is offline or the partition is.
      */
     boolean locksLeader(int partition) {
         return changesFactor

@@ -4,6 +4,7 @@ package io.quorate.reassignment.plan.internal.placement;
 import io.quorate.reassignment.plan.MovementPolicy;
 import io.quorate.reassignment.plan.ReplicaMap;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.function.Function;
 
 /**
@@ -44,6 +45,10 @@ public final class ReplicaSlots {
     public final IncomingBytes disks;
 
     private final TopicLoad topicLoad;
+
+    /** Indexed by slot: whether a lower factor has dropped its original replica, which was offline or out of sync. */
+    private final BitSet droppedAsUnhealthy = new BitSet();
+
     private boolean hitLimit;
 
     /** Whether {@link #mayTakeForBalance} accepts a copy that takes a disk to high usage. */
@@ -215,6 +220,11 @@ public final class ReplicaSlots {
         if (holds(partition, broker) || (task.replacesFailedReplicas() && isLost(originalSlot(partition, broker)))) {
             return false;
         }
+        // An unhealthy replica that a lower factor has dropped would return in place of a better one.
+        if (!droppedAsUnhealthy.isEmpty() && wasDroppedAsUnhealthy(originalSlot(partition, broker))) {
+            hitLimit |= task.receives[broker];
+            return false;
+        }
         boolean atTopicCap = topicLoad.replicaCount(task.cluster.topicOf(partition), broker) >= task.topicCap;
         int ownSlot = atTopicCap || !task.keeps[broker] ? NONE : originalSlot(partition, broker);
         // The original broker still has the data, so it needs no disk space and need not be a receiver. It must keep
@@ -245,6 +255,15 @@ public final class ReplicaSlots {
         return false;
     }
 
+    /** Records that a lower factor drops the slot's original replica because it is offline or out of sync. */
+    void forbidReturn(int slot) {
+        droppedAsUnhealthy.set(slot);
+    }
+
+    private boolean wasDroppedAsUnhealthy(int slot) {
+        return slot != NONE && droppedAsUnhealthy.get(slot);
+    }
+
     /** Returns whether the slot's original replica is replaced because its log dir has failed. Accepts {@link #NONE}. */
     boolean isLost(int slot) {
         // Replicas are lost only if no factor changes, and then these slots are numbered as the cluster's are.
@@ -263,7 +282,8 @@ public final class ReplicaSlots {
 
     /**
      * Returns false if the goal changes factors and the slot's original replica is offline or out of sync, because {@link Drops} removes
-     * such replicas first on purpose. {@link #mayReturn} then refuses the broker, but {@link #mayTake} can still accept it as a receiver.
+     * such replicas first on purpose. {@link #mayReturn} then refuses the broker, but {@link #mayTake} can still accept it as a receiver
+     * if it was dropped for racks or the topic cap.
      */
     private boolean isHealthyEnoughToReturn(int partition, int ownSlot) {
         return !task.changesFactor
@@ -277,8 +297,8 @@ public final class ReplicaSlots {
     }
 
     /**
-     * Returns whether the topic cap or disk space has refused a receiver, or the topic cap has forced a drop. The lower bounds and the flow
-     * search of the package {@code totals} model neither limit, so they then prove less.
+     * Returns whether the topic cap or disk space has refused a receiver, the topic cap has forced a drop, or an unhealthy replica was
+     * not allowed to return. The lower bounds and the flow search of the package {@code totals} model none of these limits, so they then prove less.
      */
     public boolean hasHitLimit() {
         return hitLimit;
@@ -310,9 +330,21 @@ public final class ReplicaSlots {
         return task.request.movement() == MovementPolicy.FORCED_ONLY && currentBroker[slot] == originalBroker[slot];
     }
 
-    /** Returns whether the slot belongs to a frozen partition, or is the preferred leader's while the factor changes. */
+    /**
+     * Returns whether the slot belongs to a frozen partition, is the preferred leader's while the factor changes, or may hold the last
+     * complete replica while the factor falls.
+     */
     public boolean isLocked(int partition, int slot) {
-        return task.frozen.get(partition) || (slot == firstSlot[partition] && task.locksLeader(partition));
+        return task.frozen.get(partition)
+                || (slot == firstSlot[partition] && task.locksLeader(partition))
+                || (task.changesFactor && holdsLastCompleteReplica(partition, slot));
+    }
+
+    private boolean holdsLastCompleteReplica(int partition, int slot) {
+        return task.targetFactor[partition] < task.cluster.replicationFactor(partition)
+                && currentBroker[slot] == originalBroker[slot]
+                && ReplicaHealth.mayBeLastComplete(
+                        task.cluster, partition, task.cluster.firstSlot(partition) + slot - firstSlot[partition]);
     }
 
     /** Drops the replica in a slot, which must not be empty. */

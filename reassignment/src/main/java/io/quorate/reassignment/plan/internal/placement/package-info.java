@@ -24,6 +24,9 @@
  *       problems.
  * </ol>
  *
+ * <p>In cases 3 to 6, {@code LeaderCorrection} in the package {@code leaders} then replaces the new preferred leaders that cannot lead, and
+ * {@code LowerFactorRisks} refuses a result that may drop the last complete replica of a partition.
+ *
  * <p>{@code PlanAssembly} turns the placement into a plan. If the plan was made from an observed cluster, the packages
  * {@code retention} and {@code bugs} add their findings. The package {@code verify} takes no part in planning:
  * {@code ReassignmentPlan.verify} uses it to check a finished plan without the algorithms' code.
@@ -67,8 +70,8 @@
  *       <em>substitute</em> of a broker is its replacement in {@code ReplaceBroker}.
  *   <li>A <em>frozen</em> partition does not change, for example because it is pinned or out of scope. Its replicas still count as load.
  *   <li>A <em>locked</em> slot may not move: each slot of a frozen partition, and the preferred leader's slot while a partition's factor
- *       changes.
- *       Only {@link Drops} may still remove such a leader, if it is offline and the factor falls.
+ *       changes. Only {@link Drops} may still remove such a leader, if the factor falls and the leader or the partition is offline. While
+ *       the factor falls, the replicas that may be the last complete ones of an offline partition are locked too ({@link ReplicaHealth}).
  *   <li>A <em>lost</em> replica is in a failed log dir, and is replaced on another broker.
  *   <li>The request's <em>topic cap</em> limits the replicas of one topic on a broker, and its <em>broker cap</em> all replicas on a
  *       broker.

@@ -114,7 +114,7 @@ final class VerifierRules {
         if (request.racks() == RackRule.STRICT && brokers.pairsInOneRack(to) > brokers.pairsInOneRack(from)) {
             findings.add(name + " gets two replicas in one rack: " + to + " is " + brokers.racksOf(to));
         }
-        checkReplicationFactor(topic, name, from, to, inFailedLogDir);
+        checkReplicationFactor(topic, name, from, to, firstSlot);
         // RepairLogDirs has to remove the replicas in failed log dirs, so they do not count as needless moves.
         checkMovementPolicy(
                 name, goal instanceof ReassignmentGoal.RepairLogDirs ? without(from, inFailedLogDir) : from, to);
@@ -151,7 +151,7 @@ final class VerifierRules {
      * {@code min.insync.replicas}, and changing the factor may not replace a preferred leader that is available and has a working log dir.
      */
     private void checkReplicationFactor(
-            ReplicaMap.Topic topic, String name, List<Integer> from, List<Integer> to, List<Integer> inFailedLogDir) {
+            ReplicaMap.Topic topic, String name, List<Integer> from, List<Integer> to, int firstSlot) {
         if (goal instanceof ReassignmentGoal.ExplicitTarget) {
             return;
         }
@@ -162,10 +162,17 @@ final class VerifierRules {
                 findings.add(name + " would have " + Text.count(to.size(), "replica")
                         + ", below its min.insync.replicas of " + topic.minInSyncReplicas() + ".");
             }
+            // An offline partition keeps its complete replicas even in place of a live preferred leader.
+            boolean keepsOnlyOfflineReplicas = !before.isInSync(firstSlot)
+                    && to.stream()
+                            .allMatch(node -> !brokers.isLive(node)
+                                    || (from.contains(node)
+                                            && before.isInFailedLogDir(firstSlot + from.indexOf(node))));
             if (expectedFactor != from.size()
                     && brokers.isAvailable(from.get(0))
-                    && !inFailedLogDir.contains(from.get(0))
-                    && !to.get(0).equals(from.get(0))) {
+                    && !before.isInFailedLogDir(firstSlot)
+                    && !to.get(0).equals(from.get(0))
+                    && !keepsOnlyOfflineReplicas) {
                 findings.add(name + " loses its live preferred leader: " + from + " -> " + to);
             }
         }
