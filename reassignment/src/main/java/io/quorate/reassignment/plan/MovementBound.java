@@ -13,7 +13,8 @@ import java.util.List;
  *
  * <p>{@link PlacementStrategy#TOTALS_ONLY} ignores individual topics, and compares only each broker's total replica count or total bytes,
  * depending on the {@link BalanceWeight}. With {@link BalanceWeight#COUNT}, the number of moves normally equals the lower bound. If the
- * plan still exceeds the bound at the {@linkplain ReassignmentRequest.Builder#searchSteps search limit}, the planner warns.
+ * plan still exceeds the bound at the {@linkplain ReassignmentRequest.Builder#searchSteps search limit}, the planner warns. The plan can
+ * also exceed the bound without a warning, for example if free disk space or the limit of replicas per topic rules out a move.
  *
  * @param moves the number of replicas that are copied to another broker. With {@link ReassignmentGoal.EvenLogDirs}, this is the number of
  *     replicas that are copied to another log dir. A change of replica order is not counted

@@ -16,7 +16,10 @@ public enum MovementPolicy {
      * <p>To repair the remaining violations, use {@link ReassignmentGoal.RepairRacks}.
      */
     FORCED_ONLY,
-    /** Replicas move onto the new brokers only. Existing brokers receive no replicas. */
+    /**
+     * Replicas move onto the new brokers only. Existing brokers receive no replicas. Any existing broker may give up replicas, even one
+     * that is offline. The plan then warns, because that broker may only be restarting.
+     */
     NEW_BROKERS_ONLY,
     /** Replicas move until every broker holds its fair share of the load, with as few moves as possible. */
     FULL_BALANCE

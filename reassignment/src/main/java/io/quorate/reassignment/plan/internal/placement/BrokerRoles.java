@@ -22,7 +22,8 @@ import java.util.stream.Collectors;
  * <ul>
  *   <li>A broker <em>keeps</em> its replicas unless the goal makes it leave, or it is offline and the policy is
  *       {@link MovementPolicy#FULL_BALANCE}. With other policies an offline broker keeps them, because it may only be restarting. It also
- *       keeps them with any policy if the goal relieves brokers or changes replication factors.
+ *       keeps them with any policy if the goal relieves brokers or changes replication factors. A broker that keeps its replicas may
+ *       still give up some of them for balance or for racks.
  *   <li>A broker <em>receives</em> if it keeps, is {@code AVAILABLE}, and is not excluded by the request. With
  *       {@link MovementPolicy#NEW_BROKERS_ONLY}, it must also be new.
  * </ul>
