@@ -3,11 +3,13 @@ package io.quorate.topology;
 
 import io.quorate.internal.config.BrokerKeys;
 import io.quorate.internal.config.OpenControllerListeners;
+import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Finds the risks of a valid topology, for {@link ClusterTopology#check}: in its controllers, racks, durability, storage, listeners and
@@ -39,6 +41,7 @@ final class TopologyChecks {
         checks.checkExternalListeners();
         OpenControllerListeners.find(topology.settingsOfNodes())
                 .forEach(listener -> checks.findings.add(new OpenControllerListener(listener)));
+        checks.checkAnonymousSuperUser();
         checks.findings.addAll(GeneratedDefaults.findOverriddenDeclarations(topology));
         checks.reportPropertiesWithVerdict(
                 BrokerKeys.Verdict.PLUGIN,
@@ -176,6 +179,28 @@ final class TopologyChecks {
         if (!keys.isEmpty()) {
             findings.add(new PropertyFinding(
                     reason + String.join(", ", keys), "Check the spelling, because brokers ignore unknown keys."));
+        }
+    }
+
+    /** A controller listener without a login needs this super user, but all nodes get the same list, so it holds for clients too. */
+    private void checkAnonymousSuperUser() {
+        List<String> listeners = topology.settingsOfNodes().stream()
+                .filter(settings ->
+                        !settings.getOrDefault("authorizer.class.name", "").isBlank())
+                .filter(settings -> Stream.of(
+                                settings.getOrDefault("super.users", "").split(";", -1))
+                        .anyMatch(user -> user.strip().equals("User:ANONYMOUS")))
+                .flatMap(settings -> OpenControllerListeners.brokerListenersWithoutLogin(settings).stream())
+                .distinct()
+                .toList();
+        if (!listeners.isEmpty()) {
+            findings.add(new PropertyFinding(
+                    "User:ANONYMOUS is a super user, so anyone who connects without a login to "
+                            + Text.plural(listeners.size(), "listener ", "listeners ") + Text.and(listeners)
+                            + " may change ACLs and configs or delete topics",
+                    "For a new cluster, require a login or a certificate on the controller and replication listeners, and"
+                            + " name the nodes' principals instead. In a running one, the nodes may depend on that super"
+                            + " user, so follow docs/one-to-three.md#protect-the-controller-listener."));
         }
     }
 

@@ -44,6 +44,28 @@ class OpenControllerListenerTest {
         assertNoWarning(ClusterTopology.builder("q1Sh-9_ISia_zwGINzRvyQ").combined(1, 2, 3));
     }
 
+    @Test
+    void anAnonymousSuperUserIsReportedOnlyIfABrokerListenerNeedsNoLogin() {
+        Listener open = Listener.clients("LEGACY", 9094, SecurityProtocol.PLAINTEXT);
+
+        assertThat(findingsWithSuperUser(secured().listener(open), "User:ANONYMOUS"))
+                .contains("User:ANONYMOUS is a super user", "without a login to listener LEGACY may");
+        assertThat(findingsWithSuperUser(secured(), "User:ANONYMOUS")).doesNotContain("is a super user");
+        assertThat(findingsWithSuperUser(secured().listener(open).listener(TLS_CONTROLLER), "User:quorate"))
+                .doesNotContain("ANONYMOUS");
+    }
+
+    private static String findingsWithSuperUser(ClusterTopologyBuilder builder, String superUser) {
+        TopologySecurity security = TopologySecurity.builder("/etc/kafka/secrets")
+                .scram("SCRAM-SHA-512")
+                .superUser(superUser)
+                .build();
+        return builder.security(security).controllers(1, 2, 3).brokers(4, 5, 6).build().check().stream()
+                .map(TopologyFinding::describe)
+                .toList()
+                .toString();
+    }
+
     private static ClusterTopologyBuilder secured() {
         return ClusterTopology.builder("q1Sh-9_ISia_zwGINzRvyQ")
                 .release("4.4.0")

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Finds controller listeners that accept anyone from the network, in a cluster whose broker listeners all authenticate. A topology's
- * {@code check()}, the durability plan and the lint share this rule.
+ * {@code check()}, the durability plan, the plan of a migration and the lint share this rule.
  *
  * <p>A controller serves Admin requests, such as the creation of ACLs, so such a listener bypasses the brokers' login. The result is only
  * ever a warning, because no setting shows whether a firewall protects the port. A setting that is unknown causes no warning.
@@ -62,6 +62,18 @@ public final class OpenControllerListeners {
             }
         }
         return open;
+    }
+
+    /**
+     * Returns the names of a node's broker listeners that are not known to require a login or a certificate, in upper case and sorted.
+     * Their clients are {@code User:ANONYMOUS}, also in the requests that the broker forwards to the controllers.
+     */
+    public static List<String> brokerListenersWithoutLogin(Map<String, String> settingsOfNode) {
+        NodeListeners node = new NodeListeners(settingsOfNode);
+        return node.brokerListeners().stream()
+                .filter(listener -> !node.authenticates(listener))
+                .sorted()
+                .toList();
     }
 
     /** Describes the risk of these listeners, starting in lower case and without a final period. */
