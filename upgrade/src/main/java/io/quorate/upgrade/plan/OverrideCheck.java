@@ -87,7 +87,8 @@ final class OverrideCheck {
                     ASSUMPTIONS,
                     DATA_LOSS,
                     CLIENT_BREAK,
-                    NEXT_START -> Optional.empty();
+                    NEXT_START,
+                    ANONYMOUS_ACCESS -> Optional.empty();
         };
     }
 

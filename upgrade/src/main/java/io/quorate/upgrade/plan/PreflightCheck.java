@@ -80,7 +80,13 @@ public enum PreflightCheck {
      * value in the node's configuration. Only the latter can be overridden. A loss of records is reported under {@link #DATA_LOSS}.
      * The override also lets a rollback undo later edits of the access settings.
      */
-    NEXT_START;
+    NEXT_START,
+    /**
+     * The controllers of a migration from ZooKeeper give clients without a login no more rights than the brokers do. This check is reported
+     * only if it finds a risk, and fails only before the controllers run. It also warns of a controller listener that needs no login
+     * although every broker listener does.
+     */
+    ANONYMOUS_ACCESS;
 
     /** {@return the id of the check as used in overrides and reports, for example {@code unclean-election}} */
     public String id() {

@@ -168,6 +168,8 @@ class OverridesTest {
         checks.addAll(List.of(PreflightCheck.DATA_LOSS, PreflightCheck.CLIENT_BREAK));
         // It has no override, as PendingEditsTest shows.
         checks.add(PreflightCheck.NEXT_START);
+        // Only a migration has it: AnonymousAccessCheckTest overrides it.
+        checks.add(PreflightCheck.ANONYMOUS_ACCESS);
         cases().forEach(one -> checks.add(one.check()));
         assertThat(checks).containsExactlyInAnyOrder(PreflightCheck.values());
     }

@@ -69,8 +69,11 @@ class PreflightTest {
         assertThat(plan.preflight().blocking()).isEmpty();
         assertThat(plan.preflight().findings().stream().map(PreflightFinding::check))
                 .as("each check is made, once; a consent is asked for only if it is needed")
-                .containsExactlyElementsOf(EnumSet.complementOf(
-                        EnumSet.of(PreflightCheck.DATA_LOSS, PreflightCheck.CLIENT_BREAK, PreflightCheck.NEXT_START)));
+                .containsExactlyElementsOf(EnumSet.complementOf(EnumSet.of(
+                        PreflightCheck.DATA_LOSS,
+                        PreflightCheck.CLIENT_BREAK,
+                        PreflightCheck.NEXT_START,
+                        PreflightCheck.ANONYMOUS_ACCESS)));
     }
 
     @Test

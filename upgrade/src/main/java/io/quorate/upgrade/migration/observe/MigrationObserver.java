@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import javax.net.SocketFactory;
 import org.apache.kafka.clients.admin.Admin;
@@ -100,7 +101,7 @@ public final class MigrationObserver {
                 .read(observed.state().onlineBrokers(), config -> config)
                 .orElse(Map.of())
                 .forEach((node, config) -> {
-                    files.put(node, SettingsReader.settings(config));
+                    files.put(node, withAuthorizerSettings(observed, node, SettingsReader.settings(config)));
                     bySource.put(node, ConfigCalls.valuesByPrecedence(config));
                 });
         UpgradeSurvey cluster = observed.toBuilder().brokerSettings(bySource).build();
@@ -112,6 +113,27 @@ public final class MigrationObserver {
         }
         Optional<String> mismatch = findZooKeeperMismatch(survey).or(() -> findQuorumMismatch(survey));
         return new MigrationSurvey(cluster, survey.signs(), files, mismatch, survey.note());
+    }
+
+    /** Adds the authorizer's settings from the broker's file if the lifecycle can read it, because a broker reports only that they are set. */
+    private NodeSettings withAuthorizerSettings(UpgradeSurvey observed, int node, NodeSettings reported) {
+        Set<String> keys = new TreeSet<>(List.of("super.users", "allow.everyone.if.no.acl.found"));
+        keys.retainAll(reported.inFile());
+        boolean isFileReadable = Optional.ofNullable(observed.nextStarts().get(node))
+                .flatMap(Observed::value)
+                .isPresent();
+        if (keys.isEmpty() || !isFileReadable) {
+            return reported;
+        }
+        Map<String, String> values = new TreeMap<>(reported.values());
+        settings.lifecycle
+                .flatMap(lifecycle -> lifecycle.nextStart(node, keys).value())
+                .ifPresent(file -> file.settings().forEach((key, value) -> {
+                    if (keys.contains(key)) {
+                        values.putIfAbsent(key, value);
+                    }
+                }));
+        return new NodeSettings(values, reported.inFile());
     }
 
     private Optional<String> findZooKeeperMismatch(MigrationSurvey survey) {

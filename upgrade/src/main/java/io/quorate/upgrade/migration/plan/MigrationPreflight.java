@@ -63,6 +63,9 @@ final class MigrationPreflight {
         checks.addReleaseFindings();
         checks.addMigrationStateFindings();
         checks.addListenerFindings();
+        new AnonymousAccessCheck(survey.settings(), request, survey.signs().phase())
+                .finding()
+                .ifPresent(checks.findings::add);
         if (survey.signs().phase().orElse(MigrationPhase.ZOOKEEPER).compareTo(MigrationPhase.COPIED) < 0) {
             checks.addBrokerFindings();
             checks.addControllerFindings();
@@ -227,7 +230,9 @@ final class MigrationPreflight {
         settings.value("inter.broker.protocol.version")
                 .filter(protocol -> !protocol.startsWith(BRIDGE.toString()))
                 .ifPresent(protocol -> bad.add("broker " + node + " uses inter.broker.protocol.version=" + protocol
-                        + ", but the controllers need " + BRIDGE + ": finalize the upgrade first"));
+                        + ", but the controllers need " + BRIDGE + ": finalize the upgrade first, with"
+                        + " upgrades.finalizeUpgrade(plan). If Quorate did not run that upgrade, get the plan from"
+                        + " upgrades.plan(KafkaVersion.of(...)) with the release that the brokers run"));
         if (!bad.isEmpty()) {
             addFailed(
                     PreflightCheck.CONFIGS,

@@ -11,7 +11,8 @@ import java.util.Set;
  * @param values effective values by key, without secrets. A migration to KRaft copies some settings, such as {@code num.partitions}, into
  *     the new controllers' properties files. For those settings, the map ignores a cluster-wide dynamic value, and has the static or
  *     default value. Otherwise, the migration would write the dynamic value into the files, where it would stay in effect even if you later
- *     deleted the dynamic config
+ *     deleted the dynamic config. Brokers do not report the values of {@code super.users} and {@code allow.everyone.if.no.acl.found}, so
+ *     the map has those only if the lifecycle can read them from the broker's file
  * @param inFile the keys in the broker's properties file, including those of secrets
  */
 public record NodeSettings(Map<String, String> values, Set<String> inFile) {

@@ -128,7 +128,22 @@ class MigrationPlanTest {
 
         assertThat(blocking())
                 .contains("broker 1 has a generated id: set broker.id=1 and broker.id.generation.enable=false")
-                .contains("broker 2 uses inter.broker.protocol.version=3.6-IV2");
+                .contains("broker 2 uses inter.broker.protocol.version=3.6-IV2")
+                .contains("upgrades.finalizeUpgrade(plan)");
+    }
+
+    @Test
+    void refusesAnAnonymousSuperUserOnlyBeforeTheControllersRun() {
+        files.values()
+                .forEach(file -> file.putAll(Map.of(
+                        "authorizer.class.name", MigrationSettings.OLD_AUTHORIZER, "listeners", "PLAINTEXT://:9092")));
+        request.controllerSetting("authorizer.class.name", MigrationSettings.NEW_AUTHORIZER)
+                .controllerSetting("super.users", "User:ANONYMOUS");
+        assertThat(blocking()).contains("ANONYMOUS_ACCESS");
+
+        controllers = Map.of(11, true, 12, true, 13, true);
+        assertThat(plan().isExecutable()).isTrue();
+        assertThat(plan().describe()).contains("anonymous-access WARNING");
     }
 
     @ParameterizedTest
