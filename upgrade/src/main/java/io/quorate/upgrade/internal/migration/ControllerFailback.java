@@ -30,8 +30,8 @@ import org.apache.kafka.common.KafkaException;
  *
  * <ol>
  *   <li>Wait until the quorum has written its changes to ZooKeeper, and record its epoch in the journal.
- *   <li>Stop the quorum, raise {@code /controller_epoch} above that epoch, and delete {@code /controller}, so that the brokers hold an
- *       election.
+ *   <li>Stop the quorum, raise {@code /controller_epoch} above that epoch, and delete {@code /migration}, so that the quorum cannot
+ *       take over again. Then delete {@code /controller}, so that the brokers hold an election.
  *   <li>Wait until every broker follows the new controller, and align the {@link PartitionEpochs}.
  * </ol>
  *
@@ -121,6 +121,18 @@ final class ControllerFailback {
                 .isPresent();
     }
 
+    /**
+     * Deletes {@code /migration} if it records a copy although a broker is the controller, as after a failback by hand or by an earlier
+     * release. With that znode, a quorum that starts again takes over, and deletes the topics that were created since. Without it, Kafka's
+     * migration driver stays inactive.
+     */
+    void preventReturnOfQuorum() {
+        // The quorum claims /controller before it copies, so in this order a copy that has just ended is left alone.
+        if (isMetadataCopied() && isBrokerInCharge()) {
+            zooKeeper.delete(Place.MIGRATION);
+        }
+    }
+
     private void prepareWithQuorum() {
         // Until the copy has ended, the quorum has changed nothing, so there is nothing to wait for.
         if (isMetadataCopied()) {
@@ -157,6 +169,8 @@ final class ControllerFailback {
         try {
             new Controllers(context, scope).stopAll();
             raiseControllerEpoch();
+            // Before the election, so that no crash leaves a broker in charge while the quorum can still return.
+            zooKeeper.delete(Place.MIGRATION);
             if (!isBrokerInCharge()) {
                 zooKeeper.delete(Place.CONTROLLER);
             }

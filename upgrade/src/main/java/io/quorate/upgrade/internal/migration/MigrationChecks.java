@@ -121,14 +121,22 @@ final class MigrationChecks {
     }
 
     /**
-     * For the phase {@code COPIED}: requires that the quorum is in charge. Controllers that kept the storage of an earlier attempt also
-     * know the topics, so they look as if they had copied, but they copy nothing and never claim {@code /controller}.
+     * For the phase {@code COPIED}: requires that the quorum is in charge, and that {@code /migration} records its copy. Controllers that
+     * kept the storage of an earlier attempt also know the topics, so they look as if they had copied, but they copy nothing and never
+     * claim {@code /controller}. That znode still names one of them if a failback was abandoned just before its election.
      */
     void requireCurrentCopy(MigrationSteps steps) {
         if (!steps.failback().isQuorumInCharge()) {
             refuseIfAny(List.of("the controllers have metadata from an earlier attempt: /controller in ZooKeeper"
                     + " does not name any of them. Call rollBack to wipe them, then start again"));
         }
+        context.await(
+                "ZooKeeper to record the copy",
+                context.settings().gateTimeout(),
+                () -> steps.failback().isMetadataCopied()
+                        ? List.of()
+                        : List.of("/migration records none. If the controllers have metadata from an earlier attempt,"
+                                + " call rollBack to wipe them, then start again"));
     }
 
     /**

@@ -110,10 +110,14 @@ final class MigrationRollback {
      * back the broker whose restart was interrupted: the choice of a step needs the mode of every broker.
      */
     private void recoverFromInterruptedCall() {
+        if (journal.isRollbackCommitted()) {
+            steps().failback().preventReturnOfQuorum();
+        }
         // An earlier call began the failback and stopped the quorum, but ended before a broker was elected. The cluster
-        // has no controller, so hold that election now.
+        // has no controller, so hold that election now. A quorum that has started again since the deletion of
+        // /migration does not count, because it no longer calls the brokers.
         if (journal.isInFailback()
-                && !steps().controllers().hasRunningMajority()
+                && !(steps().controllers().hasRunningMajority() && steps().failback().isMetadataCopied())
                 && !steps().failback().isBrokerInCharge()) {
             steps().failback().stopQuorumAndElectBroker();
         }
@@ -182,8 +186,8 @@ final class MigrationRollback {
     }
 
     /**
-     * Chooses the next step by the rules in the class comment. If the quorum is in charge, it also prepares that step: it starts a quorum
-     * that is down, runs the {@link RollbackChecks}, and syncs ZooKeeper.
+     * Chooses the next step by the rules in the class comment, and runs the {@link RollbackChecks} for it. If the quorum is in charge, it
+     * also starts a quorum that is down, and syncs ZooKeeper. If a broker is, it keeps an earlier quorum from returning.
      */
     private MigrationStep chooseAndPrepareNextStep(MigrationSigns signs) {
         Set<Integer> kraftBrokers = signs.in(BrokerMode.KRAFT);
@@ -193,6 +197,7 @@ final class MigrationRollback {
                         + " run in KRaft mode. Stop the controllers, restart these brokers with their ZooKeeper"
                         + " settings, then repeat the call"));
             }
+            steps().failback().preventReturnOfQuorum();
             if (journal.isInFailback()) {
                 // An interrupted failback has elected the broker, but may not have aligned the partition epochs.
                 return MigrationStep.HAND_OVER;

@@ -19,11 +19,12 @@
  *
  * <ol>
  *   <li>{@code BACK_TO_MIGRATION}: a roll restarts each KRaft broker in migration mode.
- *   <li>{@code HAND_OVER}, the <i>failback</i>: {@link ControllerFailback} stops the quorum, and lets a broker become the controller.
- *       {@link PartitionEpochs} makes the brokers accept its partition states, and {@link IsrProbe} finds those that must restart first.
+ *   <li>{@code HAND_OVER}, the <i>failback</i>: {@link ControllerFailback} stops the quorum, deletes {@code /migration}, and lets a
+ *       broker become the controller. {@link PartitionEpochs} makes the brokers accept its partition states, and
+ *       {@link IsrProbe} finds those that must restart first.
  *   <li>{@code BACK_TO_ZOOKEEPER}: a roll restarts each broker with its original settings.
  *   <li>{@code REMOVE_CONTROLLERS}: {@link Controllers} stops and wipes the controllers, and {@link MigrationSteps} deletes
- *       {@code /migration}.
+ *       {@code /migration} again, because a controller that has started meanwhile creates an empty one.
  * </ol>
  *
  * <p>A roll is run by the {@code NodeRoller} of an upgrade. {@link MigrationRolls} orders its nodes, {@link MigrationUpdate} changes their
