@@ -11,6 +11,7 @@ import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.internal.InterBrokerAccess;
+import io.quorate.upgrade.migration.state.MigrationSigns;
 import io.quorate.upgrade.migration.state.ZooKeeperTexts;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -36,6 +38,9 @@ final class MigrationChecks {
     /** The preflight checks that {@link #replan} enforces again, because neither the gate nor another check of the run covers them. */
     private static final Set<PreflightCheck> CHECKS_ENFORCED_ON_REPLAN =
             Set.of(PreflightCheck.VERSIONS, PreflightCheck.CONFIGS);
+
+    /** The value of a controller's {@code ZkMigrationState} metric from the copy until the finalization. */
+    private static final int COPIED_STATE = 1;
 
     private final MigrationAccess access;
     private final RunContext context;
@@ -117,6 +122,17 @@ final class MigrationChecks {
                     List.of(
                             "the metadata is already copied, and controllers " + stopped + " of " + scope.controllers()
                                     + " are down. Start them with their existing storage and repeat the call, or call rollBack"));
+        }
+    }
+
+    /**
+     * Before brokers restart in migration mode: refuses controllers that have the metadata of an earlier attempt. A failback deletes
+     * {@code /migration}, so {@link #requireNoEarlierCopy} does not notice a rollback that was abandoned after it. If the lifecycle reads no
+     * metrics, {@link #requireCurrentCopy} notices it after these restarts.
+     */
+    void requireNoEarlierMetadata(MigrationSigns signs, MigrationSteps steps) {
+        if (signs.state().equals(OptionalInt.of(COPIED_STATE))) {
+            requireCurrentCopy(steps);
         }
     }
 

@@ -71,6 +71,7 @@ final class MigrationSteps {
             case START_CONTROLLERS -> startAndCheckControllers();
             case ENTER_MIGRATION -> {
                 startAndCheckControllers();
+                new MigrationChecks(access, context).requireNoEarlierMetadata(readSigns(), this);
                 enterMigration();
             }
             case AWAIT_COPY -> awaitCopy();
