@@ -108,6 +108,18 @@ public interface BrokerLifecycle {
     }
 
     /**
+     * Returns the highest {@code version} in the {@code meta.properties} files of the node's {@code log.dirs}. Changes nothing. It is 0 if a
+     * ZooKeeper broker created all of them, and 1 if {@code kafka-storage.sh} formatted any. A broker cannot start in ZooKeeper mode with
+     * version 1, so the rollback of a ZooKeeper-to-KRaft migration refuses such a broker before it removes the controllers.
+     *
+     * @param nodeId the node id
+     * @return the version. If it is unavailable, the rollback warns and continues
+     */
+    default Observed<Integer> storageVersion(int nodeId) {
+        return notAvailable("storage version of node " + nodeId);
+    }
+
+    /**
      * Checks whether {@link #install} would find the given release for the node. Changes nothing.
      *
      * @param nodeId the node id

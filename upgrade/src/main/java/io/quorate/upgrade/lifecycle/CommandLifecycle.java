@@ -82,6 +82,7 @@ import java.util.stream.Stream;
  *     two lines are read only from {@code quorate-node}. If you have your own status command, report the version with a
  *     {@link CommandLifecycleBuilder#javaVersion} command, which always takes precedence.
  * <li>{@code storage=empty}: the controller has no metadata log. The rollback of a KRaft migration does not start such a controller.
+ * <li>{@code storageVersion=}: the highest {@code version} in the {@code meta.properties} files. See {@link #storageVersion}.
  * <li>{@code problem.NAME=}: a reason why the node cannot be restarted safely. Choose any unique {@code NAME}. See {@link #hostLimits}.
  * <li>{@code warning.NAME=}: a problem that may occur during a restart. Choose any unique {@code NAME}.
  * <li>{@code fixed.KEY=}: the reason why a change to that config key would not take effect.
@@ -339,6 +340,11 @@ public final class CommandLifecycle implements BrokerLifecycle {
     public Observed<String> clusterId(int nodeId) {
         Observed<Observed<String>> found = fromStatus(nodeId, "cluster id", answer -> answer.clusterId(nodeId));
         return found.value().orElseGet(() -> Observed.unavailable(found.gaps().get(0)));
+    }
+
+    @Override
+    public Observed<Integer> storageVersion(int nodeId) {
+        return fromStatus(nodeId, "storage version", NodeAnswer::storageVersion);
     }
 
     /**

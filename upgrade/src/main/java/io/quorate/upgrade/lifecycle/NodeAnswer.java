@@ -101,6 +101,10 @@ final class NodeAnswer {
                 id.map(found -> Observed.of(found, List.of(empty))).orElseGet(() -> Observed.unavailable(empty)));
     }
 
+    Optional<Integer> storageVersion() {
+        return number("storageVersion");
+    }
+
     /** The Java version of the next start. If only that of the running process is reported, returns it with a gap. */
     Optional<Observed<Integer>> javaVersion(int nodeId) {
         Gap nextStartUnknown =

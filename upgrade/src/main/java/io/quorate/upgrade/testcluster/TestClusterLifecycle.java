@@ -159,6 +159,24 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
     }
 
     @Override
+    public Observed<Integer> storageVersion(int nodeId) {
+        Observed<Integer> found = Observed.present(0);
+        for (Path directory : cluster.node(nodeId).logDirs()) {
+            Properties meta = new Properties();
+            try (InputStream in = Files.newInputStream(directory.resolve("meta.properties"))) {
+                meta.load(in);
+            } catch (IOException e) {
+                found = Observed.unavailable(
+                        new Gap("storage version of node " + nodeId, Gap.Kind.FAILED, e.toString()));
+            }
+            if (meta.getProperty("version", "0").strip().equals("1")) {
+                return Observed.present(1);
+            }
+        }
+        return found;
+    }
+
+    @Override
     public void applyConfig(Fence fence, int nodeId, ConfigChange change) {
         guard.check(fence, nodeId);
         cluster.configure(nodeId, change.set(), change.unset());

@@ -69,6 +69,8 @@ final class SimulatedLifecycle implements BrokerLifecycle {
     boolean sharesSettings;
 
     Optional<String> storageOf = Optional.empty();
+    /** The version of a node's meta.properties; empty if the host does not report it. */
+    IntFunction<Optional<Integer>> storageVersion = nodeId -> Optional.of(0);
     /** Settings that were kept. */
     private final Map<String, Map<String, String>> kept = new HashMap<>();
     /** What happens to others at the very moment when a node is stopped. */
@@ -88,6 +90,14 @@ final class SimulatedLifecycle implements BrokerLifecycle {
             throw new LifecycleException(nodeId, "No route to the host of node " + nodeId + ".", null);
         }
         guard.check(fence, nodeId);
+    }
+
+    @Override
+    public Observed<Integer> storageVersion(int nodeId) {
+        return storageVersion
+                .apply(nodeId)
+                .map(Observed::present)
+                .orElseGet(() -> BrokerLifecycle.super.storageVersion(nodeId));
     }
 
     @Override

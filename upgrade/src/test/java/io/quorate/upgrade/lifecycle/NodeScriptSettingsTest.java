@@ -181,6 +181,30 @@ class NodeScriptSettingsTest {
     }
 
     @Test
+    void reportsTheHighestStorageVersionOfTheDataDirectories() throws IOException {
+        String directory = host.escapedRoot();
+        Files.writeString(
+                host.config(),
+                "metadata.log.dir=" + directory + "/metadata\nlog.dirs=" + directory + "/new, " + directory
+                        + "/data\n");
+        Files.writeString(Files.createDirectory(root.resolve("metadata")).resolve("meta.properties"), "version=1\n");
+        Path data = Files.createDirectory(root.resolve("data")).resolve("meta.properties");
+        Files.writeString(data, "version=0\n");
+        assertThat(host.lifecycle().storageVersion(1).value())
+                .as("one is unreadable")
+                .isEmpty();
+
+        Files.writeString(data, "version=1\n");
+        assertThat(host.lifecycle().storageVersion(1).value()).contains(1);
+
+        Files.writeString(Files.createDirectory(root.resolve("new")).resolve("meta.properties"), "version=0\n");
+        assertThat(host.lifecycle().storageVersion(1).value()).contains(1);
+
+        Files.writeString(data, "version=0\n");
+        assertThat(host.lifecycle().storageVersion(1).value()).contains(0);
+    }
+
+    @Test
     void aControllerWithoutAMetadataLogIsReportedEvenIfItIsFormatted() throws IOException {
         Files.writeString(host.config(), "log.dirs=" + host.escapedRoot() + "/data\n");
         assertThat(host.lifecycle().clusterId(1).gaps())

@@ -117,7 +117,8 @@ final class MigrationRollback {
         // has no controller, so hold that election now. A quorum that has started again since the deletion of
         // /migration does not count, because it no longer calls the brokers.
         if (journal.isInFailback()
-                && !(steps().controllers().hasRunningMajority() && steps().failback().isMetadataCopied())
+                && !(steps().controllers().hasRunningMajority()
+                        && steps().failback().isMetadataCopied())
                 && !steps().failback().isBrokerInCharge()) {
             steps().failback().stopQuorumAndElectBroker();
         }
@@ -202,6 +203,7 @@ final class MigrationRollback {
                 // An interrupted failback has elected the broker, but may not have aligned the partition epochs.
                 return MigrationStep.HAND_OVER;
             }
+            checks.requireZooKeeperStorage(signs);
             return signs.in(BrokerMode.MIGRATION).isEmpty()
                     ? MigrationStep.REMOVE_CONTROLLERS
                     : MigrationStep.BACK_TO_ZOOKEEPER;
@@ -217,6 +219,11 @@ final class MigrationRollback {
             }
             scope = checks.withZooKeeperConnect(scope);
             checks.requireReversibleBrokers(scope, signs);
+        }
+        // Refuse only while the migration can still go forward. Otherwise the cluster needs a controller first, and the
+        // storage is checked after the failback.
+        if (hasQuorum && !journal.isRollbackCommitted()) {
+            checks.requireZooKeeperStorage(signs);
         }
         if (!arePartitionStatesChecked) {
             checks.requirePartitionStateAccess(steps());

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.migration.plan.MigrationSettings;
@@ -13,9 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 
 /**
- * Checks that a rollback can be completed: the migration is not finalized, every KRaft broker can return to ZooKeeper, and the partition
+ * Checks that a rollback can be completed: the migration is not finalized, every broker can return to ZooKeeper, and the partition
  * states in ZooKeeper can be rewritten. {@link MigrationRollback} calls these checks while it chooses a step. Without them, an obstacle
  * would show only after brokers or the quorum had been stopped.
  */
@@ -96,6 +99,39 @@ final class RollbackChecks {
             }
         }
         MigrationChecks.refuseIfAny(problems);
+    }
+
+    /**
+     * Refuses the rollback if a broker has a log directory that was formatted for KRaft, such as a replaced disk. The broker starts on it in
+     * migration mode, so it would fail only in its last restart, when the quorum is gone. If the lifecycle cannot tell, this warns, but only
+     * of brokers in KRaft mode, because the others need no formatted disk.
+     */
+    void requireZooKeeperStorage(MigrationSigns signs) {
+        List<String> problems = new ArrayList<>();
+        Map<Integer, Gap> unchecked = new TreeMap<>();
+        new TreeMap<>(signs.brokers()).forEach((node, mode) -> {
+            if (mode == BrokerMode.ZOOKEEPER) {
+                return;
+            }
+            Observed<Integer> version = context.lifecycle().storageVersion(node);
+            if (version.orElse(0) > 0) {
+                problems.add("broker " + node + " has a log directory that was formatted for KRaft, on which it cannot"
+                        + " start in ZooKeeper mode. " + describeStorageRemedy(String.valueOf(node))
+                        + " Then repeat the call; the broker can keep running meanwhile");
+            } else if (mode == BrokerMode.KRAFT) {
+                version.gaps().forEach(gap -> unchecked.putIfAbsent(node, gap));
+            }
+        });
+        unchecked.values().stream().findFirst().ifPresent(gap -> context.tracker()
+                .warn("Could not check the storage of brokers " + unchecked.keySet() + " (" + gap.describe()
+                        + "). A broker does not start in ZooKeeper mode on a disk that was formatted during the"
+                        + " migration. " + describeStorageRemedy("ID")));
+        MigrationChecks.refuseIfAny(problems);
+    }
+
+    private static String describeStorageRemedy(String nodeId) {
+        return "In each meta.properties of its log.dirs that has version=1, set version=0, replace node.id=" + nodeId
+                + " with broker.id=" + nodeId + ", and keep the other lines.";
     }
 
     /**
