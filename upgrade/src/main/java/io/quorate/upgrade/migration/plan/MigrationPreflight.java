@@ -62,6 +62,7 @@ final class MigrationPreflight {
         checks.addKraftStartFindings();
         checks.addReleaseFindings();
         checks.addMigrationStateFindings();
+        ScramDeletionBug.warning(survey.settings()).ifPresent(checks.findings::add);
         checks.addListenerFindings();
         new AnonymousAccessCheck(survey.settings(), request, survey.signs().phase())
                 .finding()

@@ -66,6 +66,7 @@ public final class MigrationSettings {
         set.put(CONNECT, valueOfAnyBroker(CONNECT));
         set.put(FLAG, "true");
         set.putAll(new InheritedSettings(brokers, request).values());
+        set.putAll(ScramDeletionBug.temporaryControllerSettings(brokers, request));
         set.putAll(request.controllerSettings());
         return ConfigChange.of(set, Set.of());
     }
@@ -73,6 +74,8 @@ public final class MigrationSettings {
     /** {@return the change that removes a controller's ZooKeeper and migration settings at finalization} */
     public ConfigChange finalized() {
         Set<String> unset = new TreeSet<>(List.of(CONNECT, FLAG, "inter.broker.listener.name"));
+        unset.addAll(
+                ScramDeletionBug.temporaryControllerSettings(brokers, request).keySet());
         request.controllerSettings().keySet().stream()
                 .filter(key -> key.startsWith(ZOOKEEPER))
                 .forEach(unset::add);

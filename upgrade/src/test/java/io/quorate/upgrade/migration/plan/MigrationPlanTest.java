@@ -70,6 +70,27 @@ class MigrationPlanTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "sasl.enabled.mechanisms, 'PLAIN,SCRAM-SHA-512', true",
+        "listener.name.clients.sasl.enabled.mechanisms, SCRAM-SHA-256, true",
+        "listener.name.clients.scram-sha-256.sasl.jaas.config, hidden, true",
+        "sasl.enabled.mechanisms, PLAIN, false"
+    })
+    void withScramThePlanWarnsOfDeletionsAndControllersTakeEarlySnapshots(String key, String value, boolean isScram) {
+        String interval = "metadata.log.max.snapshot.interval.ms";
+        file(2).put(key, value);
+
+        assertThat(plan().isExecutable()).isTrue();
+        assertThat(plan().describe().contains("Delete SCRAM users before")).isEqualTo(isScram);
+        assertThat(plan().settings().controller(11).set().get(interval)).isEqualTo(isScram ? "60000" : null);
+        assertThat(plan().settings().finalized().unset().contains(interval)).isEqualTo(isScram);
+
+        request.controllerSetting(interval, "5000");
+        assertThat(plan().settings().controller(11).set()).containsEntry(interval, "5000");
+        assertThat(plan().settings().finalized().unset()).doesNotContain(interval);
+    }
+
     /** A run takes nothing from the ticket of a migration, so only its facts can mislead. */
     @Test
     void anEditOfAnyFactVoidsTheTicket() {
