@@ -57,6 +57,8 @@ import org.apache.kafka.common.Uuid;
  */
 @CanIgnoreReturnValue
 final class SimulatedCluster implements PartialGateway, Time {
+    Supplier<Map<String, List<String>>> scramUsers = Map::of;
+
     static final String ID = "simulated";
     private static final Instant EPOCH = Instant.parse("2026-11-21T00:00:00Z");
 
@@ -157,6 +159,11 @@ final class SimulatedCluster implements PartialGateway, Time {
     }
 
     // Time
+
+    @Override
+    public Map<String, List<String>> scramMechanismsByUser() {
+        return scramUsers.get();
+    }
 
     @Override
     public Instant now() {

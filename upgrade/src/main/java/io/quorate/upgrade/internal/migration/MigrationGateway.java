@@ -205,6 +205,11 @@ final class MigrationGateway implements ClusterGateway {
     }
 
     @Override
+    public Map<String, List<String>> scramMechanismsByUser() {
+        return brokerGateway.scramMechanismsByUser();
+    }
+
+    @Override
     public UpgradeSurvey observeSurvey(UpgradeRequest request) {
         throw new UnsupportedOperationException("A migration has its own survey");
     }

@@ -234,7 +234,8 @@ final class MigrationRollback {
         if (!hasQuorum) {
             steps().zooKeeperSync().warnWithoutQuorum();
         } else if (!kraftBrokers.isEmpty() || steps().failback().isMetadataCopied()) {
-            syncZooKeeper(kraftBrokers);
+            new ScramUserCheck(context, access.zooKeeper(), kraftBrokers.containsAll(scope.brokers()))
+                    .requireUsersToSurvive(() -> syncZooKeeper(kraftBrokers));
         }
         return kraftBrokers.isEmpty() ? MigrationStep.HAND_OVER : MigrationStep.BACK_TO_MIGRATION;
     }

@@ -16,6 +16,7 @@
  *
  * <p>Back, with the checks of {@link RollbackChecks}. {@code rollBack} skips the steps that it does not need. Before each of the first two,
  * {@link ZooKeeperSync} brings ZooKeeper up to date, and {@link ZooKeeperComparison} finds what still differs.
+ * {@link ScramUserCheck} stops the rollback if the sync has erased SCRAM users.
  *
  * <ol>
  *   <li>{@code BACK_TO_MIGRATION}: a roll restarts each KRaft broker in migration mode.
