@@ -4,8 +4,12 @@ package io.quorate.upgrade.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.lifecycle.ZooKeeperException;
+import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.lang.reflect.Proxy;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +70,7 @@ class ScramUserCheckTest {
         assertThat(rollBack(Outcome.BLOCKED)).contains("no SCRAM-SHA-512 password for 2 users", "ann@example.org *");
         assertThat(operator.stops()).noneMatch(stop -> stop.matches("stop [123]"));
         onSyncWithBrokersIn(BrokerMode.KRAFT, this::setPasswords);
-        rollBack(Outcome.ROLLED_BACK);
+        operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
     }
 
     @Test
@@ -81,7 +85,7 @@ class ScramUserCheckTest {
         assertThat(migration.isQuorumInCharge()).isTrue();
         operator.afterCall = call -> {};
         setPasswords();
-        rollBack(Outcome.ROLLED_BACK);
+        operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
     }
 
     @Test
@@ -98,7 +102,7 @@ class ScramUserCheckTest {
             listed.remove("shop");
         });
 
-        rollBack(Outcome.ROLLED_BACK);
+        operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
     }
 
     @Test
@@ -108,7 +112,7 @@ class ScramUserCheckTest {
             listed.clear();
         });
 
-        rollBack(Outcome.ROLLED_BACK);
+        operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
     }
 
     @Test
@@ -116,6 +120,19 @@ class ScramUserCheckTest {
         migration.hidden.addAll(List.of(ANN, SHOP));
 
         assertThat(rollBack(Outcome.ROLLED_BACK)).contains("SCRAM users were not compared", "ACLs hide");
+    }
+
+    @Test
+    void aFailedReadOfTheZnodesOnlyWarns() {
+        operator.access = migration.access((ZooKeeperNodes) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ZooKeeperNodes.class}, (self, method, arguments) -> {
+                    if (Arrays.toString(arguments).contains(SHOP)) {
+                        throw new ZooKeeperException("no access to users", null);
+                    }
+                    return method.invoke(migration, arguments);
+                }));
+
+        assertThat(rollBack(Outcome.ROLLED_BACK)).contains("SCRAM users were not compared", "no access to users");
     }
 
     @Test
