@@ -54,6 +54,8 @@ class EqualDeclarationsTest {
             "AccessGrant.all",
             "ResetRequest.awaitsStop",
             "ResetRequest.origin",
+            "ResetRequest.partitionCounts",
+            "ResetRequest.leaderEpochs",
             "ResetRequest.acknowledged");
 
     private final Predicate<String> filter = String::isEmpty;
