@@ -8,13 +8,16 @@ import io.quorate.upgrade.internal.secret.PlanKeys;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.migration.state.MigrationPhase;
+import io.quorate.upgrade.migration.state.MigrationSigns;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -40,11 +43,12 @@ final class MigrationOpening {
         };
     }
 
-    void open(Mode mode) {
+    /** {@code readSigns} asks the given brokers for their modes. It is called only if a start follows an abandoned or blocked run. */
+    void open(Mode mode, Function<Set<Integer>, MigrationSigns> readSigns) {
         // Settled: no run has anything left to do, so a new one may begin.
         if (journal.isSettled()) {
             requireCanBegin(mode);
-            beginRun(mode);
+            beginRun(continuesAbandonedRun(mode, readSigns));
         } else {
             requireSamePlan(mode);
             requireDirectionAllowed(mode);
@@ -90,7 +94,7 @@ final class MigrationOpening {
 
     /**
      * An unfinished run may switch between going forward and rolling back until it commits to one of them: a rollback by beginning to
-     * remove the controllers, a finalization by beginning to restart them without ZooKeeper.
+     * remove the controllers, a finalization by taking the migration flag from one of them.
      */
     private void requireDirectionAllowed(Mode mode) {
         if (mode != Mode.ROLL_BACK && migration.isRollbackCommitted()) {
@@ -108,7 +112,7 @@ final class MigrationOpening {
         }
     }
 
-    private void beginRun(Mode mode) {
+    private void beginRun(boolean continuesAbandonedRun) {
         Map<String, String> values = new TreeMap<>();
         values.put("runId", UUID.randomUUID().toString());
         values.put("plan", journalKey());
@@ -117,7 +121,7 @@ final class MigrationOpening {
         values.put(
                 MigrationJournal.BROKERS,
                 plan.brokerIds().stream().map(String::valueOf).collect(Collectors.joining(",")));
-        if (continuesAbandonedRun(mode)) {
+        if (continuesAbandonedRun) {
             values.put(MigrationJournal.SAVED_BY, migration.savedConfigsRunId());
         }
         journal.beginRun(values);
@@ -127,12 +131,15 @@ final class MigrationOpening {
 
     /**
      * Whether the new run uses the configs that the journal's previous run of this plan saved. It does not if that run was rolled back, or
-     * if the migration starts again with every broker in ZooKeeper mode.
+     * if the migration starts again with every broker in ZooKeeper mode. The brokers are asked for that, because the plan may be from
+     * before the previous run.
      */
-    private boolean continuesAbandonedRun(Mode mode) {
-        boolean isFromScratch = mode == Mode.ROLL
-                && plan.survey().signs().in(BrokerMode.ZOOKEEPER).equals(plan.brokerIds());
-        return isSamePlan() && !journal.outcome().equals(Optional.of(Outcome.ROLLED_BACK)) && !isFromScratch;
+    private boolean continuesAbandonedRun(Mode mode, Function<Set<Integer>, MigrationSigns> readSigns) {
+        if (!isSamePlan() || journal.outcome().equals(Optional.of(Outcome.ROLLED_BACK))) {
+            return false;
+        }
+        return mode != Mode.ROLL
+                || !readSigns.apply(plan.brokerIds()).in(BrokerMode.ZOOKEEPER).containsAll(plan.brokerIds());
     }
 
     boolean isSamePlan() {

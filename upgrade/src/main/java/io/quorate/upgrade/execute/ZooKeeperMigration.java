@@ -264,7 +264,7 @@ public final class ZooKeeperMigration {
         UpgradePlan frame = rolls.asUpgradePlan(Era.ZOOKEEPER, rolls.brokerRoll(Roll.Purpose.MIGRATION_MODE));
         return coordinator.launcher().launch(frame, context -> {
             RunLauncher.requireUnfinished(context.journal(), resumed);
-            new MigrationOpening(plan, context.journal()).open(mode);
+            new MigrationOpening(plan, context.journal()).open(mode, access.signs());
             if (new MigrationJournal(context.journal()).isInFailback()) {
                 context.signals().deferAbortAndPause();
             }
