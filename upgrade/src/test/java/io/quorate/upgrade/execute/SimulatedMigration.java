@@ -55,6 +55,9 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
     /** Whether every write of the active controller fails. */
     boolean isStalled;
 
+    /** Brokers that cannot run in migration mode, so it is not the run's fault that they are down in that mode. */
+    final Set<Integer> unableToMigrate = new HashSet<>();
+
     /** Runs whenever time passes. */
     Runnable meanwhile = () -> {};
 
@@ -143,7 +146,9 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
         if (!isQuorumInCharge() && brokers().stream().anyMatch(node -> isUp(node) && mode(node) == BrokerMode.KRAFT)) {
             cluster.violations.add("a KRaft broker runs beside a ZooKeeper controller");
         }
-        if (brokers().stream().allMatch(this::isUp)) {
+        if (brokers().stream()
+                .allMatch(
+                        node -> isUp(node) || (unableToMigrate.contains(node) && mode(node) == BrokerMode.MIGRATION))) {
             return;
         }
         if (!isQuorumInCharge() && !cluster.partitions.stream().allMatch(partition -> partition.epochs.isAligned())) {

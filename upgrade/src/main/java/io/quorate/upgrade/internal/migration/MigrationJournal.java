@@ -37,6 +37,9 @@ public record MigrationJournal(RunJournal journal) {
     /** The key of the quorum's epoch, which {@link ControllerFailback} records just before it stops the quorum. */
     static final String QUORUM_EPOCH_KEY = "controller epoch";
 
+    /** Followed by a controller's id, the key whose intent says whether the finalization has taken the migration flag from its file. */
+    private static final String FLAG_KEY_PREFIX = "migration flag/";
+
     /** The purpose of the step's roll. Empty for a step without a roll. */
     static Optional<Roll.Purpose> rollPurposeOf(MigrationStep step) {
         return switch (step) {
@@ -86,14 +89,43 @@ public record MigrationJournal(RunJournal journal) {
     }
 
     /**
-     * Whether a controller may have been restarted without the migration flag, after which the run can only finalize. A controller that
-     * could not start without the flag, and was reverted, does not count.
+     * Whether a controller may have been restarted without the migration flag, after which the run can only finalize. A controller whose
+     * file was never changed, or was restored by a revert, does not count.
      */
     public boolean isFinalizationCommitted() {
         Roll.Purpose purpose = Roll.Purpose.WITHOUT_ZOOKEEPER;
         return journal.nodesWithStopIntent().stream()
                 .filter(node -> isIntended(Action.STOP, purpose, node))
-                .anyMatch(node -> isDone(Action.TURN, purpose, node) || !isIntended(Action.BACK_OUT, purpose, node));
+                .anyMatch(node -> isDone(Action.TURN, purpose, node) || mayLackFlag(node));
+    }
+
+    /**
+     * Whether a finalization, in this run or an earlier one, may have left the controller's file without the migration flag. Journals of
+     * earlier releases do not record that, so the fallback is a change of the file that no revert has followed.
+     */
+    boolean mayLackFlag(int controller) {
+        String restart = RunJournal.restartKey(Roll.Purpose.WITHOUT_ZOOKEEPER.name(), controller);
+        return journal.intentOfAnyRun(Action.MIGRATION, FLAG_KEY_PREFIX + controller)
+                .map(values -> Boolean.parseBoolean(values.get("removed")))
+                .orElseGet(() -> journal.intentOfAnyRun(Action.SWAP, restart).isPresent()
+                        && journal.intentOfAnyRun(Action.BACK_OUT, restart).isEmpty());
+    }
+
+    /** Must precede the removal of the flag from the controller's file. */
+    void recordFlagRemoval(int controller) {
+        journal.recordIntent(Action.MIGRATION, FLAG_KEY_PREFIX + controller, Map.of("removed", "true"));
+    }
+
+    /** Records that a node runs unchanged again, as a revert does, so that the run no longer counts it as left in its restart. */
+    void recordRestartUndone(int nodeId) {
+        if (journal.interruptedNodes().contains(nodeId)) {
+            journal.recordResult(Action.TURN, RunJournal.restartKey(Roll.Purpose.RESTART.name(), nodeId), Map.of());
+        }
+    }
+
+    /** Records that the controller's file has the flag. */
+    void recordFlagPresent(int controller) {
+        journal.recordIntent(Action.MIGRATION, FLAG_KEY_PREFIX + controller, Map.of("removed", "false"));
     }
 
     /**

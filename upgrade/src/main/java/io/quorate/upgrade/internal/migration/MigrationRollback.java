@@ -49,6 +49,9 @@ final class MigrationRollback {
     private MigrationScope scope;
     private boolean arePartitionStatesChecked;
 
+    /** The {@link StrandedBrokers} that were down when the current step was chosen. The scope leaves them out. */
+    private Set<Integer> strandedBrokers = Set.of();
+
     MigrationRollback(MigrationScope scope, MigrationAccess access, RunContext context, BaselineVerifier verifier) {
         this.scope = scope;
         this.access = access;
@@ -95,8 +98,15 @@ final class MigrationRollback {
     private void takeSteps() {
         RepeatedStepGuard repeatGuard = new RepeatedStepGuard();
         while (true) {
+            strandedBrokers = steps().strandedBrokers().stoppedIds();
             MigrationSigns signs = awaitBrokerModes();
             MigrationStep next = chooseAndPrepareNextStep(signs);
+            if (!strandedBrokers.isEmpty()
+                    && (next == MigrationStep.BACK_TO_ZOOKEEPER || next == MigrationStep.REMOVE_CONTROLLERS)) {
+                scope = scope.withBrokers(strandedBrokers);
+                steps().restoreStrandedBrokers(strandedBrokers);
+                continue;
+            }
             repeatGuard.recordOrRefuseRepeat(next, signs);
             steps().takeStep(next);
             if (next == MigrationStep.REMOVE_CONTROLLERS) {
@@ -128,13 +138,6 @@ final class MigrationRollback {
         if (journal.interruptedNodes().isEmpty()) {
             return;
         }
-        // A controller that FINALIZE has stopped may have lost the flag from its file. Refuse here, because the code
-        // below starts stopped controllers with their files as they are.
-        if (journal.interruptedStep().equals(Optional.of(MigrationStep.FINALIZE))
-                && !steps().controllers().stoppedIds().isEmpty()) {
-            MigrationChecks.refuseIfAny(List.of("a controller was stopped for the finalization, and starting it"
-                    + " could finalize the migration. Call finalizeMigration"));
-        }
         boolean isQuorumInCharge = steps().failback().isQuorumInCharge();
         // The interrupted broker needs a controller to rejoin.
         if (isQuorumInCharge && !steps().controllers().hasRunningMajority()) {
@@ -158,18 +161,18 @@ final class MigrationRollback {
                 if (journal.interruptedStep().equals(Optional.of(MigrationStep.ENTER_MIGRATION))
                         && steps().failback().isQuorumInCharge()) {
                     steps().controllers().startStoppedWithExistingStorage();
-                    steps().completeInterruptedRestarts();
+                    steps().strandedBrokers()
+                            .tryCompleteRestarts(journal.interruptedNodes(), steps()::completeInterruptedRestarts);
                 }
             }
             case ENTER_KRAFT -> steps().undoInterruptedRestarts(MigrationStep.BACK_TO_MIGRATION);
-            case BACK_TO_MIGRATION, BACK_TO_ZOOKEEPER -> steps().completeInterruptedRestarts();
-            // Only FINALIZE is left, with no controller stopped. awaitBrokerModes() checks if it has taken effect.
-            default -> {}
+            // A step back, or FINALIZE. awaitBrokerModes() checks if the latter has taken effect.
+            default -> steps().completeInterruptedRestarts();
         }
     }
 
     private MigrationScope refreshScope() {
-        scope = scope.withCurrentBrokers(context);
+        scope = scope.withCurrentBrokers(context).withoutBrokers(strandedBrokers);
         scope.requireLifecycleKnowsAllNodes(context);
         return scope;
     }

@@ -68,6 +68,18 @@ record MigrationScope(MigrationPlan plan, Set<Integer> brokers, String zooKeeper
         return new MigrationScope(plan, currentBrokers, zooKeeperConnect);
     }
 
+    MigrationScope withBrokers(Set<Integer> added) {
+        Set<Integer> all = new TreeSet<>(brokers);
+        all.addAll(added);
+        return new MigrationScope(plan, all, zooKeeperConnect);
+    }
+
+    MigrationScope withoutBrokers(Set<Integer> removed) {
+        Set<Integer> remaining = new TreeSet<>(brokers);
+        remaining.removeAll(removed);
+        return new MigrationScope(plan, remaining, zooKeeperConnect);
+    }
+
     /** Empty if the lifecycle does not know the node. */
     static Optional<NodeStatus> statusIfKnown(RunContext context, int nodeId) {
         return RunContext.readIfLifecycleHasNode(() -> context.lifecycle().status(nodeId));

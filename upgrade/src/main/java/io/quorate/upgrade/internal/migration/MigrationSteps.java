@@ -103,7 +103,8 @@ final class MigrationSteps {
 
     /**
      * Completes the interrupted restarts of an earlier call: starts the nodes that are down or, if none is, repeats the checks that follow
-     * a start. It begins no other restart.
+     * a start. It begins no other restart. Only a finalization completes a restart of the finalization: any other call starts that
+     * controller unchanged.
      */
     void completeInterruptedRestarts() {
         Set<Integer> nodes = journal.interruptedNodes();
@@ -113,6 +114,11 @@ final class MigrationSteps {
         Roll.Purpose purpose = journal.interruptedStep()
                 .flatMap(MigrationJournal::rollPurposeOf)
                 .orElseThrow();
+        if (purpose == Roll.Purpose.WITHOUT_ZOOKEEPER
+                && !context.journal().mode().equals(Optional.of(RunJournal.Mode.FINALIZE))) {
+            controllers().cancelFinalizationRestarts(nodes);
+            return;
+        }
         if (nodes.stream().noneMatch(this::isStopped)) {
             MigrationSigns signs = readSigns();
             // Leave out the nodes whose settings were not changed, or that report their old mode. They need a whole
@@ -150,6 +156,19 @@ final class MigrationSteps {
         nodes.forEach(node -> journal.intendRestart(purpose, context.lifecycle().status(node)));
         beginStep(rollbackStep);
         restartOnly(purpose, nodes);
+    }
+
+    StrandedBrokers strandedBrokers() {
+        return new StrandedBrokers(context, scope);
+    }
+
+    /** For a rollback, after the failback: starts these {@link StrandedBrokers}, which must be in the scope, in ZooKeeper mode. */
+    void restoreStrandedBrokers(Set<Integer> brokers) {
+        beginStep(MigrationStep.BACK_TO_ZOOKEEPER);
+        brokers.forEach(node -> journal.intendRestart(
+                Roll.Purpose.BACK_TO_ZOOKEEPER_MODE, context.lifecycle().status(node)));
+        restartOnly(Roll.Purpose.BACK_TO_ZOOKEEPER_MODE, brokers);
+        brokers.forEach(strandedBrokers()::recordRestored);
     }
 
     /**
@@ -293,10 +312,15 @@ final class MigrationSteps {
                 ZooKeeperIdentity.findMismatch(zooKeeper, scope.plan().clusterId(), scope::controllers).stream()
                         .toList());
         if (mode == RunJournal.Mode.ROLL_BACK) {
-            // Start the interrupted brokers that are down. The intent of HAND_OVER replaces the record of their
-            // restart, so they could be forgotten afterwards.
-            journal.interruptedNodes().stream().filter(this::isStopped).forEach(node -> context.lifecycle()
-                    .start(context.journal().fence(), node));
+            // The intent of HAND_OVER replaces the record of the interrupted restarts. So mark the brokers that may be
+            // unable to run in migration mode, and start any other that is down.
+            if (journal.interruptedStep().equals(Optional.of(MigrationStep.ENTER_MIGRATION))) {
+                journal.interruptedNodes().forEach(strandedBrokers()::mark);
+            }
+            Set<Integer> stranded = strandedBrokers().stoppedIds();
+            journal.interruptedNodes().stream()
+                    .filter(node -> isStopped(node) && !stranded.contains(node))
+                    .forEach(node -> context.lifecycle().start(context.journal().fence(), node));
             context.tracker()
                     .warn("ZooKeeper was not compared with KRaft, because the brokers have no current metadata. "
                             + ZooKeeperSync.MANUAL_CHECK_ADVICE);

@@ -52,6 +52,15 @@ final class MigrationUpdate implements NodeUpdate {
         this.takeover = takeover;
     }
 
+    /** Records that a controller still has its flag, so that a finalization which ends before the removal can be rolled back. */
+    @Override
+    public void prepareUndo(RunContext context, int nodeId, Roll roll) {
+        MigrationJournal journal = new MigrationJournal(context.journal());
+        if (roll.purpose() == Roll.Purpose.WITHOUT_ZOOKEEPER && !journal.mayLackFlag(nodeId)) {
+            journal.recordFlagPresent(nodeId);
+        }
+    }
+
     @Override
     public void apply(RunContext context, int nodeId, Roll roll) {
         new HostWait(context, nodeId).updateWithRetries(() -> changeSettings(context, nodeId, roll));
@@ -62,7 +71,9 @@ final class MigrationUpdate implements NodeUpdate {
         Fence fence = context.journal().fence();
         // RESTART reverts a roll that has no opposite: put back the file that was saved before that roll.
         if (roll.purpose() == Roll.Purpose.RESTART) {
-            restoreSavedFile(context, nodeId, stepPurpose);
+            if (restoreSavedFile(context, nodeId, stepPurpose) && stepPurpose == Roll.Purpose.WITHOUT_ZOOKEEPER) {
+                new MigrationJournal(context.journal()).recordFlagPresent(nodeId);
+            }
             return;
         }
         // Save the file before the step's own change, but not before a revert.
@@ -80,13 +91,19 @@ final class MigrationUpdate implements NodeUpdate {
                         nodeId,
                         Roll.Purpose.KRAFT_MODE,
                         () -> settings.backToMigration(nodeId, protocol, requireZooKeeperConnect(nodeId)));
-            case BACK_TO_ZOOKEEPER_MODE ->
+            case BACK_TO_ZOOKEEPER_MODE -> {
+                // The quorum may have taken over while the revert waited at the gate, or for the broker's stop.
+                revertObstacle(context, nodeId).ifPresent(reason -> {
+                    throw new LifecycleException(nodeId, reason, null);
+                });
                 undoForwardChange(context, nodeId, Roll.Purpose.MIGRATION_MODE, settings::backToZooKeeper);
+            }
             case WITHOUT_ZOOKEEPER -> {
                 finalizationObstacle.get().ifPresent(reason -> {
                     throw new LifecycleException(
                             nodeId, "Left controller " + nodeId + " in migration mode: " + reason, null);
                 });
+                new MigrationJournal(context.journal()).recordFlagRemoval(nodeId);
                 lifecycle.applyConfig(fence, nodeId, settings.finalized());
             }
             default -> throw new IllegalArgumentException("Not a migration roll: " + roll.purpose());
@@ -210,6 +227,21 @@ final class MigrationUpdate implements NodeUpdate {
                 .warn("The previous settings of broker " + nodeId + " were not saved, so they were derived: removed "
                         + change.unset() + ", set " + change.set().keySet() + ".");
         context.lifecycle().applyConfig(fence, nodeId, change);
+    }
+
+    /**
+     * A broker in ZooKeeper mode gets no metadata from the quorum, so it joins no ISR, and misleads the clients that ask it. A cluster's
+     * only broker is reverted all the same, because a rollback needs a running broker to hand over to.
+     */
+    @Override
+    public Optional<String> revertObstacle(RunContext context, int nodeId) {
+        return stepPurpose == Roll.Purpose.MIGRATION_MODE
+                        && scope.brokers().size() > 1
+                        && takeover.get().failback().isQuorumInCharge()
+                ? Optional.of("Broker " + nodeId + " keeps the settings of migration mode, because the controllers have"
+                        + " taken over, and it cannot rejoin in ZooKeeper mode. If it cannot run with these settings,"
+                        + " rollBack(plan) hands over to another broker, and then restores it.")
+                : Optional.empty();
     }
 
     /** The last restart into migration mode starts the {@link Takeover}, during which the brokers' metadata is out of date. */

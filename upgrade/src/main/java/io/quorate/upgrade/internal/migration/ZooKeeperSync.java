@@ -15,6 +15,7 @@ import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.KafkaException;
 
 /**
@@ -126,17 +127,33 @@ record ZooKeeperSync(
     private List<Difference> syncOnceAndCompare() {
         context.signals().pauseOrEndIfRequested(context.tracker());
         context.tracker().note("Restarting the active controller, so that it writes all metadata to ZooKeeper");
-        if (!controllers.tryRestartActiveController()) {
+        boolean isRestarted = controllers.tryRestartActiveController();
+        long offsetBeforeSync = readWrittenOffset();
+        if (isRestarted) {
+            controllers.confirmActiveRestart();
+        }
+        Optional<String> failedRestart = controllers.describeFailedRestart();
+        if (isRestarted && failedRestart.isPresent() && controllers.hasRunningMajority()) {
+            throw new RunStoppedException(
+                    Outcome.BLOCKED,
+                    List.of(
+                            failedRestart.get(),
+                            "No other controller was stopped. Fix the cause, also on the other controllers, then repeat"
+                                    + " the call, which starts it. If it stays down, that call continues without a sync, and"
+                                    + " changes that ZooKeeper has missed since this one may be lost."));
+        }
+        if (!isRestarted) {
+            failedRestart.ifPresent(context.tracker()::warn);
             context.tracker()
                     .warn("The active controller could not be restarted to sync ZooKeeper, and only topics and their"
                             + " retention were compared. " + MANUAL_CHECK_ADVICE);
         }
-        long offsetBeforeSync = readWrittenOffset();
         if (!controllers.awaitLeaderWhileMajorityRuns()) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
                     "The quorum is down after the restart of its leader, so the cluster may have no controller."
-                            + " Check that controller's log, then repeat the call.");
+                            + failedRestart.map(failure -> " " + failure).orElse("")
+                            + " Bring the controllers back, then repeat the call.");
         }
         // If the sync stalls, first look for a difference that Kafka cannot repair, and otherwise wait longer.
         if (!awaitOffsetAbove(offsetBeforeSync)) {

@@ -101,7 +101,7 @@ public final class ServerLog {
     }
 
     /** Returns a sentence for the operator on what the node's log says about its failure, or on why the log could not be read. */
-    static String explainFailure(BrokerLifecycle lifecycle, int nodeId) {
+    public static String explainFailure(BrokerLifecycle lifecycle, int nodeId) {
         String hint = lifecycle instanceof CommandLifecycle ? " With systemd, also see journalctl for its unit." : "";
         Observed<List<String>> log = lifecycle.serverLog(nodeId);
         Observed<List<String>> logOrErrors = log.value().isPresent() ? log : lifecycle.loggedErrors(nodeId);

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.testcluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.Quorate;
+import io.quorate.testkit.cluster.Layout;
+import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.upgrade.Upgrades;
+import io.quorate.upgrade.execute.ZooKeeperMigration;
+import io.quorate.upgrade.journal.MemoryUpgradeJournal;
+import io.quorate.upgrade.migration.plan.MigrationPlan;
+import io.quorate.upgrade.migration.plan.MigrationSettings;
+import io.quorate.upgrade.progress.UpgradeResult;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The last broker lets the quorum take over, and from then on crashes whenever it runs in migration mode. */
+@Tag("full")
+class StrandedBrokerIT {
+    private static final Duration LIMIT = Duration.ofMinutes(6);
+    private static final String STATE_METRIC = "kafka.controller:type=KafkaController,name=ZkMigrationState";
+
+    private boolean isCopied;
+
+    @Test
+    void itIsNotRevertedAndTheRollbackHandsOverWithoutIt() throws Exception {
+        ScheduledExecutorService crashes = Executors.newSingleThreadScheduledExecutor();
+        try (TestCluster cluster = TestCluster.builder()
+                        .version("3.9.2")
+                        .layout(Layout.ZOOKEEPER)
+                        .nodes(2)
+                        .startTimeout(LIMIT)
+                        .start();
+                Quorate quorate = Quorate.connect(cluster.clientConfig())) {
+            cluster.admin()
+                    .createTopics(
+                            List.of(new NewTopic("orders", 2, (short) 2).configs(Map.of("min.insync.replicas", "1"))))
+                    .all()
+                    .get();
+            assertEachPartitionWritesAt(cluster, 0);
+            TestClusterLifecycle nodes = new TestClusterLifecycle(cluster);
+            ZooKeeperMigration migration = new TestClusterMigration(cluster, nodes, 1)
+                    .using(Upgrades.of(quorate, nodes, new MemoryUpgradeJournal())
+                            .canarySoak(Duration.ZERO));
+            MigrationPlan plan = migration.plan();
+            int last = plan.survey().cluster().zookeeperController().orElseThrow();
+            Future<?> crashing = crashes.scheduleWithFixedDelay(
+                    () -> crashIfMigrating(cluster, last), 0, 200, TimeUnit.MILLISECONDS);
+
+            UpgradeResult started = migration.start(plan).await(LIMIT);
+
+            assertThat(started.describe()).contains("BLOCKED", "keeps the settings of migration mode");
+            assertThat(cluster.properties(last)).containsKey(MigrationSettings.FLAG);
+
+            migration.rollBack(plan).await(LIMIT).requireSuccess();
+
+            assertThat(crashing).isNotDone();
+            assertThat(cluster.properties(last)).doesNotContainKey(MigrationSettings.FLAG);
+            assertEachPartitionWritesAt(cluster, 1);
+            assertThat(cluster.admin()
+                            .describeTopics(List.of("orders"))
+                            .allTopicNames()
+                            .get()
+                            .values())
+                    .flatMap(topic -> topic.partitions())
+                    .allMatch(partition -> partition.isr().size() == 2);
+        } finally {
+            crashes.shutdownNow();
+        }
+    }
+
+    private void crashIfMigrating(TestCluster cluster, int broker) {
+        cluster.node(broker).pid().ifPresent(pid -> {
+            if (cluster.properties(broker).containsKey(MigrationSettings.FLAG)) {
+                isCopied = isCopied
+                        || cluster.node(101).metric(STATE_METRIC, "Value").orElse(-1) == 1;
+                if (isCopied) {
+                    ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
+                }
+            }
+        });
+    }
+
+    private static void assertEachPartitionWritesAt(TestCluster cluster, long offset) throws Exception {
+        try (var producer =
+                new KafkaProducer<>(cluster.clientConfig(), new StringSerializer(), new StringSerializer())) {
+            for (int partition = 0; partition < 2; partition++) {
+                assertThat(producer.send(new ProducerRecord<>("orders", partition, "key", "a book"))
+                                .get()
+                                .offset())
+                        .isEqualTo(offset);
+            }
+        }
+    }
+}
