@@ -86,6 +86,8 @@ import java.util.stream.Stream;
  * <li>{@code problem.NAME=}: a reason why the node cannot be restarted safely. Choose any unique {@code NAME}. See {@link #hostLimits}.
  * <li>{@code warning.NAME=}: a problem that may occur during a restart. Choose any unique {@code NAME}.
  * <li>{@code fixed.KEY=}: the reason why a change to that config key would not take effect.
+ * <li>{@code worldReadable=}: the path of the properties file, if the configure command writes no new secret to it because every user can
+ *     read it. A line {@code exposed.KEY=yes} names each key for which that file already has a secret.
  * <li>{@code restart=pending}: the state is {@code STOPPED}, but a supervisor is about to start the node. The stop command must cancel the
  *     pending start.
  * </ul>
@@ -332,7 +334,11 @@ public final class CommandLifecycle implements BrokerLifecycle {
             answer.text("denied")
                     .filter(why -> commands.hasOneLogin())
                     .ifPresent(why -> obstacles.add(why + ": use CommandLifecycle.sshBuilder(hosts).sudo()"));
-            return Optional.of(HostLimits.of(obstacles, warnings, answer.section("fixed.")));
+            HostLimits limits = HostLimits.of(obstacles, warnings, answer.section("fixed."));
+            return Optional.of(answer.text("worldReadable")
+                    .map(file -> limits.withWorldReadableFile(
+                            file, answer.section("exposed.").keySet()))
+                    .orElse(limits));
         });
     }
 

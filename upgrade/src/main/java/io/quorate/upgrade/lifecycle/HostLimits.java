@@ -4,6 +4,7 @@ package io.quorate.upgrade.lifecycle;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Messages about the restrictions and risks that a host's setup imposes on a restart. Each gives a problem and its remedy. Immutable. */
 public final class HostLimits {
@@ -13,11 +14,20 @@ public final class HostLimits {
     private final List<String> obstacles;
     private final List<String> warnings;
     private final Map<String, String> fixedSettings;
+    private final Optional<String> worldReadableFile;
+    private final Set<String> exposedSecretKeys;
 
-    private HostLimits(List<String> obstacles, List<String> warnings, Map<String, String> fixedSettings) {
+    private HostLimits(
+            List<String> obstacles,
+            List<String> warnings,
+            Map<String, String> fixedSettings,
+            Optional<String> worldReadableFile,
+            Set<String> exposedSecretKeys) {
         this.obstacles = List.copyOf(obstacles);
         this.warnings = List.copyOf(warnings);
         this.fixedSettings = Map.copyOf(fixedSettings);
+        this.worldReadableFile = worldReadableFile;
+        this.exposedSecretKeys = Set.copyOf(exposedSecretKeys);
     }
 
     /**
@@ -30,7 +40,28 @@ public final class HostLimits {
      * @return the limits
      */
     public static HostLimits of(List<String> obstacles, List<String> warnings, Map<String, String> fixedSettings) {
-        return new HostLimits(obstacles, warnings, fixedSettings);
+        return new HostLimits(obstacles, warnings, fixedSettings, Optional.empty(), Set.of());
+    }
+
+    /**
+     * Returns these limits for a host that writes no new secret to the node's properties file, because every user can read that file.
+     *
+     * @param path the path of the file on the host
+     * @param exposedSecretKeys the keys for which the file already has a secret; the host accepts the same value again
+     * @return the new limits
+     */
+    public HostLimits withWorldReadableFile(String path, Set<String> exposedSecretKeys) {
+        return new HostLimits(obstacles, warnings, fixedSettings, Optional.of(path), exposedSecretKeys);
+    }
+
+    /** {@return the path of the node's properties file, if the host writes no new secret to it because every user can read it} */
+    public Optional<String> worldReadableFile() {
+        return worldReadableFile;
+    }
+
+    /** {@return the keys for which the {@link #worldReadableFile} already has a secret} */
+    public Set<String> exposedSecretKeys() {
+        return exposedSecretKeys;
     }
 
     /** {@return the reasons why the node cannot be restarted safely; any reason blocks a plan that restarts the node} */

@@ -8,6 +8,7 @@ import io.quorate.upgrade.lifecycle.HostLimits;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.ProcessState;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.SecretWrites;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -107,6 +108,9 @@ final class HostChecks {
         limits.warnings().forEach(reason -> warnings.add("node " + node + ": " + reason));
         limits.obstacles()
                 .forEach(reason -> setupProblems.add("node " + node + " cannot be restarted safely: " + reason));
+        SecretWrites secrets = new SecretWrites(node, limits, change.set());
+        setupProblems.addAll(secrets.certainRefusals());
+        warnings.addAll(secrets.possibleRefusals());
         Set<String> changedKeys = Changes.keys(change);
         if (survey.era() == Era.ZOOKEEPER
                 && request.target()

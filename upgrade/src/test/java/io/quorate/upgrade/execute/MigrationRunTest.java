@@ -43,6 +43,18 @@ class MigrationRunTest {
     }
 
     @Test
+    void startsAControllerWithoutTheBrokerIdOfKafkasSampleFile() {
+        SimulatedMigration migration = new SimulatedMigration();
+        migration.simulation.cluster().node(4).files.put("broker.id", "0");
+
+        run(migration, Mode.ROLL);
+
+        assertThat(migration.simulation.cluster().node(4).loaded)
+                .containsEntry("node.id", "4")
+                .doesNotContainKey("broker.id");
+    }
+
+    @Test
     void comesBackWithTheFormerFilesAndCanTryAgain() {
         SimulatedMigration migration = new SimulatedMigration();
         Map<String, String> before = Map.copyOf(migration.simulation.cluster().node(2).loaded);

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.quorate.cluster.Gap;
 import io.quorate.internal.config.SecretKeys;
+import io.quorate.upgrade.plan.internal.SecretWrites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,6 +130,42 @@ class NodeScriptSettingsTest {
         Map<String, String> harmless = Map.of("old.password", "there", "new.password", "${file:/etc/x:y}", "a", "1");
         lifecycle.applyConfig(FENCE, 1, ConfigChange.of(harmless, Set.of()));
         assertThat(host.config()).content().contains("a=1");
+    }
+
+    @Test
+    void reportsAFileThatEveryoneCanReadWithTheKeysOfItsSecrets() throws IOException {
+        assertThat(limits().worldReadableFile()).as("no file").isEmpty();
+        chmod(Files.writeString(host.config(), "old.password=hunter2\nb.password=${env:B}\na=1\n"), "rw-r-----");
+        assertThat(limits().worldReadableFile()).isEmpty();
+
+        host.program("bin/stat", "case $2 in 0%a) echo 0755 ;; *) PATH=${PATH#*:} exec stat \"$@\" ;; esac");
+        assertThat(limits().worldReadableFile().orElseThrow()).endsWith("/server.properties");
+        assertThat(limits().exposedSecretKeys()).containsExactly("old.password");
+        assertThat(host.run("", "status").output()).doesNotContain("hunter2");
+
+        Files.writeString(root.resolve("template"), "a=1\n");
+        host.set("TEMPLATE", root + "/template");
+        assertThat(limits().worldReadableFile().orElseThrow()).endsWith("/template");
+    }
+
+    @Test
+    void refusesExactlyTheSecretsThatAPlanPredicts() throws IOException {
+        host.program("bin/stat", "case $2 in 0%a) echo 0755 ;; *) PATH=${PATH#*:} exec stat \"$@\" ;; esac");
+        for (String key : Set.of("ssl.keystore.key", "a.apiKey", "a.token.file", "a.sasl.jaas.config")) {
+            for (String value : Set.of("", "true", "hunter2", "M required Password=x;", "M password=${env:A};")) {
+                Files.writeString(host.config(), "a=1\n");
+
+                assertThat(host.run("set " + key + "=" + value + "\n", "configure", "run/1")
+                                .output()
+                                .contains("chmod o-r"))
+                        .as(key + "=" + value)
+                        .isEqualTo(SecretWrites.isSecret(key, value));
+            }
+        }
+    }
+
+    private HostLimits limits() {
+        return host.lifecycle().hostLimits(1).value().orElseThrow();
     }
 
     @Test

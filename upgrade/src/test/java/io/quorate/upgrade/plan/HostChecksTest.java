@@ -19,6 +19,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HostChecksTest {
     private static final UpgradeRequest UPGRADE =
@@ -90,6 +92,45 @@ class HostChecksTest {
                 .isTrue();
         assertThat(finding(UpgradeRequest.restart().change(1, change).build()).blocks())
                 .isFalse();
+    }
+
+    @Test
+    void aNewSecretForAFileThatEveryUserCanReadBlocks() {
+        UpgradeRequest secret = UpgradeRequest.restart()
+                .change(ConfigChange.setting("ssl.key.password", "hunter2"))
+                .build();
+        assertThat(finding(secret).severity())
+                .as("the host does not report the mode")
+                .isEqualTo(Severity.PASSED);
+
+        limits.put(2, Observed.present(HostLimits.NONE.withWorldReadableFile("/etc/k", Set.of())));
+        assertThat(finding(secret).describe())
+                .contains("FAILED: ssl.key.password cannot be written on node 2", "/etc/k", "chmod o-r")
+                .doesNotContain("hunter2");
+        assertThat(finding(UPGRADE).severity()).isEqualTo(Severity.PASSED);
+
+        limits.put(2, Observed.present(HostLimits.NONE.withWorldReadableFile("/etc/k", Set.of("ssl.key.password"))));
+        assertThat(finding(secret).describe()).contains("WARNING: a different value of ssl.key.password");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            reporter.apiKey      | hunter2                         | true
+            a.sasl.jaas.config   | Module required Password="x";   | true
+            a.sasl.jaas.config   | Module required useKeyTab=true; | false
+            ssl.key.password     | ${file:/etc/secrets:key}        | false
+            ssl.key.password     | ''                              | false
+            reporter.useToken    | true                            | false
+            reporter.token.file  | /etc/token                      | false
+            """)
+    void onlyWhatTheHostTakesForASecretBlocks(String key, String value, boolean blocks) {
+        limits.put(2, Observed.present(HostLimits.NONE.withWorldReadableFile("/etc/k", Set.of())));
+
+        assertThat(finding(UpgradeRequest.restart()
+                                .change(ConfigChange.setting(key, value))
+                                .build())
+                        .blocks())
+                .isEqualTo(blocks);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.quorate.internal.unit.Durations;
 import io.quorate.upgrade.internal.QuorumClient;
 import io.quorate.upgrade.internal.zookeeper.ZooKeeperIdentity;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
+import io.quorate.upgrade.lifecycle.HostLimits;
 import io.quorate.upgrade.lifecycle.ZooKeeperException;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.migration.plan.MigrationRequest;
@@ -104,7 +105,10 @@ public final class MigrationObserver {
                     files.put(node, withAuthorizerSettings(observed, node, SettingsReader.settings(config)));
                     bySource.put(node, ConfigCalls.valuesByPrecedence(config));
                 });
-        UpgradeSurvey cluster = observed.toBuilder().brokerSettings(bySource).build();
+        UpgradeSurvey cluster = observed.toBuilder()
+                .brokerSettings(bySource)
+                .hostLimits(withLimitsOfControllers(observed.hostLimits()))
+                .build();
         Set<Integer> brokers = MigrationSurvey.brokerIds(cluster.state());
         MigrationSurvey survey =
                 new MigrationSurvey(cluster, signs(brokers), files, findSetupObstacle(), readMigrationZnode());
@@ -134,6 +138,26 @@ public final class MigrationObserver {
                     }
                 }));
         return new NodeSettings(values, reported.inFile());
+    }
+
+    /** Adds the limits of the controllers' hosts, which a survey of the cluster lacks until the controllers are part of it. */
+    private Map<Integer, Observed<HostLimits>> withLimitsOfControllers(Map<Integer, Observed<HostLimits>> known) {
+        Map<Integer, Observed<HostLimits>> limits = new TreeMap<>(known);
+        settings.lifecycle.ifPresent(lifecycle -> settings.request
+                .controllers()
+                .keySet()
+                .forEach(controller -> limits.computeIfAbsent(controller, node -> readHostLimits(lifecycle, node))));
+        return limits;
+    }
+
+    private static Observed<HostLimits> readHostLimits(BrokerLifecycle lifecycle, int node) {
+        try {
+            return lifecycle.hostLimits(node);
+        } catch (IllegalArgumentException e) {
+            // The lifecycle has no host for this node, which the run refuses before it changes anything.
+            return Observed.unavailable(
+                    new Gap("host limits of node " + node, Gap.Kind.FAILED, String.valueOf(e.getMessage())));
+        }
     }
 
     private Optional<String> findZooKeeperMismatch(MigrationSurvey survey) {

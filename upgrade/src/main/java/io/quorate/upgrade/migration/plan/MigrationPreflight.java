@@ -35,6 +35,9 @@ import java.util.TreeSet;
 /**
  * Runs the preflight checks of a {@link MigrationPlan}: those of a restart of every broker, and those of the migration itself. The checks
  * of what the metadata copy needs are skipped once the copy is known to be done.
+ *
+ * <p>A check that an earlier release did not make must go through {@link #addFailedUnlessBegun}, so that it never blocks a migration which
+ * that release has begun.
  */
 final class MigrationPreflight {
     static final ReleaseLine BRIDGE = new ReleaseLine(3, 9);
@@ -46,6 +49,12 @@ final class MigrationPreflight {
      */
     private static final Set<PreflightCheck> REPLACED_CHECKS =
             Set.of(PreflightCheck.VERSIONS, PreflightCheck.PATH, PreflightCheck.MIGRATION);
+
+    private static final List<String> STORAGE_KEYS = List.of("metadata.log.dir", "log.dirs", "log.dir");
+    private static final List<String> ID_KEYS = List.of("broker.id", "node.id");
+    private static final String BROKER_CONFIG_REMEDY =
+            "Otherwise the broker fails to start or to register in migration mode."
+                    + " Restart it after an edit of its file, because the plan reads the settings that it runs with.";
 
     private final MigrationSurvey survey;
     private final MigrationRequest request;
@@ -70,6 +79,9 @@ final class MigrationPreflight {
         if (survey.signs().phase().orElse(MigrationPhase.ZOOKEEPER).compareTo(MigrationPhase.COPIED) < 0) {
             checks.addBrokerFindings();
             checks.addControllerFindings();
+            checks.addHostFindings();
+            checks.addAddressFindings();
+            checks.addControllerStorageFindings();
             SecurityChecks security = new SecurityChecks(survey.settings(), request);
             security.check(checks::addFailed);
             security.warning().ifPresent(checks.findings::add);
@@ -221,9 +233,16 @@ final class MigrationPreflight {
 
     private void addBrokerConfigFindings(int node, NodeSettings settings) {
         List<String> bad = new ArrayList<>();
-        if (!settings.inFile().contains("broker.id") && !settings.inFile().contains("node.id")) {
-            bad.add("broker " + node + " has a generated id: set broker.id=" + node
-                    + " and broker.id.generation.enable=false in its file");
+        String generatedId = "broker " + node + " has a generated id: set broker.id=" + node
+                + " and broker.id.generation.enable=false in its file";
+        List<String> idKeys =
+                ID_KEYS.stream().filter(settings.inFile()::contains).toList();
+        if (idKeys.isEmpty()) {
+            bad.add(generatedId);
+        } else if (idKeys.stream().allMatch(key -> settings.value(key).equals(Optional.of("-1")))) {
+            // A broker reports both keys if its file has either, and does not start if they differ.
+            addFailedUnlessBegun(
+                    PreflightCheck.CONFIGS, List.of(generatedId + ", and remove any node.id=-1"), BROKER_CONFIG_REMEDY);
         } else if (node > 1000
                 && !settings.value("broker.id.generation.enable").orElse("true").equals("false")) {
             bad.add("broker " + node + " has an id above 1000: set broker.id.generation.enable=false");
@@ -231,14 +250,63 @@ final class MigrationPreflight {
         settings.value("inter.broker.protocol.version")
                 .filter(protocol -> !protocol.startsWith(BRIDGE.toString()))
                 .ifPresent(protocol -> bad.add("broker " + node + " uses inter.broker.protocol.version=" + protocol
-                        + ", but the controllers need " + BRIDGE + ": finalize the upgrade first, with"
-                        + " upgrades.finalizeUpgrade(plan). If Quorate did not run that upgrade, get the plan from"
-                        + " upgrades.plan(KafkaVersion.of(...)) with the release that the brokers run"));
+                        + ", but the controllers need " + BRIDGE
+                        + ": finalize the upgrade first, by passing upgrades.plan(KafkaVersion.of(\""
+                        + RECOMMENDED_RELEASE + "\")) to upgrades.start and then to upgrades.finalizeUpgrade"));
         if (!bad.isEmpty()) {
-            addFailed(
+            addFailed(PreflightCheck.CONFIGS, bad, BROKER_CONFIG_REMEDY);
+        }
+    }
+
+    private void addHostFindings() {
+        MigrationHostChecks hosts = new MigrationHostChecks(survey, request);
+        String remedy = "Change the set-up of these hosts as described. Then plan again.";
+        if (!hosts.certainRefusals().isEmpty()) {
+            addFailedUnlessBegun(PreflightCheck.HOSTS, hosts.certainRefusals(), remedy);
+        }
+        if (!hosts.possibleRefusals().isEmpty()) {
+            add(PreflightCheck.HOSTS, Severity.WARNING, hosts.possibleRefusals(), remedy);
+        }
+        if (!hosts.certainRefusals().isEmpty() || !hosts.possibleRefusals().isEmpty()) {
+            findings.removeIf(
+                    finding -> finding.check() == PreflightCheck.HOSTS && finding.severity() == Severity.PASSED);
+        }
+    }
+
+    /** A rehearsal on loopback gets no warning, because the testkit chooses the directories. */
+    private void addControllerStorageFindings() {
+        if (STORAGE_KEYS.stream().noneMatch(request.controllerSettings()::containsKey)
+                && !new LoopbackAddresses(survey, request).areAllControllersOnLoopback()
+                && isBeforeControllers()) {
+            add(
+                    PreflightCheck.DISK,
+                    Severity.WARNING,
+                    List.of(
+                            "the request gives the controllers no log.dirs, so their own files decide where the metadata is stored"),
+                    "Kafka's sample file has /tmp/kafka-logs, which a reboot may empty. Unless their files name a persistent directory,"
+                            + " set log.dirs with MigrationRequest.Builder.controllerSetting.");
+        }
+    }
+
+    private void addAddressFindings() {
+        LoopbackAddresses addresses = new LoopbackAddresses(survey, request);
+        List<String> problems = addresses.problems();
+        if (problems.isEmpty() || addresses.areAllControllersOnLoopback()) {
+            return;
+        }
+        Set<String> separateHosts = addresses.separateControllerHosts();
+        if (separateHosts.isEmpty()) {
+            add(
                     PreflightCheck.CONFIGS,
-                    bad,
-                    "Otherwise the broker fails to start or to register after its restart.");
+                    Severity.WARNING,
+                    problems,
+                    "The controllers share hosts with brokers. Check that each of them reaches these addresses.");
+        } else {
+            addFailedUnlessBegun(
+                    PreflightCheck.CONFIGS,
+                    problems,
+                    "No broker is known by the controllers' host names " + separateHosts
+                            + ". Override this check only if the controllers reach these addresses from there.");
         }
     }
 
@@ -273,6 +341,15 @@ final class MigrationPreflight {
 
     private void addFailed(PreflightCheck check, List<String> saw, String remedy) {
         add(check, Severity.FAILED, saw, remedy);
+    }
+
+    /** Fails only while no controller runs and every broker is in ZooKeeper mode, and warns in any other phase. */
+    private void addFailedUnlessBegun(PreflightCheck check, List<String> saw, String remedy) {
+        add(check, isBeforeControllers() ? Severity.FAILED : Severity.WARNING, saw, remedy);
+    }
+
+    private boolean isBeforeControllers() {
+        return survey.signs().phase().equals(Optional.of(MigrationPhase.ZOOKEEPER));
     }
 
     private void add(PreflightCheck check, Severity severity, List<String> saw, String remedy) {

@@ -47,6 +47,7 @@ public final class MigrationSettings {
 
     /**
      * Returns the settings of a new controller, including those that it inherits from the brokers, such as {@code num.partitions}.
+     * The change removes {@code broker.id}, which Kafka's sample file sets to 0, because it must not differ from {@code node.id}.
      *
      * @param nodeId the controller id
      * @return the change to apply
@@ -68,7 +69,7 @@ public final class MigrationSettings {
         set.putAll(new InheritedSettings(brokers, request).values());
         set.putAll(ScramDeletionBug.temporaryControllerSettings(brokers, request));
         set.putAll(request.controllerSettings());
-        return ConfigChange.of(set, Set.of());
+        return ConfigChange.of(set, set.containsKey("broker.id") ? Set.of() : Set.of("broker.id"));
     }
 
     /** {@return the change that removes a controller's ZooKeeper and migration settings at finalization} */

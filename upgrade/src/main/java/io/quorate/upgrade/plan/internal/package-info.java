@@ -4,6 +4,7 @@
  *
  * <ul>
  *   <li>What a request changes on each node: {@code Changes}.
+ *   <li>Which secrets a host will not write: {@code SecretWrites}.
  *   <li>What else a start changes: {@code PendingEdits}, {@code MetadataSupport} and {@code StartHazards}.
  *   <li>The first start with KRaft in a migration: {@code KraftStart} and {@code DynamicListeners}.
  *   <li>Dynamic retention and roll times that must change with the files: {@code PinRules} and {@code PinChange}.

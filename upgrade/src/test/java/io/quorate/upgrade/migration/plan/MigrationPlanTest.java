@@ -19,10 +19,12 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.result.PlanChangedException;
 import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.lifecycle.HostLimits;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.migration.state.MigrationSigns;
 import io.quorate.upgrade.plan.PreflightCheck;
+import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
@@ -51,6 +53,8 @@ class MigrationPlanTest {
     private final List<Integer> replicas = new ArrayList<>(List.of(1, 2, 3));
     private final MigrationRequest.Builder request = MigrationRequest.to(CONTROLLERS);
     private final Map<String, ConfigValue> dynamic = new HashMap<>();
+    private final Map<Integer, Observed<HostLimits>> limits = new HashMap<>();
+    private String reportedHost = "b%d";
     private Instant oldestRecord = Instant.parse("2026-11-11T08:00:00Z");
     private String release = "3.9.2";
     private Optional<String> obstacle = Optional.empty();
@@ -165,6 +169,132 @@ class MigrationPlanTest {
         controllers = Map.of(11, true, 12, true, 13, true);
         assertThat(plan().isExecutable()).isTrue();
         assertThat(plan().describe()).contains("anonymous-access WARNING");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, broker.id", "2, node.id", "1001, broker.id"})
+    void givesTheWholeRemedyForAnIdOfMinusOne(int node, String key) {
+        files.put(node, new HashMap<>(file(1)));
+        file(node).remove("broker.id");
+        file(node).put(key, "-1");
+
+        assertThat(blocking())
+                .contains(
+                        "set broker.id=" + node + " and broker.id.generation.enable=false",
+                        "remove any node.id=-1",
+                        "Restart it");
+        assertOnlyWarnsOnceControllersRun("has a generated id");
+    }
+
+    @Test
+    void refusesASecretThatAHostWillNotWrite() {
+        limits.put(2, Observed.present(HostLimits.NONE.withWorldReadableFile("/etc/broker", Set.of("old.password"))));
+        limits.put(12, Observed.present(HostLimits.NONE.withWorldReadableFile("/etc/controller", Set.of())));
+        request.brokerSetting("old.password", "hunter2");
+        assertThat(plan().describe()).contains("Preflight: passed", "a different value of old.password");
+
+        request.brokerSetting("ssl.key.password", "hunter2").controllerSetting("ssl.keystore.password", "hunter2");
+        assertThat(blocking())
+                .contains(
+                        "ssl.key.password cannot be written on node 2",
+                        "ssl.keystore.password cannot be written on node 12")
+                .doesNotContain("hunter2");
+        assertOnlyWarnsOnceControllersRun("ssl.key.password cannot be written");
+        mode = MIGRATION;
+        assertThat(plan().describe()).doesNotContain("cannot be written");
+    }
+
+    @Test
+    void refusesASettingThatTheStartCommandOverrides() {
+        limits.put(2, Observed.present(HostLimits.of(List.of(), List.of(), Map.of("num.io.threads", "overridden"))));
+        request.brokerSetting("num.io.threads", "4");
+
+        assertThat(blocking()).contains("num.io.threads cannot be changed on node 2: overridden");
+        assertOnlyWarnsOnceControllersRun("num.io.threads cannot be changed");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            zookeeper.connect    | localhost:2181                                | c1        | FAILED
+            zookeeper.connect    | 127.0.0.1:2181, [::1]:2182/kafka              | c1        | FAILED
+            zookeeper.connect    | LOCALHOST/kafka                               | c1        | FAILED
+            zookeeper.connect    | localhost:2181,zk2:2181                       | c1        | PASSED
+            zookeeper.connect    | localhost.example.com:2181                    | c1        | PASSED
+            zookeeper.connect    | localhost:2181                                | B2        | WARNING
+            zookeeper.connect    | localhost:2181                                | 127.0.0.1 | PASSED
+            advertised.listeners | PLAINTEXT://localhost:9092                    | c1        | FAILED
+            listeners            | plaintext://[::1]:9092                        | c1        | FAILED
+            listeners            | PLAINTEXT://:9092                             | c1        | PASSED
+            advertised.listeners | PLAINTEXT://b1:9092,LOCAL://localhost:9094    | c1        | PASSED
+            advertised.listeners | PLAINTEXT://localhost:9092,OUTSIDE://c1:9094  | c1        | WARNING
+            advertised.listeners | PLAINTEXT://localhost:9092                    | ::1       | PASSED
+            """)
+    void judgesALoopbackAddressByTheHostsOfTheControllers(
+            String key, String value, String controllerHost, PreflightFinding.Severity expected) {
+        file(1).put(key, value);
+        MigrationRequest onThatHost = MigrationRequest.to(Map.of(
+                        11,
+                        new Endpoint(controllerHost, 9093),
+                        12,
+                        new Endpoint(controllerHost, 9095),
+                        13,
+                        new Endpoint(controllerHost, 9097)))
+                .build();
+
+        assertThat(MigrationPlan.of(survey(), onThatHost).preflight().findings())
+                .filteredOn(finding -> finding.check() == PreflightCheck.CONFIGS)
+                .last()
+                .extracting(PreflightFinding::severity)
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void acceptsLoopbackAddressesThatTheRequestReplaces() {
+        file(1).putAll(Map.of("zookeeper.connect", "localhost:2181", "listeners", "PLAINTEXT://:9092"));
+        reportedHost = "localhost";
+        assertThat(blocking())
+                .contains("zookeeper.connect=localhost:2181", "broker 1 advertises PLAINTEXT://localhost:9092");
+
+        request.controllerSetting("zookeeper.connect", "b1:2181")
+                .brokerSetting("advertised.listeners", "PLAINTEXT://b1:9092");
+        assertThat(plan().describe()).contains("Preflight: passed").doesNotContain("localhost");
+    }
+
+    @Test
+    void aLoopbackAddressBlocksNeitherAMigrationThatHasBegunNorOneWithAnOverride() {
+        file(1).put("advertised.listeners", "PLAINTEXT://localhost:9092");
+        assertOnlyWarnsOnceControllersRun("broker 1 advertises");
+        mode = MIGRATION;
+        controllers = Map.of();
+        assertThat(plan().describe())
+                .as("the controllers are down")
+                .contains("Preflight: passed", "broker 1 advertises");
+
+        mode = ZOOKEEPER;
+        request.override(PreflightCheck.CONFIGS, "c1, c2 and c3 are names of the broker's host");
+        assertThat(plan().isExecutable()).isTrue();
+    }
+
+    @Test
+    void removesTheBrokerIdOfKafkasSampleFileFromAController() {
+        assertThat(plan().settings().controller(11).unset()).containsExactly("broker.id");
+
+        request.controllerSetting("broker.id", "11");
+        assertThat(plan().settings().controller(11).unset()).isEmpty();
+    }
+
+    @Test
+    void warnsIfTheControllersOwnFilesChooseTheirStorage() {
+        assertThat(plan().describe()).contains("Preflight: passed", "/tmp/kafka-logs");
+
+        request.controllerSetting("metadata.log.dir", "/var/lib/kafka/metadata");
+        assertThat(plan().describe()).doesNotContain("/tmp/kafka-logs");
+    }
+
+    private void assertOnlyWarnsOnceControllersRun(String text) {
+        assertThat(blocking()).contains(text);
+        controllers = Map.of(11, true, 12, true, 13, true);
+        assertThat(plan().describe()).contains("Preflight: passed", text);
     }
 
     @ParameterizedTest
@@ -428,7 +558,7 @@ class MigrationPlanTest {
             file.forEach((key, value) -> values.computeIfAbsent(key, any -> new ArrayList<>())
                     .add(new ConfigValue(value, ConfigValue.Source.STATIC_BROKER)));
             bySource.put(node, values);
-            brokers.add(new Broker(node, new Endpoint("b" + node, 9092), null, false));
+            brokers.add(new Broker(node, new Endpoint(reportedHost.replace("%d", node.toString()), 9092), null, false));
             versions.put(node, DetectedVersion.ofExact(node, KafkaVersion.of(release), "the test says so"));
             settings.put(node, new NodeSettings(file, new HashSet<>(file.keySet())));
             modes.put(node, mode);
@@ -454,6 +584,7 @@ class MigrationPlanTest {
                 UpgradeSurvey.builder(state, Era.ZOOKEEPER)
                         .versions(versions)
                         .brokerSettings(bySource)
+                        .hostLimits(limits)
                         .oldestRecords(Observed.present(Map.of("t", oldestRecord)))
                         .groups(Observed.present(Set.of()))
                         .build(),
