@@ -159,7 +159,7 @@ final class ShellConditions {
         openBlocks.element().isHelp &= link != Link.BRANCH;
         List<Word> all = command.words();
         int start = 0;
-        for (; start < all.size() && KEYWORDS.contains(all.get(start).text()); start++) {
+        for (; start < all.size() && KEYWORDS.contains(all.get(start).syntax()); start++) {
             handleKeyword(all.get(start).text());
             // Skip the function's name, which follows the keyword.
             start += all.get(start).text().equals("function") && start + 1 < all.size() ? 1 : 0;
@@ -177,7 +177,7 @@ final class ShellConditions {
             return;
         }
         String program = texts.get(0);
-        if (OPENERS.containsKey(program)) {
+        if (OPENERS.containsKey(words.get(0).syntax())) {
             close(program);
         } else if (program.equals("case")) {
             push(program).guard = Guard.TEST;

@@ -46,9 +46,13 @@ final class ShellFunctions {
             // The definition ends when the brace or parenthesis that opened its body is closed.
             String closer = opener.equals("(") ? ")" : "}";
             for (Word word : words) {
-                depth += word.text().equals(opener) ? 1 : 0;
+                // A brace after another command may open a block of PowerShell, as in try {.
+                if (word.text().equals("echo") || word.text().equals("printf")) {
+                    break;
+                }
+                depth += word.syntax().equals(opener) ? 1 : 0;
             }
-            depth -= words.get(0).text().equals(closer) ? 1 : 0;
+            depth -= words.get(0).syntax().equals(closer) ? 1 : 0;
             if (depth <= 0) {
                 open = null;
                 depth = 0;

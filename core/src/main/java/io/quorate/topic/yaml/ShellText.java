@@ -10,8 +10,21 @@ import java.util.function.Consumer;
  * substitutions stay in their word.
  */
 final class ShellText {
-    /** A word without its quotes, and how many {@link Mentions} precede it in the file. */
-    record Word(String text, int mentions) {}
+    /**
+     * A word without its quotes, and how many {@link Mentions} precede it in the file.
+     *
+     * @param isQuotedBracket whether it is a brace or parenthesis that is quoted or escaped, and so opens and closes nothing
+     */
+    record Word(String text, int mentions, boolean isQuotedBracket) {
+        Word(String text, int mentions) {
+            this(text, mentions, false);
+        }
+
+        /** Returns the text to compare with keywords and brackets, which is empty for a quoted bracket. */
+        String syntax() {
+            return isQuotedBracket ? "" : text;
+        }
+    }
 
     /** What precedes a command: {@code &&}, {@code ||}, {@code |}, {@code ;;} or none of them. */
     enum Link {
@@ -204,7 +217,9 @@ final class ShellText {
             }
         }
         isClosed &= !isQuoted;
-        return new Word(word.toString(), mentionsBefore(start));
+        boolean isQuotedBracket =
+                word.length() == 1 && "{}()".indexOf(word.charAt(0)) >= 0 && text.charAt(start) != word.charAt(0);
+        return new Word(word.toString(), mentionsBefore(start), isQuotedBracket);
     }
 
     private void appendEscaped(StringBuilder word, boolean isQuoted) {

@@ -215,6 +215,22 @@ class PolicyDocumentsTest {
                 """, "f.yaml", ORDERS);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "f() { echo \"{\"; echo \"}\"; }",
+                "f() { echo {; }",
+                "f() { tr -d '{'; }",
+                "f() { grep \\{ a; }",
+                "f() ( tr -d '(' )",
+                "f() { case $1 in a) :;; '{') :;; esac; }",
+                "f() { case $1 in a) :;; '}') exit 0;; esac; }",
+                "case $1 in a) :;; '{') :;; esac"
+            })
+    void aBracketThatIsOnlyTextOpensAndClosesNothing(String before) {
+        assertSame(before + "\nkafka-topics --create --topic a", "f.sh", "topics: {a: {replicationFactor: default}}");
+    }
+
     @Test
     void whatACommandOmitsIsLeftToTheCluster() {
         assertSame("kafka-topics --create --topic a", "f.sh", "topics: {a: {replicationFactor: default}}");
