@@ -3,9 +3,11 @@ package io.quorate.deploy.lint;
 
 import io.quorate.deploy.lint.LintFinding.Place;
 import io.quorate.deploy.lint.Manifests.Resource;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -19,6 +21,8 @@ final class PodVariables {
     private final String pod;
     private final int ordinal;
     private final Map<String, LintedSetting> all = new LinkedHashMap<>();
+    /** The prefix, which may be empty, of each {@code envFrom} source that was not read. */
+    private final Set<String> unreadPrefixes = new HashSet<>();
     /** Whether every {@code envFrom} source was among the files. It is valid after {@link #read}. */
     boolean hasAll = true;
 
@@ -32,13 +36,16 @@ final class PodVariables {
     Map<String, LintedSetting> read() {
         for (Yaml from : workload.container().at("envFrom").items()) {
             String name = from.at("configMapRef", "name").textOr("");
+            String prefix = from.at("prefix").textOr("");
             Optional<Resource> map = found.configMap(name, workload);
             map.ifPresent(resource -> resource.document()
                     .at("data")
                     .entries()
-                    .forEach((key, value) -> all.put(key, LintedSetting.of(key, value.textOr(""), value.place()))));
+                    .forEach((key, value) ->
+                            all.put(prefix + key, LintedSetting.of(prefix + key, value.textOr(""), value.place()))));
             if (map.isEmpty()) {
                 hasAll = false;
+                unreadPrefixes.add(prefix);
                 found.unknown.add("variables from " + (name.isEmpty() ? "a Secret" : "ConfigMap " + name)
                         + ", which is not among the files");
             }
@@ -92,7 +99,11 @@ final class PodVariables {
                 continue;
             }
             LintedSetting variable = all.get(matcher.group(2));
-            if (variable == null) {
+            if (variable == null && unreadPrefixes.stream().anyMatch(matcher.group(2)::startsWith)) {
+                warnIfDefinedLater(matcher.group(2), place);
+                known = false;
+                matcher.appendReplacement(out, "");
+            } else if (variable == null) {
                 found.expansion.countText(text, place);
                 KubernetesReader.reportUndefinedVariable(found, place, "$(" + matcher.group(2) + ")", text);
                 matcher.appendReplacement(out, Matcher.quoteReplacement(matcher.group()));
@@ -108,5 +119,20 @@ final class PodVariables {
         }
         matcher.appendTail(out);
         return known ? Optional.of(out.toString()) : Optional.empty();
+    }
+
+    /** A source that was not read may define the variable, but a later entry of {@code env} suggests that the order is wrong. */
+    private void warnIfDefinedLater(String name, Place place) {
+        boolean isDefinedLater = workload.container().at("env").items().stream()
+                .anyMatch(entry -> entry.at("name").is(name) && !entry.place().equals(place));
+        if (isDefinedLater) {
+            found.readerFindings.add(new LintFinding(
+                    LintRule.K02,
+                    LintFinding.Severity.WARNING,
+                    place,
+                    "$(" + name
+                            + ") is used before env defines it: unless envFrom has it too, Kafka reads it literally",
+                    "Define " + name + " earlier in env"));
+        }
     }
 }

@@ -50,6 +50,30 @@ class PodVariablesTest {
     }
 
     @Test
+    void aReferenceIsUnknownIfASourceThatWasNotReadMayDefineIt() {
+        EditedFile file = minIsr("value: x", "$(SITE_MIN)");
+        String from = "          envFrom: [{prefix: '%s', secretRef: {name: site}}]\n" + ENV;
+
+        assertThat(file.with(ENV, from.formatted("")).rules()).isEmpty();
+        assertThat(file.with(ENV, from.formatted("SITE_")).rules()).isEmpty();
+        assertThat(file.with(ENV, from.formatted("OTHER_")).verdicts()).contains("ERROR K02");
+        assertThat(minIsr("value: x", "$(KAFKA_HEAP_OPTS)")
+                        .with(ENV, from.formatted(""))
+                        .verdicts())
+                .containsExactly("WARNING K02");
+    }
+
+    @Test
+    void theKeysOfAConfigMapGetThePrefix() {
+        assertThat(EditedFile.kubernetes()
+                        .with(ENV, "          envFrom: [{prefix: KAFKA_, configMapRef: {name: site}}]\n" + ENV)
+                        .and("---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: site}\n")
+                        .and("data: {UNCLEAN_LEADER_ELECTION_ENABLE: 'true'}\n")
+                        .rules())
+                .containsOnly(LintRule.K16);
+    }
+
+    @Test
     void variablesFromElsewhereAreToldToBeUnknown() {
         String from =
                 "          envFrom:\n            - configMapRef: {name: settings}\n            - secretRef: {name: passwords}\n";
