@@ -6,10 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Merges an overriding Compose service into its base, for override files and {@code extends}: maps are merged, lists appended, and commands
- * replaced. Unlike Compose, it keeps both entries if two ports or volumes have the same target.
+ * replaced. A volume replaces the one that has the same target.
  */
 final class ComposeMerge {
     private static final Set<String> REPLACED = Set.of("command", "entrypoint", "test");
@@ -41,10 +42,19 @@ final class ComposeMerge {
         }
         if (!base.items().isEmpty() && !change.items().isEmpty()) {
             List<Yaml> all = new ArrayList<>(base.items());
+            if (key.equals("volumes")) {
+                Set<String> targets =
+                        change.items().stream().map(ComposeMerge::target).collect(Collectors.toSet());
+                all.removeIf(volume -> targets.contains(target(volume)));
+            }
             all.addAll(change.items());
             return Yaml.sequence(base.place(), all);
         }
         return over(base, change);
+    }
+
+    private static String target(Yaml volume) {
+        return Mount.target(volume).replaceFirst("/$", "");
     }
 
     /** Variables may be a map, or a list of {@code NAME=value}. A name alone takes its value from the shell. */

@@ -1,16 +1,54 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Checks Compose services for port conflicts, {@code depends_on}, replicas and a missing stop grace period: K26, K28. */
 final class ComposeRules implements Rules {
+    /** An entry of a service's {@code ports}. An empty address stands for every address of the host. */
+    private record Binding(String service, String address, String published, String target, String protocol) {
+        static Binding of(String service, Yaml port) {
+            if (port.text().isEmpty()) {
+                return new Binding(
+                        service,
+                        port.at("host_ip").textOr(""),
+                        port.at("published").textOr(""),
+                        port.at("target").textOr(""),
+                        port.at("protocol").textOr("tcp"));
+            }
+            List<String> fields = ComposeShortSyntax.fields(port.textOr(""));
+            int last = fields.size() - 1;
+            String[] target = fields.get(last).split("/", 2);
+            return new Binding(
+                    service,
+                    String.join(":", fields.subList(0, Math.max(0, last - 1))).replaceAll("[\\[\\]]", ""),
+                    last > 0 ? fields.get(last - 1) : "",
+                    target[0],
+                    target.length > 1 ? target[1] : "tcp");
+        }
+
+        /** Docker chooses a free port if none is given, as by a variable without a default, or if one target has a range. */
+        boolean hasFixedPort() {
+            return published.matches("\\d+|\\$\\{\\w+:?-\\d+}")
+                    || (published.matches("\\d+-\\d+") && target.matches("\\d+-\\d+"));
+        }
+
+        boolean includesAddressOf(Binding other) {
+            return address.isEmpty()
+                    || address.equals(other.address)
+                    || (address.equals("0.0.0.0") && other.address.matches("[\\d.]+"))
+                    || (address.equals("::") && other.address.matches("\\p{XDigit}*:[\\p{XDigit}:]+"));
+        }
+    }
+
     @Override
     public void check(LintedCluster cluster, LintFindingCollector findings) {
-        Map<String, String> ports = new HashMap<>();
+        Map<String, List<Binding>> ports = new HashMap<>();
         Set<String> names =
                 cluster.composeNodes().stream().map(node -> node.name).collect(Collectors.toSet());
         for (KafkaNode node : cluster.composeNodes()) {
@@ -47,23 +85,26 @@ final class ComposeRules implements Rules {
         }
     }
 
-    private static void checkPortConflicts(KafkaNode node, Map<String, String> taken, LintFindingCollector findings) {
+    private static void checkPortConflicts(
+            KafkaNode node, Map<String, List<Binding>> taken, LintFindingCollector findings) {
         for (Yaml port : node.service.at("ports").items()) {
-            String published = port.text()
-                    .filter(text -> text.contains(":"))
-                    .map(text -> text.substring(0, text.lastIndexOf(':')))
-                    .map(text -> text.substring(text.lastIndexOf(':') + 1))
-                    .orElse(port.at("published").textOr(""));
-            String other =
-                    published.isEmpty() || published.contains("$") ? null : taken.putIfAbsent(published, node.name);
-            if (other != null && !other.equals(node.name)) {
-                findings.error(
-                        LintRule.K28,
-                        port.place(),
-                        node.name + " and " + other + " both publish port " + published
-                                + ": the second one does not start",
-                        "Publish each node on a different port");
+            Binding own = Binding.of(node.name, port);
+            if (!own.hasFixedPort()) {
+                continue;
             }
+            List<Binding> earlier =
+                    taken.computeIfAbsent(own.published() + "/" + own.protocol(), any -> new ArrayList<>());
+            earlier.stream()
+                    .filter(other -> !other.service().equals(node.name))
+                    .filter(other -> own.includesAddressOf(other) || other.includesAddressOf(own))
+                    .findFirst()
+                    .ifPresent(other -> findings.error(
+                            LintRule.K28,
+                            port.place(),
+                            node.name + " and " + other.service() + " both publish port " + own.published()
+                                    + ": the second one does not start",
+                            "Publish each node on a different port"));
+            earlier.add(own);
         }
     }
 }

@@ -13,8 +13,11 @@ import java.util.stream.Stream;
 
 /** Resolves the variables of a service for {@link ComposeReader}, from the linted files only and not from the shell. */
 final class ComposeVariables {
-    private static final Pattern VARIABLE =
-            Pattern.compile("\\$(?:\\$|\\{([A-Za-z_][A-Za-z0-9_]*)(?::?([-?+])([^}]*))?\\}|([A-Za-z_][A-Za-z0-9_]*))");
+    private static final String NAME = "([A-Za-z_][A-Za-z0-9_]*)";
+    private static final String INNER_VARIABLE = "\\$\\{[^{}]*+\\}";
+    /** Its groups are the name in braces, the modifier, the modifier's argument, and the name without braces. */
+    private static final Pattern VARIABLE = Pattern.compile(
+            "\\$(?:\\$|\\{" + NAME + "(?:(:?[-?+])((?:[^}$]++|" + INNER_VARIABLE + "|\\$)*+))?\\}|" + NAME + ")");
 
     private final Manifests found;
     private final Place place;
@@ -78,10 +81,7 @@ final class ComposeVariables {
         return file.map(files::get);
     }
 
-    /**
-     * Substitutes variables from {@code .env}. Of Compose's modifiers, only a default after {@code -} or {@code :-} is applied, and only to
-     * an unset variable. If a variable has no value in the files, records it as unknown and returns empty.
-     */
+    /** Substitutes variables from {@code .env}. If a variable has no value in the files, records it as unknown and returns empty. */
     Optional<String> interpolate(String text) {
         Matcher matcher = VARIABLE.matcher(text);
         StringBuilder out = new StringBuilder();
@@ -92,18 +92,36 @@ final class ComposeVariables {
                 matcher.appendReplacement(out, Matcher.quoteReplacement("$"));
                 continue;
             }
-            String value = environment.get(name);
-            if (value == null && "-".equals(matcher.group(2))) {
-                value = matcher.group(3);
+            Optional<String> value =
+                    matcher.group(2) == null ? valueOf(name) : applyModifier(name, matcher.group(2), matcher.group(3));
+            if (value.isEmpty()) {
+                return value;
             }
-            if (value == null) {
-                found.unknown.add("Compose variable " + name);
-                return Optional.empty();
-            }
-            matcher.appendReplacement(out, Matcher.quoteReplacement(found.expansion.countText(value, place)));
+            matcher.appendReplacement(out, Matcher.quoteReplacement(found.expansion.countText(value.get(), place)));
         }
         matcher.appendTail(out);
         return Optional.of(out.toString());
+    }
+
+    /**
+     * Applies a default ({@code -}) or an alternative ({@code +}); after a colon, an empty variable counts as unset. The alternative of a
+     * variable that is not in the files is unknown, because the shell may set it. So are variables that are nested more than once.
+     */
+    private Optional<String> applyModifier(String name, String modifier, String argument) {
+        if (argument.replaceAll(INNER_VARIABLE, "").contains("${")) {
+            found.unknown.add("Compose variable " + name);
+            return Optional.empty();
+        }
+        String value = environment.get(name);
+        boolean isSet = value != null && !(value.isEmpty() && modifier.startsWith(":"));
+        return modifier.endsWith(isSet ? "+" : "-") ? interpolate(argument) : valueOf(name);
+    }
+
+    private Optional<String> valueOf(String name) {
+        if (!environment.containsKey(name)) {
+            found.unknown.add("Compose variable " + name);
+        }
+        return Optional.ofNullable(environment.get(name));
     }
 
     /** Like {@link #interpolate}, but leaves a variable without a value in place, so that an image with an unknown tag is recognized. */

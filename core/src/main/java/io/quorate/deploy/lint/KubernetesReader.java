@@ -78,7 +78,7 @@ final class KubernetesReader {
         return Containers.kind(container.at("name").textOr(""), image, variables, commandLine(container));
     }
 
-    private static String commandLine(Yaml container) {
+    static String commandLine(Yaml container) {
         return (container.at("command").words() + " " + container.at("args").words()).strip();
     }
 

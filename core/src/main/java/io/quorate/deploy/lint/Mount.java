@@ -22,7 +22,7 @@ record Mount(String path, Kind kind, String source, LintFinding.Place place) {
     /** How long it stays, and what is in it. */
     enum Kind {
         VOLUME,
-        /** The root of a pod's own volume claim, which has its own file system. With a {@code subPath}, it counts as a volume. */
+        /** The root of a volume claim, named or from a template, which has its own file system. A sub-path counts as a volume. */
         CLAIM,
         /** Gone with the container or the pod. */
         TEMPORARY,
@@ -48,13 +48,10 @@ record Mount(String path, Kind kind, String source, LintFinding.Place place) {
     private static List<Mount> ofService(Yaml service) {
         List<Mount> mounts = new ArrayList<>();
         for (Yaml volume : service.at("volumes").items()) {
-            String[] parts = volume.textOr("").split(":", -1);
-            String source = volume.text().isPresent()
-                    ? parts.length > 1 ? parts[0] : ""
-                    : volume.at("source").textOr("");
-            String path = volume.text().isPresent()
-                    ? parts.length > 1 ? parts[1] : parts[0]
-                    : volume.at("target").textOr("");
+            List<String> fields = ComposeShortSyntax.fields(volume.textOr(""));
+            String source =
+                    fields.size() > 1 ? fields.get(0) : volume.at("source").textOr("");
+            String path = target(volume);
             mounts.add(new Mount(path, kind(volume, source, path), source, volume.place()));
         }
         service.at("tmpfs").text().ifPresent(path -> mounts.add(new Mount(path, Kind.TEMPORARY, "", service.place())));
@@ -62,6 +59,12 @@ record Mount(String path, Kind kind, String source, LintFinding.Place place) {
                 .items()
                 .forEach(path -> mounts.add(new Mount(path.textOr(""), Kind.TEMPORARY, "", path.place())));
         return mounts;
+    }
+
+    /** Returns the path in the container at which a Compose service mounts the volume. */
+    static String target(Yaml volume) {
+        List<String> fields = ComposeShortSyntax.fields(volume.textOr(""));
+        return volume.at("target").textOr(fields.get(fields.size() > 1 ? 1 : 0));
     }
 
     private static Kind kind(Yaml volume, String source, String path) {
@@ -88,10 +91,13 @@ record Mount(String path, Kind kind, String source, LintFinding.Place place) {
         for (Yaml mount : workload.container().at("volumeMounts").items()) {
             String name = mount.at("name").textOr("");
             // This kind holds unless one of the pod's volumes has the name, which the loop below checks.
-            Kind kind = !claims.contains(name) ? Kind.FILE : mount.at("subPath").isMissing() ? Kind.CLAIM : Kind.VOLUME;
+            boolean isRoot = mount.at("subPath").textOr("").isEmpty()
+                    && mount.at("subPathExpr").isMissing();
+            Kind ofClaim = isRoot ? Kind.CLAIM : Kind.VOLUME;
+            Kind kind = claims.contains(name) ? ofClaim : Kind.FILE;
             for (Yaml volume : workload.pod().at("volumes").items()) {
                 if (volume.at("name").is(name)) {
-                    kind = kind(volume);
+                    kind = volume.at("persistentVolumeClaim").isMissing() ? kind(volume) : ofClaim;
                 }
             }
             mounts.add(new Mount(mount.at("mountPath").textOr(""), kind, name, mount.place()));
@@ -104,7 +110,6 @@ record Mount(String path, Kind kind, String source, LintFinding.Place place) {
             return Kind.TEMPORARY;
         }
         boolean data = !volume.at("hostPath").isMissing()
-                || !volume.at("persistentVolumeClaim").isMissing()
                 || !volume.at("nfs").isMissing()
                 || !volume.at("csi").isMissing()
                 || !volume.at("ephemeral").isMissing();

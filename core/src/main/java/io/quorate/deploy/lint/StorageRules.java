@@ -30,9 +30,7 @@ final class StorageRules implements Rules {
             }
             for (String dir : logDirs(node)) {
                 checkLogDir(node, dir, mounts, hasStorageMount, findings);
-                if (node.origin == KafkaNode.Origin.COMPOSE) {
-                    checkSharedVolume(node, dir, mounts, owners, findings);
-                }
+                innermostMount(dir, mounts).ifPresent(mount -> checkSharedVolume(node, dir, mount, owners, findings));
             }
         }
         cluster.workloads().forEach(workload -> checkWorkloadVolumes(workload, findings));
@@ -73,12 +71,15 @@ final class StorageRules implements Rules {
         return isPod(node) ? LintRemedies.afterDrain(fix) : LintRemedies.afterMove(fix);
     }
 
+    private static Optional<Mount> innermostMount(String dir, List<Mount> mounts) {
+        return mounts.stream().filter(each -> each.containsDir(dir)).max(Comparator.comparingInt(each -> each.path()
+                .length()));
+    }
+
     /** Reports the first problem of one log dir, judged by the innermost mount that contains it. */
     private static void checkLogDir(
             KafkaNode node, String dir, List<Mount> mounts, boolean hasStorageMount, LintFindingCollector findings) {
-        Optional<Mount> mount = mounts.stream()
-                .filter(each -> each.containsDir(dir))
-                .max(Comparator.comparingInt(each -> each.path().length()));
+        Optional<Mount> mount = innermostMount(dir, mounts);
         if (mount.isEmpty()) {
             // A properties file has no mounts, so only /tmp is wrong. A container without any storage mount is left to
             // K28 or K18, unless it is a Compose service that writes to /tmp.
@@ -118,14 +119,21 @@ final class StorageRules implements Rules {
                     findings);
         } else if (mount.get().kind() == Mount.Kind.CLAIM
                 && dir.equals(mount.get().path())) {
-            report(
-                    node,
-                    node.placeOf(DIRS),
-                    describeLocation(node, dir)
-                            + ", the mount point itself: a lost+found directory, which many file systems create,"
-                            + " stops the broker",
-                    LintRemedies.afterMove("set log.dirs=" + dir + "/records"),
-                    findings);
+            reportRootOfClaim(node, dir, mount.get(), findings);
+        }
+    }
+
+    /** A named claim gets only a warning, because it exists already, and its volume may have no such directory. */
+    private static void reportRootOfClaim(KafkaNode node, String dir, Mount mount, LintFindingCollector findings) {
+        String breaks = describeLocation(node, dir)
+                + ", the mount point itself: a lost+found directory, which many file systems create, stops the broker";
+        String fix = LintRemedies.afterMove("set log.dirs=" + dir + "/records");
+        if (node.workload
+                .flatMap(workload -> workload.namedClaim(mount.source()))
+                .isPresent()) {
+            findings.warning(LintRule.K17, node, DIRS, breaks, fix);
+        } else {
+            report(node, node.placeOf(DIRS), breaks, fix, findings);
         }
     }
 
@@ -179,35 +187,93 @@ final class StorageRules implements Rules {
     }
 
     private static void checkSharedVolume(
-            KafkaNode node, String dir, List<Mount> mounts, Map<String, String> owners, LintFindingCollector findings) {
-        for (Mount mount : mounts) {
-            if (mount.source().isEmpty() || !mount.containsDir(dir)) {
-                continue;
-            }
-            String place = mount.source()
-                    + dir.substring(Math.min(
-                            dir.length(), mount.path().replaceAll("/$", "").length()));
-            String other = owners.putIfAbsent(place, node.name);
-            if (other != null && !other.equals(node.name)) {
-                findings.error(
-                        LintRule.K17,
-                        mount.place(),
-                        node.name + " and " + other + " keep their records in the same " + mount.source()
-                                + ": the second one does not start",
-                        "Give each node its own volume; leave an existing one with the node that its meta.properties names");
-            }
+            KafkaNode node, String dir, Mount mount, Map<String, String> owners, LintFindingCollector findings) {
+        String source =
+                node.workload.map(workload -> claimPath(workload, mount)).orElse(mount.source());
+        if (source.isEmpty()) {
+            return;
         }
+        String place = source
+                + dir.substring(
+                        Math.min(dir.length(), mount.path().replaceAll("/$", "").length()));
+        String other = owners.putIfAbsent(place, node.name);
+        if (other != null && !other.equals(node.name)) {
+            findings.error(
+                    LintRule.K17,
+                    mount.place(),
+                    node.name + " and " + other + " keep their records in the same " + source
+                            + ": the second one does not start",
+                    "Give each node its own volume; leave an existing one with the node that its meta.properties names");
+        }
+    }
+
+    /**
+     * Returns the namespace, claim and sub-path that a workload of one pod mounts, by which a second user of them is recognized. It is
+     * empty for other mounts, and if the directory depends on the pod.
+     */
+    private static String claimPath(Workload workload, Mount mount) {
+        Yaml entry = workload.container().at("volumeMounts").items().stream()
+                .filter(each -> each.at("mountPath").is(mount.path()))
+                .findFirst()
+                .orElse(Yaml.MISSING);
+        if (workload.nodes().size() != 1
+                || !entry.at("subPathExpr").isMissing()
+                || logDirs(workload.nodes().get(0)).stream().anyMatch(dir -> dir.contains(HOST))) {
+            return "";
+        }
+        String namespace = workload.document()
+                .at("metadata", "namespace")
+                .text()
+                .map(name -> name + "/")
+                .orElse("");
+        String subPath = entry.at("subPath").text().map(path -> "/" + path).orElse("");
+        return workload.namedClaim(mount.source())
+                .map(claim -> "claim " + namespace + claim + subPath)
+                .orElse("");
+    }
+
+    /** A Deployment is sound only if it has one pod, which finds its records again, and stops before its successor starts. */
+    private static void checkDeployment(Workload workload, LintFindingCollector findings) {
+        LintFinding.Place place = workload.place(workload.document().at("kind"));
+        boolean isRecreated = workload.spec().at("strategy", "type").is("Recreate");
+        String overlap = "a new pod starts before the old one has stopped";
+        if (workload.nodes().size() != 1
+                || !hasStableClaim(workload, workload.nodes().get(0))) {
+            findings.error(
+                    LintRule.K18,
+                    place,
+                    workload.name() + " is a Deployment: its pods have no stable names or volumes"
+                            + (isRecreated ? "" : ", and " + overlap),
+                    LintRemedies.afterDrain("use a StatefulSet with volumeClaimTemplates"));
+        } else if (!isRecreated) {
+            findings.error(
+                    LintRule.K18,
+                    place,
+                    workload.name() + " is a Deployment with rolling updates: " + overlap
+                            + ", and cannot use its log dir",
+                    "Set strategy: {type: Recreate, rollingUpdate: null}");
+        }
+    }
+
+    /** Whether the pod mounts a named claim for records, and needs neither its name nor an index, which a Deployment does not keep. */
+    private static boolean hasStableClaim(Workload workload, KafkaNode node) {
+        boolean needsIndex = workload.container().at("env").items().stream()
+                .anyMatch(variable -> variable.at("valueFrom", "fieldRef", "fieldPath")
+                        .textOr("")
+                        .contains("pod-index"));
+        return !needsIndex
+                && Commands.ordinalOffset(KubernetesReader.commandLine(workload.container()))
+                        .isEmpty()
+                && logDirs(node).stream().noneMatch(dir -> dir.contains(node.name))
+                && Mount.of(node).stream()
+                        .filter(mount ->
+                                mount.isForRecords() || logDirs(node).stream().anyMatch(mount::containsDir))
+                        .anyMatch(mount -> !claimPath(workload, mount).isEmpty());
     }
 
     private static void checkWorkloadVolumes(Workload workload, LintFindingCollector findings) {
         if (workload.kind().equals("Deployment")) {
-            findings.error(
-                    LintRule.K18,
-                    workload.place(workload.document().at("kind")),
-                    workload.name()
-                            + " is a Deployment: its pods have no stable names or volumes, and a new pod starts"
-                            + " before the old one has stopped",
-                    LintRemedies.afterDrain("use a StatefulSet with volumeClaimTemplates"));
+            checkDeployment(workload, findings);
             return;
         }
         // Volumes of these kinds may hold the records instead, and the K17 checks judge them.

@@ -4,6 +4,7 @@ package io.quorate.deploy.lint;
 import io.quorate.deploy.lint.LintFinding.Place;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** A StatefulSet or a Deployment whose pods run Kafka. */
@@ -38,6 +39,14 @@ record Workload(Yaml document, Yaml container, List<KafkaNode> nodes) {
                 .entries()
                 .forEach((key, value) -> found.put(key, value.textOr("")));
         return found;
+    }
+
+    /** Returns the name of the claim that one of the pod's volumes refers to; empty for a claim template or another kind of volume. */
+    Optional<String> namedClaim(String volumeName) {
+        return pod().at("volumes").items().stream()
+                .filter(volume -> volume.at("name").is(volumeName))
+                .flatMap(volume -> volume.at("persistentVolumeClaim", "claimName").text().stream())
+                .findFirst();
     }
 
     /** Whether a selector, such as that of a service, finds its pods. */
