@@ -27,6 +27,7 @@ final class ContradictionRules implements Rules {
         for (KafkaNode node : cluster.nodes()) {
             checkPortsAndProtocolMap(node, findings);
             checkControllerListeners(node, findings);
+            checkProtocolsOfRemoteControllers(node, findings);
             checkInterBrokerProtocolCase(node, findings);
             // Kafka checks the mechanism on a dedicated controller too, but an image may set one there.
             if (node.isBroker() || node.origin == KafkaNode.Origin.FILE) {
@@ -116,6 +117,25 @@ final class ContradictionRules implements Rules {
                         "Add " + name + ":<protocol> to the map");
             }
         });
+    }
+
+    /** A broker-only node does not bind the controller listeners, but needs their protocols to reach the controllers. */
+    private static void checkProtocolsOfRemoteControllers(KafkaNode node, LintFindingCollector findings) {
+        // An image may supply a map that the files do not have.
+        boolean isMapKnown = node.isSet(MAP) ? node.getsAsWritten(MAP) : node.origin == KafkaNode.Origin.FILE;
+        if (node.isController() || !isMapKnown || !node.getsAsWritten("process.roles", CONTROLLER_LISTENERS)) {
+            return;
+        }
+        node.list(CONTROLLER_LISTENERS).stream()
+                .map(KafkaNode::normalized)
+                .filter(name -> !node.listeners("listeners").containsKey(name))
+                .filter(name -> node.isSet(MAP) ? !node.protocols().containsKey(name) : !isMappedByDefault(name, node))
+                .forEach(name -> findings.error(
+                        LintRule.K10,
+                        node,
+                        node.isSet(MAP) ? MAP : CONTROLLER_LISTENERS,
+                        "controller listener " + name + " is not in " + MAP + ": Kafka does not start",
+                        "Add " + name + ":<protocol> to the map, with the protocol that the controllers use"));
     }
 
     /** Port 0 stands for any free port. Since release 3.6, one IPv4 and one IPv6 address may have the same port. */

@@ -17,20 +17,24 @@ final class ControllerAccessRules implements Rules {
         List<KafkaNode> files = cluster.nodesWithPeers().stream()
                 .filter(node -> node.origin == KafkaNode.Origin.FILE)
                 .toList();
-        Set<String> open = OpenControllerListeners.find(
-                files.stream().map(ControllerAccessRules::settings).toList());
-        if (open.isEmpty()) {
+        List<Map<String, String>> all =
+                files.stream().map(ControllerAccessRules::settings).toList();
+        if (OpenControllerListeners.find(all).isEmpty()) {
             return;
         }
-        // The warning stands in the controllers' files, or in those of the brokers if no controller's file was passed.
+        // The warning stands in the files of the open controllers, or in those of the brokers if no controller's file
+        // was passed.
         boolean includesController = files.stream().anyMatch(KafkaNode::isController);
         for (KafkaNode node : includesController ? cluster.controllers() : cluster.nodes()) {
-            findings.warning(
-                    LintRule.K27,
-                    node,
-                    "controller.listener.names",
-                    OpenControllerListeners.describe(open),
-                    OpenControllerListeners.REMEDY);
+            Set<String> open = OpenControllerListeners.findOn(List.of(settings(node)), all);
+            if (!open.isEmpty()) {
+                findings.warning(
+                        LintRule.K27,
+                        node,
+                        "controller.listener.names",
+                        OpenControllerListeners.describe(open),
+                        OpenControllerListeners.REMEDY);
+            }
         }
     }
 

@@ -4,9 +4,13 @@ package io.quorate.deploy.lint;
 import io.quorate.deploy.lint.LintFinding.Place;
 import io.quorate.deploy.lint.Manifests.Resource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
-/** Checks that Kubernetes Services let the pods find each other at startup (K20), and expose no unprotected listener (K27). */
+/**
+ * Checks that Kubernetes Services let the pods find each other at startup (K20), and expose no listener that is unprotected (K27) or
+ * advertised under a name that only pods resolve (K09).
+ */
 final class KubernetesServiceRules implements Rules {
     private static final List<String> UNENCRYPTED = List.of("PLAINTEXT", "SASL_PLAINTEXT");
 
@@ -17,6 +21,9 @@ final class KubernetesServiceRules implements Rules {
                 checkStartup(workload, cluster, findings);
             }
             cluster.resources("Service").forEach(service -> checkExposedListeners(workload, service, findings));
+            workload.nodes().stream()
+                    .filter(node -> node.isBroker() && !node.isEditedByScript)
+                    .forEach(node -> checkNamesForOutsideClients(workload, node, cluster, findings));
         }
     }
 
@@ -97,19 +104,63 @@ final class KubernetesServiceRules implements Rules {
         }
     }
 
+    private static boolean isExposedBy(Workload workload, Resource service) {
+        Yaml spec = service.document().at("spec");
+        return (spec.at("type").is("LoadBalancer") || spec.at("type").is("NodePort"))
+                && workload.isSelectedBy(spec.at("selector"));
+    }
+
+    /**
+     * Warns if every exposed listener is advertised under an inner name. With one that works from outside, the others are for pods. It is
+     * no error, because outside clients may resolve the name by a hosts file or a DNS server that the files do not show.
+     */
+    private static void checkNamesForOutsideClients(
+            Workload workload, KafkaNode node, LintedCluster cluster, LintFindingCollector findings) {
+        List<String> ports = cluster.resources("Service").stream()
+                .filter(service -> isExposedBy(workload, service))
+                .flatMap(service -> service.document().at("spec", "ports").items().stream())
+                .map(port -> containerPort(workload, port))
+                .toList();
+        Map<String, KafkaNode.Address> advertised = node.listeners("advertised.listeners");
+        Map<String, KafkaNode.Address> bound = node.isSet("listeners") ? node.listeners("listeners") : advertised;
+        List<String> exposed = advertised.keySet().stream()
+                .filter(name -> !node.list("controller.listener.names").contains(name))
+                .filter(name -> bound.containsKey(name)
+                        && ports.contains(bound.get(name).port()))
+                .toList();
+        advertised.keySet().retainAll(exposed);
+        if (advertised.values().stream().allMatch(address -> isInnerName(address.host(), node, cluster))) {
+            exposed.forEach(name -> findings.warning(
+                    LintRule.K09,
+                    node,
+                    "advertised.listeners",
+                    "a Service exposes listener " + name + " outside Kubernetes, but it is advertised under a name that"
+                            + " resolves only inside: outside clients connect, and then cannot produce or consume",
+                    "Add a listener for outside clients, advertise it with an address and port that they can reach, and"
+                            + " point the Service's outside port at it"));
+        }
+    }
+
+    private static boolean isInnerName(String host, KafkaNode node, LintedCluster cluster) {
+        return node.hosts.contains(host)
+                || host.matches(".*\\.svc(\\.cluster\\.local\\.?)?")
+                || cluster.resources("Service").stream()
+                        .anyMatch(service -> host.equals(service.name())
+                                || host.equals(service.name() + "."
+                                        + service.document()
+                                                .at("metadata", "namespace")
+                                                .textOr("default")));
+    }
+
     private static void checkExposedListeners(Workload workload, Resource service, LintFindingCollector findings) {
         Yaml spec = service.document().at("spec");
         String type = spec.at("type").textOr("");
-        boolean outside = type.equals("LoadBalancer") || type.equals("NodePort");
-        if (!outside
-                || !workload.isSelectedBy(spec.at("selector"))
-                || workload.nodes().isEmpty()) {
+        if (!isExposedBy(workload, service) || workload.nodes().isEmpty()) {
             return;
         }
         KafkaNode node = workload.nodes().get(0);
         for (Yaml port : spec.at("ports").items()) {
-            String target = containerPort(
-                    workload, port.at("targetPort").textOr(port.at("port").textOr("")));
+            String target = containerPort(workload, port);
             node.listeners("listeners").forEach((name, address) -> {
                 boolean controller = node.list("controller.listener.names").contains(name);
                 if (address.port().equals(target) && (UNENCRYPTED.contains(node.protocol(name)) || controller)) {
@@ -137,7 +188,9 @@ final class KubernetesServiceRules implements Rules {
         }
     }
 
-    private static String containerPort(Workload workload, String target) {
+    private static String containerPort(Workload workload, Yaml servicePort) {
+        String target =
+                servicePort.at("targetPort").textOr(servicePort.at("port").textOr(""));
         return workload.container().at("ports").items().stream()
                 .filter(port -> port.at("name").is(target))
                 .map(port -> port.at("containerPort").textOr(target))

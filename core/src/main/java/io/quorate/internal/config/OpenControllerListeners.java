@@ -42,6 +42,12 @@ public final class OpenControllerListeners {
      * @param settingsOfNodes the settings of each known node of one cluster; dedicated controllers may be missing
      */
     public static Set<String> find(Collection<Map<String, String>> settingsOfNodes) {
+        return findOn(settingsOfNodes, settingsOfNodes);
+    }
+
+    /** Like {@link #find}, but returns only the listeners that the settings of the selected nodes leave open. */
+    public static Set<String> findOn(
+            Collection<Map<String, String>> selected, Collection<Map<String, String>> settingsOfNodes) {
         List<NodeListeners> nodes =
                 settingsOfNodes.stream().map(NodeListeners::new).toList();
         Set<String> open = new TreeSet<>();
@@ -54,7 +60,8 @@ public final class OpenControllerListeners {
         // through which the brokers reach them is known.
         boolean includesController =
                 nodes.stream().anyMatch(node -> !node.boundControllerListeners().isEmpty());
-        for (NodeListeners node : nodes) {
+        for (Map<String, String> settings : selected) {
+            NodeListeners node = new NodeListeners(settings);
             if (includesController) {
                 node.boundControllerListeners().stream().filter(node::isOpen).forEach(open::add);
             } else {

@@ -45,10 +45,8 @@ class KafkaConfigProperties {
             "Value must be at least",
             // The lint compares the voters with the controllers only if it has the files of all nodes.
             "must not be included in the set of voters",
-            // No rule checks that the listeners that a node connects to are advertised and mapped.
-            "at least one broker advertised listener|must be a listener name defined in advertised|with name \\S+ defined in \\S+ not found",
-            // Kafka words that miss differently if a broker advertises the controller listener that is not mapped.
-            "controller.listener.names=[\\w, ]*\\b(?<name>\\w+)\\b.*process.roles=broker\n.*defined for listener \\k<name>",
+            // No rule checks that the inter-broker listener is advertised and mapped.
+            "at least one broker advertised listener|must be a listener name defined in advertised|defined in inter.broker.listener.name not found",
             // No rule reads the advertised listeners of a dedicated controller.
             "advertised.listeners=.*process.roles=controller\n.*(nonroutable|No security protocol defined)",
             // A ZooKeeper broker needs this key during a migration, and no rule checks whether one is enabled.

@@ -79,7 +79,9 @@ class KubernetesServiceRulesTest {
 
     @Test
     void whatIsEncryptedMayBeReached() {
-        assertThat(exposed(encrypted(), 9092).rules()).isEmpty();
+        assertThat(exposed(encrypted().with("$(POD_NAME).kafka-nodes", "$(POD_NAME).example.com"), 9092)
+                        .rules())
+                .isEmpty();
     }
 
     @Test

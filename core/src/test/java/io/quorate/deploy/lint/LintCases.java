@@ -279,7 +279,7 @@ final class LintCases {
                 kubernetes(
                         LintRule.K27,
                         "  ports:\n    - port: 9092\n---\n",
-                        "  ports:\n    - port: 9092\n---\napiVersion: v1\nkind: Service\nmetadata:\n  name: open\nspec:\n  type: LoadBalancer\n  selector:\n    app: kafka\n  ports:\n    - port: 9092\n---\n",
+                        "  ports:\n    - port: 9092\n---\napiVersion: v1\nkind: Service\nmetadata:\n  name: open\nspec:\n  type: LoadBalancer\n  selector:\n    app: kafka\n  ports:\n    - port: 9093\n---\n",
                         "  ports:\n    - port: 9092\n---\napiVersion: v1\nkind: Service\nmetadata:\n  name: inside\nspec:\n  type: ClusterIP\n  selector:\n    app: kafka\n  ports:\n    - port: 9092\n---\n"),
                 compose(
                         LintRule.K27,
