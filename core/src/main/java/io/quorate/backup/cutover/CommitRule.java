@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
@@ -50,10 +51,47 @@ final class CommitRule {
                 }
             }
         }
+        reportCommitsOnlyAtTarget();
         return findings.toItem(
                 Text.count(compared, "committed offset") + " compared, none is ahead; at most "
                         + Text.duration(longestRepeat) + " of records will be reprocessed",
                 cutover.settings().accepted());
+    }
+
+    /**
+     * Reports the offsets that a group of the source has committed only at the target, as after a trial run. Groups that the source does
+     * not have are the target's own. If a group's offsets at the source were not read completely, that has been reported already.
+     */
+    private void reportCommitsOnlyAtTarget() {
+        new TreeMap<>(cutover.source().groups().orElse(Map.of())).forEach((id, group) -> {
+            if (cutover.settings().groups().test(id) && group.partitions().isComplete()) {
+                Map<TopicPartition, Long> atSource = cutover.commits().getOrDefault(id, Map.of());
+                for (TopicPartition partition : cutover.partitionsCommittedAtTarget(id)) {
+                    if (!atSource.containsKey(partition)) {
+                        checkCommitOnlyAtTarget(id, partition);
+                    }
+                }
+            }
+        });
+    }
+
+    /** The finding is undecided rather than a violation, because the group may have read the records before its source offset expired. */
+    private void checkCommitOnlyAtTarget(String groupId, TopicPartition partition) {
+        long offset = cutover.targetCommit(groupId, partition).orElseThrow();
+        String subject = "group " + groupId + " in " + partition;
+        String seen = "committed offset " + offset + " at the target, none at the source";
+        Optional<SeenLog> log = cutover.targetLog(partition);
+        if (log.isEmpty()) {
+            findings.addUnverified(subject, seen + ", and the log could not be read at the target");
+        } else if (offset > log.get().start()) {
+            findings.addUndecided(
+                    partition.topic(),
+                    subject,
+                    seen + ", so it may skip the records from offset "
+                            + log.get().start() + " up to there",
+                    "If the group needs these records, reset it at the target to offset "
+                            + log.get().start() + "; otherwise use acceptUnknown");
+        }
     }
 
     /** Compares one group's committed offsets in one partition and in its copy. */

@@ -29,7 +29,7 @@ final class Cutover {
     private final CutoverSettings settings;
     private final List<Topic> topics;
     private final List<TopicPartition> partitions;
-    private final Set<TopicPartition> copies;
+    private final Map<TopicPartition, TopicPartition> originalsByCopy;
     private final Map<String, Map<TopicPartition, Long>> commits;
     private final Map<TopicPartition, MirroredLog> mirrored = new HashMap<>();
 
@@ -44,7 +44,8 @@ final class Cutover {
                 .flatMap(topic -> IntStream.range(0, topic.partitionCount())
                         .mapToObj(index -> new TopicPartition(topic.name(), index)))
                 .toList();
-        this.copies = partitions.stream().map(this::copyOf).collect(Collectors.toUnmodifiableSet());
+        this.originalsByCopy =
+                partitions.stream().collect(Collectors.toUnmodifiableMap(this::copyOf, original -> original));
         this.commits = commitsOfGroups();
         Map<TopicPartition, LogSample> copied = LogSample.of(target);
         LogSample.of(source).forEach((partition, original) -> {
@@ -83,7 +84,7 @@ final class Cutover {
 
     /** The partitions of the target that are copies. */
     Set<TopicPartition> copies() {
-        return copies;
+        return originalsByCopy.keySet();
     }
 
     /** The source's committed offsets in the selected topics, by group id. Only selected groups that have such an offset are included. */
@@ -147,6 +148,16 @@ final class Cutover {
                 .map(found -> found.partitions().orElse(Map.of()).get(copyOf(partition)))
                 .flatMap(GroupPartition::commit)
                 .map(commit -> commit.offset());
+    }
+
+    /** Returns the selected partitions of the source in whose copies a group has a committed offset. */
+    List<TopicPartition> partitionsCommittedAtTarget(String groupId) {
+        return Optional.ofNullable(target.groups().orElse(Map.of()).get(groupId)).stream()
+                .flatMap(group -> group.partitions().orElse(Map.of()).keySet().stream())
+                .flatMap(copy -> Optional.ofNullable(originalsByCopy.get(copy)).stream())
+                .filter(partition -> targetCommit(groupId, partition).isPresent())
+                .sorted(ByPartition.ORDER)
+                .toList();
     }
 
     /**

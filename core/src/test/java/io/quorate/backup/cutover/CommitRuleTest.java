@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 /** In {@link Move}, the group goes on at number 190 of 199 at the source, and at number 188 at the target. */
@@ -173,6 +174,71 @@ class CommitRuleTest {
         var partition = Clusters.partition(0, List.of(1), List.of(1));
         return move.targetState(state ->
                 state.topics(Clusters.topics(Clusters.topic("orders", partition), Clusters.topic(name, partition))));
+    }
+
+    @Test
+    void aCommitThatOnlyTheTargetHasIsUnknownIfItIsAboveTheLogStart() {
+        CutoverRule rule = CutoverRule.COMMITS_NOT_AHEAD;
+
+        assertThat(committedOnlyAtTarget(41).item(rule).describe())
+                .startsWith("UNKNOWN")
+                .contains("group billing in orders-0: committed offset 41 at the target, none at the source")
+                .contains("reset it at the target to offset 40");
+        assertThat(committedOnlyAtTarget(40).item(rule)).isInstanceOf(CutoverItem.Passed.class);
+        assertThat(committedOnlyAtTarget(41)
+                        .check(Move.builder().acceptUnknown(rule, "orders", "read long ago"))
+                        .item(rule))
+                .isInstanceOf(CutoverItem.Accepted.class);
+        assertThat(committedOnlyAtTarget(40)
+                        .target(side -> side.logs(new SeenLogs(Move.LONG_ENOUGH, notRead())))
+                        .item(rule)
+                        .describe())
+                .startsWith("UNKNOWN")
+                .contains("the log could not be read at the target");
+    }
+
+    @Test
+    void aCommitThatOnlyTheTargetHasIsFoundUnderTheNameOfTheCopy() {
+        TopicPartition copy = new TopicPartition("old.orders", 0);
+        CutoverCheck.Builder prefixed = CutoverCheck.builder(TopicMapping.prefixedWith("old"));
+        Move move = committedOnlyAtTarget(41);
+
+        assertThat(move.check(prefixed).item(CutoverRule.COMMITS_NOT_AHEAD)).isInstanceOf(CutoverItem.Passed.class);
+        assertThat(move.target(side -> side.groups(group("billing", copy, 41))
+                                .logs(logs(copy, new SeenLog(0, 100, 100, last(99, 199)))))
+                        .check(prefixed)
+                        .item(CutoverRule.COMMITS_NOT_AHEAD)
+                        .describe())
+                .contains("committed offset 41 at the target, none at the source");
+    }
+
+    @Test
+    void commitsAtTheTargetDoNotMatterForGroupsAndTopicsThatDoNotMove() {
+        Move ownGroup = committedOnlyAtTarget(41).target(side -> side.groups(group("audit", ORDERS, 41)));
+
+        assertThat(List.of(
+                        ownGroup.check(),
+                        committedOnlyAtTarget(41).check(Move.builder().groups("audit"::equals)),
+                        committedOnlyAtTarget(41).check(Move.builder().topics("payments"::equals))))
+                .extracting(report -> report.item(CutoverRule.COMMITS_NOT_AHEAD))
+                .hasOnlyElementsOfType(CutoverItem.Passed.class);
+    }
+
+    @Test
+    void aCommitThatCouldNotBeReadAtTheSourceIsNotCalledMissing() {
+        Move move = new Move().source(side -> side.groups(Move.groups("billing", notRead())));
+
+        assertThat(move.item(CutoverRule.COMMITS_NOT_AHEAD).describe())
+                .startsWith("UNKNOWN")
+                .doesNotContain("none at the source");
+    }
+
+    /** The copy starts at offset 40. At the source, the group has an offset only in another topic. */
+    private static Move committedOnlyAtTarget(long commit) {
+        return new Move()
+                .source(side -> side.groups(group("billing", new TopicPartition("payments", 0), 5)))
+                .target(side -> side.groups(group("billing", ORDERS, commit))
+                        .logs(logs(ORDERS, new SeenLog(40, 100, 100, last(99, 199)))));
     }
 
     private static Move atTarget(long commit, long number) {
