@@ -9,7 +9,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Checks {@link CutoverRule#DRAINED} for one partition, for {@link LogRules}. The copy must end with the source's last record, and must
- * reach back to the oldest record that has neither expired nor been compacted away.
+ * reach back to the oldest record that has neither expired nor been compacted away. It must not keep a key that the source has
+ * deleted.
  */
 final class DrainedPartition {
     private static final String MIRROR_AGAIN =
@@ -34,6 +35,7 @@ final class DrainedPartition {
 
     /** Adds the partition's findings. Returns whether the record counts could be compared too, which the rule's summary mentions. */
     boolean judge() {
+        checkDeletedKeys();
         if (source.isEmpty() || !checkLastRecords()) {
             return false;
         }
@@ -73,6 +75,35 @@ final class DrainedPartition {
                     MirroredLog.READ_MORE);
         }
         return log.countable && isLongEnough();
+    }
+
+    /**
+     * Reports keys that have a value only in the copy. That happens if the source's cleaner removes a tombstone before the mirror has read
+     * it. The finding is undecided, because another producer may have written these keys to the target.
+     */
+    private void checkDeletedKeys() {
+        // With any other policy, retention may have removed the key from the source, and the copy may keep it longer.
+        boolean onlyCompacted = cutover.sourceConfig(partition.topic(), "cleanup.policy")
+                .filter(policy -> Stream.of(policy.split(",", -1)).allMatch("compact"::equals))
+                .isPresent();
+        // Unless both logs end alike, the mirror may be behind, or may have copied keys since the source was observed.
+        boolean endsAlike = source.lastRecord()
+                .map(last ->
+                        target.lastRecord().filter(copy -> log.same(last, copy)).isPresent())
+                .orElse(true);
+        if (!onlyCompacted || !endsAlike || !bothLogsFullyRead()) {
+            return;
+        }
+        boolean sourceHasRemovedRecords = log.source.all().size() < source.end();
+        List<RecordStamp> values = log.valuesOnlyInCopy();
+        if (sourceHasRemovedRecords && !values.isEmpty()) {
+            reportUndecided(
+                    Text.count(values.size(), "key has", "keys have")
+                            + " a value at the target but none at the source, the first at "
+                            + values.get(0).describe() + " of the copy; the mirror may have missed a tombstone",
+                    "If the source has deleted such a key, write its tombstone to this partition of the source again"
+                            + " while the mirror runs; if the keys belong at the target, use acceptUnknown");
+        }
     }
 
     private boolean bothLogsFullyRead() {

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -147,6 +148,19 @@ final class MirroredLog {
         }
         Collections.reverse(missing);
         return missing;
+    }
+
+    /** Returns the copy's newest record of each key that has a value there, but in no sampled record of the source; in log order. */
+    List<RecordStamp> valuesOnlyInCopy() {
+        Map<Integer, RecordStamp> newest = new HashMap<>();
+        target.all().forEach(copy -> newest.put(copy.keyChecksum(), copy));
+        source.all().stream()
+                .filter(original -> !original.isTombstone())
+                .forEach(original -> newest.remove(original.keyChecksum()));
+        return newest.values().stream()
+                .filter(copy -> copy.keyChecksum() != 0 && !copy.isTombstone())
+                .sorted(Comparator.comparingLong(RecordStamp::offset))
+                .toList();
     }
 
     /** Older than the source's retention, or than the history that the caller requires. */
