@@ -130,8 +130,9 @@ public final class CutoverCheck {
         }
 
         /**
-         * Selects the source topics to migrate. The default is all topics except the internal topics of Kafka and MirrorMaker. With the
-         * default, {@link CutoverRule#PARTITIONS_EQUAL} is unknown if a topic such as {@code device.heartbeats} may be an application's.
+         * Selects the source topics to migrate. The default is all topics except MirrorMaker's own and those whose names begin with
+         * {@code __}. With the default, {@link CutoverRule#PARTITIONS_EQUAL} is unknown if a topic such as {@code device.heartbeats} may
+         * be an application's. A green report also names the {@code __} topics that were left out, except Kafka's own.
          *
          * @param which selects topics by their name at the source
          * @return this builder

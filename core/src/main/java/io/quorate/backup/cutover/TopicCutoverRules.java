@@ -7,6 +7,7 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.text.Text;
+import io.quorate.internal.topic.InternalTopics;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -75,11 +76,37 @@ final class TopicCutoverRules {
                         "topic " + name,
                         "was not checked, because it is named like MirrorMaker's heartbeats, but it may be an application's",
                         "Select the other topics with topics(...), or use acceptUnknown. " + HEARTBEATS));
-        return findings.toItem(
+        List<String> underscored = underscoredTopicsLeftOut();
+        String names = Text.list(underscored, underscored.size());
+        CutoverItem item = findings.toItem(
                 Text.count(cutover.topics().size(), "topic") + " with "
                         + Text.count(cutover.partitions().size(), "partition")
-                        + (leftOut.isEmpty() ? "" : "; left out as MirrorMaker's own: " + Text.list(leftOut)),
+                        + (leftOut.isEmpty() ? "" : "; left out as MirrorMaker's own: " + Text.list(leftOut))
+                        + (underscored.isEmpty() ? "" : "; not checked, because their names begin with __: " + names),
                 cutover.settings().accepted());
+        // An accepted rule has no summary, but a green report must name these topics too.
+        if (item instanceof CutoverItem.Accepted accepted && !underscored.isEmpty()) {
+            CutoverFinding notChecked = new CutoverFinding(
+                    "topics whose names begin with __",
+                    "not checked: " + names,
+                    "Select an application's with topics(...).");
+            return new CutoverItem.Accepted(
+                    accepted.rule(),
+                    accepted.reason(),
+                    Stream.concat(accepted.findings().stream(), Stream.of(notChecked.accepted()))
+                            .toList());
+        }
+        return item;
+    }
+
+    /** Returns the topics that the default selection leaves out for their leading underscores, although they are not Kafka's own. */
+    private List<String> underscoredTopicsLeftOut() {
+        return cutover.settings().topics().equals(CutoverCheck.DEFAULT_TOPICS)
+                ? sourceTopics()
+                        .filter(name -> InternalTopics.isHiddenByConvention(name) && !InternalTopics.contains(name))
+                        .sorted()
+                        .toList()
+                : List.of();
     }
 
     private Stream<String> sourceTopics() {

@@ -194,6 +194,24 @@ class SampledRecordsTest {
     }
 
     @Test
+    void aGreenRuleNamesTheTopicsWithTwoUnderscoresThatAreNotKafkas() {
+        CutoverRule rule = CutoverRule.PARTITIONS_EQUAL;
+        Move move = withTopics("orders", "__outbox", "__consumer_offsets", "__remote_log_metadata");
+
+        assertThat(move.item(rule).describe()).startsWith("PASS").endsWith("their names begin with __: __outbox");
+        assertThat(move.check(Move.builder().topics("orders"::equals))
+                        .item(rule)
+                        .describe())
+                .doesNotContain("__");
+        assertThat(withTopics("orders", "__outbox", "device.heartbeats")
+                        .check(Move.builder().acceptUnknown(rule, "checked separately"))
+                        .item(rule)
+                        .describe())
+                .startsWith("ACCEPTED")
+                .contains("not checked: __outbox. Optional: ");
+    }
+
+    @Test
     void anInheritedConfigIsSetWhereMirrorMakerDoesNotRemoveIt() {
         ConfigSet inherited = new ConfigSet(Map.of("retention.ms", new ConfigValue("9", ConfigValue.Source.DEFAULT)));
         Move move = new Move().sourceState(state -> state.topicConfigs(Observed.present(Map.of("orders", inherited))));
