@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -32,12 +33,15 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.errors.InvalidGroupIdException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads one cluster for a {@link CutoverCheck}, which decides whether clients can switch from a source cluster to its mirror. The observer
  * reads topics and configs, two samples of all log end offsets, groups (including their committed offsets and members), ACLs, quotas, and
- * samples of the records. It changes nothing in the cluster.
+ * samples of the records. It changes nothing in the cluster, unless {@linkplain Builder#consumer its consumer} commits offsets.
  *
  * <p>Reading records requires a consumer; {@link Builder#sampleSize} sets how many it fetches. Only the timestamp and a
  * checksum of each record are kept, not its contents. Reading quotas needs Kafka 2.6 or later.
@@ -45,6 +49,8 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is not thread-safe, because the consumer is not. The caller owns the {@code Admin} and the consumer and closes them.
  */
 public final class CutoverObserver {
+    private static final Logger LOGGER = LoggerFactory.getLogger(CutoverObserver.class);
+
     /** The protocols of classic consumer groups. The protocol is empty for a group that only commits offsets and has no members. */
     private static final Set<String> CONSUMER_PROTOCOLS = Set.of("consumer", "");
 
@@ -87,6 +93,7 @@ public final class CutoverObserver {
      * @throws OperationInterruptedException if the thread is interrupted
      */
     public SeenCluster observe() {
+        Optional.ofNullable(consumer).flatMap(CutoverObserver::groupWarning).ifPresent(LOGGER::warn);
         ClusterObserver.Builder observer = ClusterObserver.builder(calls.admin())
                 .callTimeout(callTimeout)
                 .time(time)
@@ -127,6 +134,19 @@ public final class CutoverObserver {
                 .records(records.readNextRecords(commits, read))
                 .samples(records.readSamples(commits, read, sampleSize))
                 .build();
+    }
+
+    /** Returns a warning if the consumer has a group. It is no refusal, because a consumer does not reveal whether it commits. */
+    static Optional<String> groupWarning(Consumer<byte[], byte[]> consumer) {
+        try {
+            return Optional.ofNullable(consumer.groupMetadata())
+                    .map(group -> "The consumer of the cutover observer has group.id=" + group.groupId()
+                            + ". Unless it has enable.auto.commit=false, it commits the positions of the sampled records,"
+                            + " so that this group skips or repeats records. Create the consumer without group.id and"
+                            + " enable.auto.commit. If an application uses the group, check its committed offsets.");
+        } catch (InvalidGroupIdException | UnsupportedOperationException withoutGroup) {
+            return Optional.empty();
+        }
     }
 
     /**
@@ -189,9 +209,12 @@ public final class CutoverObserver {
         }
 
         /**
-         * Sets the consumer used to fetch individual records. It needs no {@code group.id}; partitions are assigned during the observation
-         * and unassigned afterwards. Use the same {@code isolation.level} as MirrorMaker, and a low {@code max.partition.fetch.bytes}.
+         * Sets the consumer used to fetch individual records. Partitions are assigned during the observation and unassigned afterwards.
+         * Use the same {@code isolation.level} as MirrorMaker, and a low {@code max.partition.fetch.bytes}.
          * Without a consumer, no timestamps are read, and the {@link CutoverCheck} rules that need them are reported as unknown.
+         *
+         * <p>Do not give the consumer a {@code group.id}: by default it then commits the observer's positions, which overwrites the
+         * offsets of that group. The observer logs a warning if the consumer has one.
          *
          * @param records a consumer for the cluster. It must not be used concurrently, and the caller closes it
          * @return this builder
