@@ -86,7 +86,11 @@ public final class CutoverObserver {
     }
 
     /**
-     * Reads the cluster once. Blocks for the interval between the two end offset samples, plus up to a few call timeouts.
+     * Reads the cluster once. Blocks for at least the interval between the two end offset samples.
+     *
+     * <p>There is no limit on the total time, because the {@linkplain Builder#callTimeout call timeout} applies to each call and to each
+     * read of records. Up to 100 partitions share a read. A partition takes part in up to seven reads, and in up to two more for each
+     * distinct offset that groups have committed in it. Many partitions or groups can therefore take many timeouts if brokers are slow.
      *
      * @return the snapshot
      * @throws io.quorate.observe.ClusterObservationException if no broker responds

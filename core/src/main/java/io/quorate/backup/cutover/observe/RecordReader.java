@@ -85,7 +85,11 @@ final class RecordReader {
         return Observed.of(found, runs.gaps());
     }
 
-    /** About {@code size} records in all, from the start, middle and end of each log, and around each commit. */
+    /**
+     * Reads runs of records at the start, middle and end of each log, and around each commit. The runs share {@code size} equally, but a
+     * run may always take {@link #SHORTEST_RUN} records, so many partitions or commits raise the total above {@code size}. A run stops at
+     * the end of its log. Logs without a known last record are left out.
+     */
     Observed<Map<RecordPosition, List<RecordStamp>>> readSamples(
             List<RecordPosition> commits, Map<TopicPartition, SeenLog> logs, int size) {
         Map<TopicPartition, SeenLog> readable = new HashMap<>(logs);
