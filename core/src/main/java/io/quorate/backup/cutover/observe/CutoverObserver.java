@@ -145,7 +145,7 @@ public final class CutoverObserver {
         try {
             return Optional.ofNullable(consumer.groupMetadata())
                     .map(group -> "The consumer of the cutover observer has group.id=" + group.groupId()
-                            + ". Unless it has enable.auto.commit=false, it commits the positions of the sampled records,"
+                            + ". Unless it has enable.auto.commit=false, it can commit the positions of the sampled records,"
                             + " so that this group skips or repeats records. Create the consumer without group.id and"
                             + " enable.auto.commit. If an application uses the group, check its committed offsets.");
         } catch (InvalidGroupIdException | UnsupportedOperationException withoutGroup) {
@@ -217,7 +217,7 @@ public final class CutoverObserver {
          * Use the same {@code isolation.level} as MirrorMaker, and a low {@code max.partition.fetch.bytes}.
          * Without a consumer, no timestamps are read, and the {@link CutoverCheck} rules that need them are reported as unknown.
          *
-         * <p>Do not give the consumer a {@code group.id}: by default it then commits the observer's positions, which overwrites the
+         * <p>Do not give the consumer a {@code group.id}: auto-commit can then store the observer's positions, which overwrites the
          * offsets of that group. The observer logs a warning if the consumer has one.
          *
          * @param records a consumer for the cluster. It must not be used concurrently, and the caller closes it
