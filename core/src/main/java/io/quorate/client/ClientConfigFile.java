@@ -7,6 +7,7 @@ import io.quorate.internal.settings.SettingsFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -31,7 +32,8 @@ import java.util.Map;
  * }</pre>
  *
  * <p>A placeholder such as {@code ${ACKS:all}} is resolved from the files and environment variables, or else from its default value. If a
- * placeholder cannot be resolved, {@link ClientAudit} reports the setting's value as unknown.
+ * placeholder cannot be resolved, {@link ClientAudit} reports the setting's value as unknown. The same holds for Maven's
+ * <code>&#64;name&#64;</code>. If such a value names a Spring profile, a warning says that the profile's settings were not audited.
  *
  * <p>A file that is not for Spring Boot, Quarkus or Connect may put Kafka's keys under custom prefixes, as in {@code myapp.acks}. The
  * {@code read} methods treat each prefix as one client, if the file also sets {@code bootstrap.servers} under that prefix.
@@ -99,9 +101,13 @@ public final class ClientConfigFile {
      * @throws IllegalArgumentException if a file has an unsupported format, or no file contains client settings
      */
     public static ClientConfigFile read(Path file, List<String> profiles, Map<String, String> variables) {
-        List<String> active = profiles.isEmpty() ? SpringVariables.profiles(variables) : profiles;
+        Map<String, String> environment = new LinkedHashMap<>(variables);
+        if (!profiles.isEmpty()) {
+            // This spelling wins over SPRING_PROFILES_ACTIVE, as an argument on the command line does.
+            environment.put("spring.profiles.active", String.join(",", profiles));
+        }
         try {
-            return fromSettings(file, ApplicationSettings.read(file, active), variables);
+            return fromSettings(file, ApplicationSettings.read(file, environment), environment);
         } catch (IOException e) {
             throw notRead(file, e);
         }

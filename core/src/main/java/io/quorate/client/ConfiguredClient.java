@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
+import io.quorate.internal.settings.BuildTokens;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -96,10 +97,8 @@ public final class ConfiguredClient {
     Map<String, Object> configToAudit() {
         Map<String, Object> all = new TreeMap<>(config);
         all.keySet().removeAll(keysOfOtherRoles);
-        // Ansible, Helm and others replace {{...}} before the application reads the file.
-        all.replaceAll((key, value) -> value instanceof String text && text.contains("{{") && text.contains("}}")
-                ? new Placeholder(text)
-                : value);
+        all.replaceAll((key, value) ->
+                value instanceof String text && BuildTokens.occurIn(text) ? new Placeholder(text) : value);
         setElsewhere.stream()
                 .filter(key -> KnownKeys.isKnown(role, key))
                 .forEach(key -> all.putIfAbsent(key, Placeholder.setElsewhere()));

@@ -5,6 +5,7 @@ import io.quorate.internal.settings.ApplicationSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The clients that a file configures, for {@link ClientConfigFile}. There is one implementation for each kind of file. */
 interface FileClients {
@@ -47,7 +48,10 @@ interface FileClients {
             if (!nested.isEmpty()) {
                 return nested;
             }
-            OtherFiles.refuseUnknown(names, settings.inactiveProfiles());
+            OtherFiles.refuseUnknown(
+                    names,
+                    Stream.concat(settings.inactiveProfiles().stream(), settings.unresolvedProfiles().stream())
+                            .toList());
         }
         return new PlainClients(written);
     }

@@ -4,8 +4,10 @@ package io.quorate.client;
 import io.quorate.client.SpringNames.Field;
 import io.quorate.internal.settings.ApplicationSettings;
 import io.quorate.internal.settings.ApplicationSettings.Filled;
+import io.quorate.internal.settings.BuildTokens;
 import io.quorate.internal.settings.WrittenSetting;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * The clients of a Spring Boot application, with the settings that Boot and spring-kafka give them. In rising order of precedence, these
@@ -36,10 +39,12 @@ final class SpringClients implements FileClients {
             "streams.", ClientRole.STREAMS);
 
     private final ApplicationSettings settings;
+    private final List<AuditFinding> startFailures;
     private final Map<ClientRole, ConfiguredClient> clients = new EnumMap<>(ClientRole.class);
 
     SpringClients(ApplicationSettings settings) {
         this.settings = settings;
+        this.startFailures = SpringStartFailures.of(settings);
         for (ClientRole role : ClientRole.values()) {
             clients.put(role, client(role));
         }
@@ -67,6 +72,7 @@ final class SpringClients implements FileClients {
     private ConfiguredClient client(ClientRole role) {
         String own = SpringNames.PREFIX + role.lowerCase() + ".";
         List<AuditFinding> findings = new ArrayList<>(SpringRemarks.of(settings, role));
+        findings.addAll(startFailures);
         Map<String, Object> config = new TreeMap<>();
         addFields(SpringNames.PREFIX, SpringNames.COMMON, config, findings);
         addMap(SpringNames.PREFIX, config);
@@ -97,7 +103,9 @@ final class SpringClients implements FileClients {
             Filled filled = settings.fill(setting.value());
             if (filled.hasUnresolved()) {
                 config.put(field.key(), new Placeholder(filled.text()));
-            } else if (field.value() == SpringValue.TEXT || !filled.text().isEmpty()) {
+            } else if (BuildTokens.occurIn(filled.text())) {
+                config.put(field.key(), filled.text());
+            } else if (!field.value().leavesUnset(filled.text())) {
                 config.put(field.key(), convertOrAddFinding(setting, field, filled.text(), findings));
             }
         }));
@@ -106,15 +114,15 @@ final class SpringClients implements FileClients {
     private static String convertOrAddFinding(
             WrittenSetting setting, Field field, String text, List<AuditFinding> findings) {
         try {
-            return field.value().convert(field.value() == SpringValue.TEXT ? text : text.strip());
+            return field.value().convert(setting, text);
         } catch (IllegalArgumentException e) {
-            findings.add(new AuditFinding(
-                    "F02",
-                    Severity.ERROR,
+            findings.add(SpringStartFailures.error(
                     setting.name(),
                     Secrets.shown(field.key(), text),
-                    "the application fails to start: " + e.getMessage(),
-                    field.value() == SpringValue.FILE ? "Use file:" + text : "Correct the value"));
+                    String.valueOf(e.getMessage()),
+                    field.value() == SpringValue.FILE
+                            ? "Use file:" + text
+                            : field.value().fix(text)));
             return text;
         }
     }
@@ -137,11 +145,16 @@ final class SpringClients implements FileClients {
         Optional<List<String>> servers = role == ClientRole.ADMIN ? Optional.empty() : settings.list(own + SERVERS);
         List<String> addresses =
                 servers.or(() -> settings.list(SpringNames.PREFIX + SERVERS)).orElse(List.of("localhost:9092"));
-        config.put("bootstrap.servers", filled(String.join(",", addresses)));
+        Object filled = filled(String.join(",", addresses));
+        config.put("bootstrap.servers", filled instanceof String text ? withoutSpacesAroundItems(text) : filled);
         settings.get(own + "security.protocol")
                 .or(() -> settings.get(SpringNames.PREFIX + "security.protocol"))
                 .filter(protocol -> !protocol.value().isEmpty())
                 .ifPresent(protocol -> config.put("security.protocol", filled(protocol)));
+    }
+
+    private static String withoutSpacesAroundItems(String list) {
+        return Arrays.stream(list.split(",", -1)).map(String::strip).collect(Collectors.joining(","));
     }
 
     /**
@@ -164,7 +177,8 @@ final class SpringClients implements FileClients {
                 settings.get(own + "transaction-id-prefix")
                         .ifPresent(prefix -> config.put(ProducerRules.TRANSACTIONAL_ID, filled(prefix)));
             case STREAMS ->
-                settings.get("spring.application.name")
+                Optional.ofNullable(settings.variables().get("SPRING_APPLICATION_NAME"))
+                        .or(() -> settings.get("spring.application.name").map(WrittenSetting::value))
                         .ifPresent(name -> config.putIfAbsent("application.id", filled(name)));
             case ADMIN -> {}
         }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -60,10 +61,10 @@ final class SpringNames {
                     batch-size=batch.size SIZE
                     buffer-memory=buffer.memory SIZE
                     compression-type=compression.type
-                    key-serializer=key.serializer
+                    key-serializer=key.serializer CLASS
                     retries=retries NUMBER
                     transaction-id-prefix=transactional.id
-                    value-serializer=value.serializer
+                    value-serializer=value.serializer CLASS
                     """),
             ClientRole.CONSUMER, with(COMMON, """
                     auto-commit-interval=auto.commit.interval.ms TIME
@@ -74,10 +75,10 @@ final class SpringNames {
                     group-id=group.id
                     heartbeat-interval=heartbeat.interval.ms TIME
                     isolation-level=isolation.level ISOLATION
-                    key-deserializer=key.deserializer
+                    key-deserializer=key.deserializer CLASS
                     max-poll-interval=max.poll.interval.ms TIME
                     max-poll-records=max.poll.records NUMBER
-                    value-deserializer=value.deserializer
+                    value-deserializer=value.deserializer CLASS
                     """),
             ClientRole.ADMIN, COMMON,
             ClientRole.STREAMS, with(COMMON, """
@@ -90,6 +91,10 @@ final class SpringNames {
     private static final Set<String> KNOWN =
             documentedNames().stream().map(SpringNames::plain).collect(Collectors.toUnmodifiableSet());
 
+    private static final Pattern SECTION = Pattern.compile(
+            "((producer|consumer|admin|streams)\\.)?(properties|ssl|security)|producer|consumer|admin|streams(\\.cleanup)?"
+                    + "|listener|template|jaas(\\.options)?|retry(\\.topic(\\.backoff)?)?");
+
     private SpringNames() {}
 
     static Map<String, Field> fields(ClientRole role) {
@@ -100,7 +105,12 @@ final class SpringNames {
     static boolean isKnown(String plain) {
         return KNOWN.contains(plain)
                 || plain.matches("((producer|consumer|admin|streams)\\.)?"
-                        + "properties\\..+|jaas\\.options\\..+|(.+\\.)?bootstrapservers\\.\\[[0-9]+]");
+                        + "properties\\..+|jaas\\.options\\..+|(.+\\.)?bootstrapservers\\.\\[[0-9]*]");
+    }
+
+    /** Whether the name, in the same form as for {@link #isKnown}, holds other properties instead of a value. */
+    static boolean isSection(String plain) {
+        return SECTION.matcher(plain).matches();
     }
 
     /** Returns the names of all properties except maps, as Boot's documentation spells them, without {@link #PREFIX}. */

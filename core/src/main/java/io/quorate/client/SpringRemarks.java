@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Finds the {@code spring.kafka} properties that never reach a client (F01), and the parts of a Spring Boot configuration that the audit
@@ -17,6 +18,13 @@ import java.util.Optional;
 final class SpringRemarks {
     private static final List<String> NOT_READ =
             List.of("spring.config.import", "spring.config.activate.on-cloud-platform", "spring.kafka.ssl.bundle");
+    private static final List<String> VARIABLES_NOT_READ = List.of(
+            "SPRING_APPLICATION_JSON",
+            "SPRING_CONFIG_IMPORT",
+            "SPRING_CONFIG_LOCATION",
+            "SPRING_CONFIG_ADDITIONALLOCATION",
+            "SPRING_CONFIG_ADDITIONAL_LOCATION",
+            "SPRING_CONFIG_NAME");
     private static final String OF_ADDRESSES = "(.+\\.)?properties\\.(bootstrap\\.servers|\\[bootstrap\\.servers])";
 
     private final ApplicationSettings settings;
@@ -50,7 +58,7 @@ final class SpringRemarks {
     }
 
     private void checkProperty(String rest, WrittenSetting setting) {
-        if (!SpringNames.isKnown(rest)) {
+        if (!SpringNames.isKnown(rest) && !SpringNames.isSection(rest)) {
             reportUnknownProperty(setting);
         } else if (rest.matches(OF_ADDRESSES)) {
             reportWithoutEffect(
@@ -101,9 +109,30 @@ final class SpringRemarks {
         findings.add(new AuditFinding("F01", Severity.WARNING, setting.name(), "", "it has no effect: " + reason, fix));
     }
 
-    private void reportUnauditedParts() {
+    /** Returns the sources of settings that Spring Boot reads and the audit does not. A variable's value may be secret, and is left out. */
+    static List<String> unreadSources(ApplicationSettings settings) {
+        List<String> sources = new ArrayList<>();
         for (String name : NOT_READ) {
-            settings.list(name).ifPresent(values -> reportUnauditedSetting(name + "=" + String.join(",", values)));
+            settings.list(name).ifPresent(values -> sources.add(name + "=" + String.join(",", values)));
+        }
+        new TreeMap<>(settings.variables()).forEach((name, value) -> {
+            if (VARIABLES_NOT_READ.contains(name) || value.contains("-Dspring.") || value.contains("--spring.")) {
+                sources.add(name);
+            }
+        });
+        return sources;
+    }
+
+    private void reportUnauditedParts() {
+        unreadSources(settings).forEach(this::reportUnauditedSetting);
+        for (String profile : settings.unresolvedProfiles()) {
+            findings.add(new AuditFinding(
+                    "F03",
+                    Severity.WARNING,
+                    "",
+                    "profile " + profile,
+                    "its name is known only when the application is built or started, so its settings were not audited",
+                    "Audit the file with the profiles and variables that the application runs with"));
         }
         if (!settings.inactiveProfiles().isEmpty()) {
             String profiles = String.join(", ", settings.inactiveProfiles());

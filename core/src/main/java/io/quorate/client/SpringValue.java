@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
+import io.quorate.internal.settings.WrittenSetting;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** How Spring Boot converts the text of a setting before a client gets it. */
+/** How Spring Boot converts the text of a setting before a client, or Spring itself, gets it. */
 enum SpringValue {
     TEXT {
         @Override
@@ -18,11 +20,20 @@ enum SpringValue {
             return text;
         }
     },
+    CLASS {
+        @Override
+        String convert(String text) {
+            return text.strip();
+        }
+    },
+    /** A leading zero does not make it octal (NumberUtils). */
     NUMBER {
         @Override
         String convert(String text) {
+            String digits = withoutSpaces(text);
             try {
-                return Integer.decode(text).toString();
+                return String.valueOf(
+                        digits.matches("-?(0[xX]|#).*") ? Integer.decode(digits) : Integer.valueOf(digits));
             } catch (NumberFormatException e) {
                 throw new IllegalArgumentException("it is not an integer", e);
             }
@@ -31,21 +42,21 @@ enum SpringValue {
     FLAG {
         @Override
         String convert(String text) {
-            String word = text.toLowerCase(Locale.ROOT);
+            String word = text.strip().toLowerCase(Locale.ROOT);
             if (!TRUE.contains(word) && !FALSE.contains(word)) {
                 throw new IllegalArgumentException("it is neither true nor false");
             }
             return String.valueOf(TRUE.contains(word));
         }
     },
-    /** {@code 64KB}; a number alone is of bytes (DataSize). */
+    /** {@code 64KB}; a number alone is of bytes, and spaces are ignored (DataSize). */
     SIZE {
         @Override
         String convert(String text) {
-            return amount(text, SIZES, "B", "it is not a size such as 64KB");
+            return amount(withoutSpaces(text), SIZES, "B", "it is not a size such as 64KB");
         }
     },
-    /** {@code 30s} or {@code PT30S}; a number alone is of milliseconds (DurationStyle). */
+    /** {@code 30s} or {@code PT30S}; a number alone is of milliseconds, and no space is allowed (DurationStyle). */
     TIME {
         @Override
         String convert(String text) {
@@ -62,23 +73,40 @@ enum SpringValue {
     ISOLATION {
         @Override
         String convert(String text) {
-            String level = text.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "");
-            return switch (level) {
+            return switch (enumName(text)) {
                 case "readcommitted" -> "read_committed";
                 case "readuncommitted" -> "read_uncommitted";
                 default -> throw new IllegalArgumentException("it is neither read-committed nor read-uncommitted");
             };
         }
     },
+    ACK_MODE {
+        @Override
+        String convert(String text) {
+            return oneOf(text, "record", "batch", "time", "count", "count_time", "manual", "manual_immediate");
+        }
+    },
+    LISTENER_TYPE {
+        @Override
+        String convert(String text) {
+            return oneOf(text, "single", "batch");
+        }
+    },
+    CONTROL_FLAG {
+        @Override
+        String convert(String text) {
+            return oneOf(text, "required", "requisite", "sufficient", "optional");
+        }
+    },
     /** A resource of Spring, of which the client gets the path. */
     FILE {
         @Override
         String convert(String text) {
-            if (text.startsWith("/")) {
+            if (text.strip().startsWith("/")) {
                 throw new IllegalArgumentException(
                         "without the 'file:' prefix, the path is resolved on the class path");
             }
-            return text.replaceFirst("^file:(//(?=/))?", "");
+            return text.strip().replaceFirst("^file:(//(?=/))?", "");
         }
     };
 
@@ -106,6 +134,44 @@ enum SpringValue {
      * @throws IllegalArgumentException says why Spring refuses it
      */
     abstract String convert(String text);
+
+    /** Converts the value of a setting, given its text with the placeholders filled in. */
+    String convert(WrittenSetting setting, String text) {
+        boolean isTruncated = this == NUMBER && setting.isYamlFloat();
+        return convert(isTruncated ? String.valueOf((long) Double.parseDouble(text)) : text);
+    }
+
+    /** Whether Spring converts the text to null, so that the property keeps its default. */
+    boolean leavesUnset(String text) {
+        return switch (this) {
+            case TEXT -> false;
+            case CLASS, NUMBER, FLAG, FILE -> text.isBlank();
+            default -> text.isEmpty();
+        };
+    }
+
+    /** Returns the remedy for a text that was refused. It names a space at the end, which an editor does not show. */
+    String fix(String text) {
+        return this == TIME && !text.equals(withoutSpaces(text))
+                ? "Write it without spaces, also at the end of the line"
+                : "Correct the value";
+    }
+
+    private static String withoutSpaces(String text) {
+        return text.replaceAll("\\p{javaWhitespace}", "");
+    }
+
+    /** Spring Boot compares the names of enum constants by their letters and digits alone. */
+    private static String enumName(String text) {
+        return text.toLowerCase(Locale.ROOT).replaceAll("[^\\p{javaLetterOrDigit}]", "");
+    }
+
+    private static String oneOf(String text, String... constants) {
+        return Arrays.stream(constants)
+                .filter(constant -> enumName(constant).equals(enumName(text)))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("it is none of " + String.join(", ", constants)));
+    }
 
     private static String amount(String text, Map<String, BigDecimal> units, String usual, String problem) {
         Matcher amount = AMOUNT.matcher(text);

@@ -4,7 +4,6 @@ package io.quorate.client;
 import io.quorate.internal.settings.ApplicationSettings;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -17,7 +16,6 @@ import java.util.regex.Pattern;
  */
 final class SpringVariables {
     private static final String PREFIX = "SPRING_KAFKA_";
-    private static final String PROFILES = "SPRING_PROFILES_ACTIVE";
     private static final Pattern ITEM = Pattern.compile("(.+)_([0-9]+)");
     private static final Map<String, String> NAMES = new HashMap<>();
 
@@ -31,11 +29,6 @@ final class SpringVariables {
 
     private SpringVariables() {}
 
-    static List<String> profiles(Map<String, String> variables) {
-        String named = variables.getOrDefault(PROFILES, "");
-        return named.isBlank() ? List.of() : List.of(named.strip().split("\\s*,\\s*"));
-    }
-
     /** Returns the settings, overridden by the variables. Variables among the settings, as in an {@code .env} file, are translated too. */
     static ApplicationSettings withVariables(ApplicationSettings settings, Map<String, String> variables) {
         Map<String, String> all = new LinkedHashMap<>(variables);
@@ -48,6 +41,8 @@ final class SpringVariables {
         all.forEach((name, value) -> {
             if (name.startsWith(PREFIX)) {
                 translated.put(SpringNames.PREFIX + propertyName(name.substring(PREFIX.length())), value);
+            } else if (name.startsWith(SpringNames.PREFIX)) {
+                translated.put(name, value);
             }
         });
         return all.isEmpty() ? settings : settings.with(all, translated);

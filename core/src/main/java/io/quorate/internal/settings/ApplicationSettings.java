@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,48 +21,53 @@ public final class ApplicationSettings {
     private final List<Document> documents;
 
     private final Map<String, String> variables;
-    private final Set<String> profiles;
-    private final List<String> inactiveProfiles;
+    private final Loading loading;
 
-    private ApplicationSettings(
-            List<Document> documents,
-            Map<String, String> variables,
-            Set<String> profiles,
-            List<String> inactiveProfiles) {
+    /** What was found while the files were loaded. The accessors of {@link ApplicationSettings} describe the components. */
+    private record Loading(
+            Profiles profiles, List<String> inactiveProfiles, List<LoadFailure> failures, boolean hasAllFiles) {}
+
+    private ApplicationSettings(List<Document> documents, Map<String, String> variables, Loading loading) {
         this.documents = List.copyOf(documents);
         this.variables = Map.copyOf(variables);
-        this.profiles = Set.copyOf(profiles);
-        this.inactiveProfiles = List.copyOf(inactiveProfiles);
+        this.loading = loading;
         // Placeholders are resolved on demand. Resolve them all once here, to reject a file that exceeds the limits.
-        Placeholders all = new Placeholders(this::value);
+        Placeholders all = new Placeholders(variables, documents);
         documents.forEach(document -> document.asWritten().values().forEach(all::fill));
     }
 
-    static ApplicationSettings of(List<Document> weakestFirst, List<String> givenProfiles) {
-        Profiles profiles = Profiles.of(weakestFirst, givenProfiles);
+    static ApplicationSettings of(
+            List<Document> weakestFirst, Profiles profiles, List<LoadFailure> failures, boolean hasAllFiles) {
         List<Document> activeStrongestFirst = new ArrayList<>();
         List<String> inactiveProfiles = new ArrayList<>();
         for (Document document : weakestFirst) {
-            if (document.isActiveFor(profiles.asSet())) {
+            if (profiles.activate(document)) {
                 activeStrongestFirst.add(0, document);
             } else {
                 inactiveProfiles.addAll(document.profiles());
             }
         }
-        return new ApplicationSettings(activeStrongestFirst, Map.of(), profiles.asSet(), inactiveProfiles);
+        return new ApplicationSettings(
+                activeStrongestFirst,
+                Map.of(),
+                new Loading(profiles, List.copyOf(inactiveProfiles), List.copyOf(failures), hasAllFiles));
+    }
+
+    static ApplicationSettings ofOneFile(String file, List<Document> documents, Map<String, String> variables) {
+        return of(documents, new Profiles(documents, variables), LoadFailure.ofCommonFile(file, documents), false);
     }
 
     /**
      * Reads a file together with its siblings, such as {@code application-prod.yml} if that profile is active.
      *
      * @param file the file
-     * @param profiles the active profiles; if empty, those that the files activate
+     * @param variables the environment, which may select profiles, and resolves placeholders in their names
      * @return the settings
      * @throws IOException if a file cannot be read
      * @throws IllegalArgumentException if a file is malformed
      */
-    public static ApplicationSettings read(Path file, List<String> profiles) throws IOException {
-        return ApplicationFiles.read(file, profiles);
+    public static ApplicationSettings read(Path file, Map<String, String> variables) throws IOException {
+        return ApplicationFiles.read(file, variables);
     }
 
     /**
@@ -75,7 +79,7 @@ public final class ApplicationSettings {
      * @throws IllegalArgumentException if it is not in its format
      */
     public static ApplicationSettings read(Path file) throws IOException {
-        return ApplicationFiles.readAlone(file, List.of());
+        return ApplicationFiles.readAlone(file, Map.of());
     }
 
     /**
@@ -105,7 +109,7 @@ public final class ApplicationSettings {
      * @throws IllegalArgumentException if the text is not in this format
      */
     public static ApplicationSettings parse(String text, SettingsFormat format) {
-        return of(format.documents(text), List.of());
+        return ofOneFile("the file", format.documents(text), Map.of());
     }
 
     /**
@@ -118,17 +122,39 @@ public final class ApplicationSettings {
     public ApplicationSettings with(Map<String, String> environment, Map<String, String> settings) {
         List<Document> all = new ArrayList<>(documents);
         all.add(0, new Document(settings));
-        return new ApplicationSettings(all, environment, profiles, inactiveProfiles);
+        return new ApplicationSettings(all, environment, loading);
     }
 
     /** {@return the active profiles; {@code default} if there are no others} */
     public Set<String> profiles() {
-        return profiles;
+        return Set.copyOf(loading.profiles().inOrder());
     }
 
     /** {@return the profile expressions of the documents that are not active} */
     public List<String> inactiveProfiles() {
-        return inactiveProfiles;
+        return loading.inactiveProfiles();
+    }
+
+    /** {@return the values that select profiles but could not be resolved, so that the settings of those profiles are missing} */
+    public List<String> unresolvedProfiles() {
+        return loading.profiles().unresolved();
+    }
+
+    /** {@return the reasons for which Spring Boot would refuse the files} */
+    public List<LoadFailure> loadFailures() {
+        return loading.failures();
+    }
+
+    /** {@return whether no other profile, and no other file of the same directory, could add a setting} */
+    public boolean isComplete() {
+        return loading.hasAllFiles()
+                && inactiveProfiles().isEmpty()
+                && unresolvedProfiles().isEmpty();
+    }
+
+    /** {@return the environment variables, by name} */
+    public Map<String, String> variables() {
+        return variables;
     }
 
     /** {@return the setting with the highest precedence for each name, by the name's {@link SettingName#plain()} form} */
@@ -199,17 +225,7 @@ public final class ApplicationSettings {
      * @return the text; placeholders that nobody fills in stay in it
      */
     public Filled fill(String text) {
-        return new Placeholders(this::value).fill(text);
-    }
-
-    private Optional<String> value(String name) {
-        String variable = name.toUpperCase(Locale.ROOT).replace('.', '_');
-        for (String spelling : List.of(name, variable.replace("-", ""), variable.replace('-', '_'))) {
-            if (variables.containsKey(spelling)) {
-                return Optional.ofNullable(variables.get(spelling));
-            }
-        }
-        return get(name).map(WrittenSetting::value);
+        return new Placeholders(variables, documents).fill(text);
     }
 
     /**

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** One document of a settings file, such as the part between two {@code ---} lines of YAML. It may be active only for some profiles. */
 final class Document {
@@ -14,11 +16,18 @@ final class Document {
 
     private final Map<String, String> entries;
     private final Map<String, WrittenSetting> settings = new LinkedHashMap<>();
+    private final @Nullable String repeatedKey;
 
     Document(Map<String, String> entries) {
+        this(entries, Set.of(), null);
+    }
+
+    /** Creates a document of YAML, with the names whose values are floats, and the first key that a mapping repeats. */
+    Document(Map<String, String> entries, Set<String> floats, @Nullable String repeatedKey) {
         this.entries = entries;
+        this.repeatedKey = repeatedKey;
         entries.forEach((name, value) -> {
-            WrittenSetting setting = new WrittenSetting(name, SettingName.of(name), value);
+            WrittenSetting setting = new WrittenSetting(name, SettingName.of(name), value, floats.contains(name));
             // If a setting is written in two spellings, the one in lower case without underscores wins.
             settings.merge(
                     setting.parsed().plain(),
@@ -35,21 +44,30 @@ final class Document {
         return settings;
     }
 
+    Optional<String> repeatedKey() {
+        return Optional.ofNullable(repeatedKey);
+    }
+
     Optional<WrittenSetting> get(String name) {
         return Optional.ofNullable(settings.get(SettingName.of(name).plain()));
     }
 
     /** Returns a list, which is written either as one comma-separated value or as {@code name[0]}, {@code name[1]} and so on. */
     Optional<List<String>> list(String name) {
-        Optional<WrittenSetting> text = get(name);
+        return list(name, UnaryOperator.identity());
+    }
+
+    /** Returns a list whose placeholders are filled in before it is split, because one placeholder may stand for several items. */
+    Optional<List<String>> list(String name, UnaryOperator<String> fill) {
+        Optional<WrittenSetting> text = get(name).or(() -> get(name + "[]"));
         if (text.isPresent()) {
-            return Optional.of(split(text.get().value()));
+            return Optional.of(split(fill.apply(text.get().value())));
         }
         List<String> items = new ArrayList<>();
         for (Optional<WrittenSetting> item = get(name + "[0]");
                 item.isPresent();
                 item = get(name + "[" + items.size() + "]")) {
-            items.add(item.get().value());
+            items.add(fill.apply(item.get().value()));
         }
         return items.isEmpty() ? Optional.empty() : Optional.of(items);
     }
@@ -66,10 +84,10 @@ final class Document {
 
     /** Returns the profile expressions that activate this document; empty if it is always active. */
     List<String> profiles() {
-        return list(ON_PROFILE).orElse(List.of());
+        return profiles(UnaryOperator.identity());
     }
 
-    boolean isActiveFor(Set<String> active) {
-        return profiles().isEmpty() || profiles().stream().anyMatch(one -> ProfileExpression.matches(one, active));
+    List<String> profiles(UnaryOperator<String> fill) {
+        return list(ON_PROFILE, fill).orElse(List.of());
     }
 }

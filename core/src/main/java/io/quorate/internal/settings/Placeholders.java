@@ -2,10 +2,13 @@
 package io.quorate.internal.settings;
 
 import io.quorate.internal.settings.ApplicationSettings.Filled;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 
-/** Fills in {@code ${name:default}} for {@link ApplicationSettings}. Names, defaults and values may have placeholders themselves. */
+/** Fills in {@code ${name:default}} from variables and documents. Names, defaults and values may have placeholders themselves. */
 final class Placeholders {
     /** Names are not looked up beyond this depth, so that a placeholder that refers to itself stays unresolved. */
     private static final int DEEPEST_LOOKUP = 20;
@@ -14,14 +17,16 @@ final class Placeholders {
     private static final int MOST_CHARACTERS = 16_000_000;
     private static final int MOST_LOOKUPS = 200_000;
 
-    private final Function<String, Optional<String>> values;
+    private final Map<String, String> variables;
+    private final List<Document> strongestFirst;
     private boolean hasUnresolved;
     private long characters;
     private int lookups;
 
     /** The limits hold for all texts that one instance fills in. */
-    Placeholders(Function<String, Optional<String>> values) {
-        this.values = values;
+    Placeholders(Map<String, String> variables, List<Document> strongestFirst) {
+        this.variables = variables;
+        this.strongestFirst = strongestFirst;
     }
 
     Filled fill(String text) {
@@ -75,7 +80,7 @@ final class Placeholders {
         int colon = inside.indexOf(':');
         String name = fill(colon < 0 ? inside : inside.substring(0, colon), depth + 1);
         lookups++;
-        Optional<String> value = depth > DEEPEST_LOOKUP ? Optional.empty() : values.apply(name);
+        Optional<String> value = depth > DEEPEST_LOOKUP ? Optional.empty() : lookUp(name);
         if (value.isPresent()) {
             return fill(value.get(), depth + 1);
         }
@@ -84,5 +89,20 @@ final class Placeholders {
         }
         hasUnresolved = true;
         return "${" + name + "}";
+    }
+
+    private Optional<String> lookUp(String name) {
+        String variable = name.toUpperCase(Locale.ROOT).replace('.', '_');
+        for (String spelling : List.of(name, variable.replace("-", ""), variable.replace('-', '_'))) {
+            if (variables.containsKey(spelling)) {
+                return Optional.ofNullable(variables.get(spelling));
+            }
+        }
+        String plain = SettingName.of(name).plain();
+        return strongestFirst.stream()
+                .map(document -> document.settings().get(plain))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .map(WrittenSetting::value);
     }
 }

@@ -7,30 +7,47 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Splits a properties file into documents at the lines {@code #---} and {@code !---}, and parses each of them. */
+/**
+ * Splits a properties file into documents at the lines {@code #---} and {@code !---}, and parses each of them. As in Spring Boot's
+ * {@code OriginTrackedPropertiesLoader}, such a line separates nothing if it directly follows a comment with the same marker, or if another
+ * comment comes before the next setting.
+ */
 final class PropertiesDocuments {
+    private static final Pattern SEPARATOR = Pattern.compile("[#!]---\\s*");
     private static final Pattern CODE_OR_MARKUP = Pattern.compile("[(){};,]|^<");
 
     private PropertiesDocuments() {}
 
     static List<Map<String, String>> read(String text) {
-        List<Map<String, String>> documents = new ArrayList<>();
-        StringBuilder document = new StringBuilder();
-        String before = "";
-        for (String line : text.split("\\R", -1)) {
-            boolean looksLikeSeparator = line.matches("[#!]---\\s*");
-            // The line is no separator after a comment with the same marker, where it is one more comment, or after a
-            // backslash, where it continues a value.
-            if (looksLikeSeparator && !before.startsWith(line.substring(0, 1)) && !before.endsWith("\\")) {
-                documents.add(entries(document.toString()));
-                document.setLength(0);
-            } else {
-                document.append(line).append('\n');
+        List<StringBuilder> documents = new ArrayList<>(List.of(new StringBuilder()));
+        boolean isAfterSeparator = false;
+        boolean continuesValue = false;
+        String markerBefore = "";
+        for (String line : text.lines().toList()) {
+            String content = line.stripLeading();
+            if (!continuesValue && (content.startsWith("#") || content.startsWith("!"))) {
+                String marker = content.substring(0, 1);
+                isAfterSeparator = SEPARATOR.matcher(line).matches() && !marker.equals(markerBefore);
+                markerBefore = isAfterSeparator ? markerBefore : marker;
+                continue;
             }
-            before = line;
+            if (isAfterSeparator && !content.isEmpty()) {
+                documents.add(new StringBuilder());
+                isAfterSeparator = false;
+            }
+            documents.get(documents.size() - 1).append(line).append('\n');
+            continuesValue = endsWithUnescapedBackslash(line);
+            markerBefore = "";
         }
-        documents.add(entries(document.toString()));
-        return documents;
+        return documents.stream().map(document -> entries(document.toString())).toList();
+    }
+
+    private static boolean endsWithUnescapedBackslash(String line) {
+        int start = line.length();
+        while (start > 0 && line.charAt(start - 1) == '\\') {
+            start--;
+        }
+        return (line.length() - start) % 2 == 1;
     }
 
     private static Map<String, String> entries(String text) {

@@ -76,16 +76,16 @@ public enum SettingsFormat {
 
     List<Document> documents(String text) {
         requireWithinLimits(text);
-        List<Map<String, String>> found =
-                switch (this) {
-                    case PROPERTIES -> PropertiesDocuments.read(text);
-                    case YAML -> yaml(text);
-                    case JSON -> List.of(json(text));
-                    case VARIABLES -> List.of(VariableLines.read(text));
-                };
-        if (found.size() > SettingsLimits.DOCUMENTS) {
-            throw new IllegalArgumentException("it has more than " + SettingsLimits.DOCUMENTS + " documents");
-        }
+        return switch (this) {
+            case PROPERTIES -> withinLimits(PropertiesDocuments.read(text));
+            case YAML -> yaml(text);
+            case JSON -> withinLimits(List.of(json(text)));
+            case VARIABLES -> withinLimits(List.of(VariableLines.read(text)));
+        };
+    }
+
+    private static List<Document> withinLimits(List<Map<String, String>> found) {
+        SettingsLimits.requireDocumentsWithinLimit(found.size());
         SettingsLimits limits = new SettingsLimits();
         found.forEach(document -> document.keySet().forEach(limits::count));
         return found.stream().map(Document::new).toList();
@@ -97,7 +97,7 @@ public enum SettingsFormat {
         });
     }
 
-    private static List<Map<String, String>> yaml(String text) {
+    private static List<Document> yaml(String text) {
         OptionalJar.SNAKEYAML_ENGINE.require("it is YAML");
         return YamlSettings.read(text);
     }

@@ -33,4 +33,10 @@ final class SettingsLimits {
                     + " characters or " + LEVELS_OF_NAMES + " levels in total");
         }
     }
+
+    static void requireDocumentsWithinLimit(int count) {
+        if (count > DOCUMENTS) {
+            throw new IllegalArgumentException("it has more than " + DOCUMENTS + " documents");
+        }
+    }
 }

@@ -9,8 +9,9 @@ import java.util.Locale;
  * @param name the full name in its original spelling
  * @param parsed the name, split into its elements
  * @param value the value, with unresolved placeholders
+ * @param isYamlFloat whether YAML reads the value as a floating-point number, which Spring Boot truncates where it needs an integer
  */
-public record WrittenSetting(String name, SettingName parsed, String value) {
+public record WrittenSetting(String name, SettingName parsed, String value, boolean isYamlFloat) {
     boolean hasCanonicalSpelling() {
         return name.equals(name.toLowerCase(Locale.ROOT)) && name.indexOf('_') < 0;
     }

@@ -23,11 +23,13 @@ final class YamlScalar {
     private static final Pattern FLOAT = Pattern.compile(
             "[-+]?[0-9][0-9_]*\\.[0-9_]*([eE][-+]?[0-9]+)?|[-+]?[0-9][0-9_]*[eE][-+]?[0-9]+|\\.[0-9][0-9_]*([eE][-+]?[0-9]+)?");
 
+    /** SnakeYAML does not read a longer scalar as a number. */
+    private static final int LONGEST_NUMBER = 1_024;
+
     private YamlScalar() {}
 
     static String text(String plain) {
-        // SnakeYAML does not read a scalar of this length as a number.
-        if (plain.length() > 1_024) {
+        if (plain.length() > LONGEST_NUMBER) {
             return plain;
         }
         String word = hasKeywordCase(plain) ? plain.toLowerCase(Locale.ROOT) : plain;
@@ -54,6 +56,10 @@ final class YamlScalar {
             return parseBase60(digits);
         }
         return FLOAT.matcher(plain).matches() ? String.valueOf(Double.parseDouble(digits)) : plain;
+    }
+
+    static boolean isFloat(String plain) {
+        return plain.length() <= LONGEST_NUMBER && FLOAT.matcher(plain).matches();
     }
 
     /** Whether the text is in lower case, capitalized or in upper case. {@code On} and {@code ON} are keywords, but {@code oN} is not. */

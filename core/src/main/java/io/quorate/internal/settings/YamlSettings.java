@@ -6,45 +6,77 @@ import io.quorate.internal.yaml.YamlLimits;
 import io.quorate.internal.yaml.YamlLoader;
 import io.quorate.internal.yaml.YamlNode;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Flattens the documents that {@link YamlLoader} reads to names such as {@code a.b[0]}. */
 final class YamlSettings {
-    private final List<Map<String, String>> documents = new ArrayList<>();
+    private final Map<String, String> entries = new LinkedHashMap<>();
+    private final Set<String> floats = new HashSet<>();
+    private final SettingsLimits limits;
+    private @Nullable String repeatedKey;
 
-    private final SettingsLimits limits = new SettingsLimits();
+    private YamlSettings(SettingsLimits limits) {
+        this.limits = limits;
+    }
 
-    private YamlSettings() {}
-
-    static List<Map<String, String>> read(String text) {
-        YamlSettings reader = new YamlSettings();
+    static List<Document> read(String text) {
+        SettingsLimits limits = new SettingsLimits();
+        List<Document> documents = new ArrayList<>();
         try {
-            for (YamlNode document : YamlLoader.load(text, YamlLimits.CONFIGURATION)) {
-                reader.documents.add(new LinkedHashMap<>());
-                reader.add("", document, false);
+            List<YamlNode> roots = loadAllowingBuildTokens(text);
+            SettingsLimits.requireDocumentsWithinLimit(roots.size());
+            for (YamlNode root : roots) {
+                YamlSettings reader = new YamlSettings(limits);
+                reader.add("", root, false);
+                documents.add(new Document(reader.entries, reader.floats, reader.repeatedKey));
             }
         } catch (YamlException e) {
             throw new IllegalArgumentException("line " + e.line() + ": " + e.reason(), e);
         }
-        return reader.documents;
+        return documents;
+    }
+
+    /** Valid YAML is never rewritten, because what looks like a token may be part of a block of text there. */
+    private static List<YamlNode> loadAllowingBuildTokens(String text) {
+        try {
+            return YamlLoader.load(text, YamlLimits.CONFIGURATION);
+        } catch (YamlException e) {
+            String quoted = BuildTokens.quoteInYaml(text);
+            if (quoted.equals(text)) {
+                throw e;
+            }
+            return YamlLoader.load(quoted, YamlLimits.CONFIGURATION);
+        }
     }
 
     private void add(String name, YamlNode node, boolean merged) {
         if (node instanceof YamlNode.Mapping mapping) {
+            Set<String> children = new HashSet<>();
             for (YamlNode.Entry entry : mapping.entries()) {
-                add(child(name, entry.key()), entry.value(), merged || entry.merged());
+                String child = child(name, entry.key());
+                if (!children.add(child) && repeatedKey == null) {
+                    repeatedKey = child;
+                }
+                add(child, entry.value(), merged || entry.merged());
             }
         } else if (node instanceof YamlNode.Sequence sequence) {
             if (sequence.items().isEmpty()) {
-                put(name, "", merged);
+                put(name, "", false, merged);
             }
             for (int i = 0; i < sequence.items().size(); i++) {
                 add(name + "[" + i + "]", sequence.items().get(i), merged);
             }
         } else if (node instanceof YamlNode.Scalar scalar && !name.isEmpty()) {
-            put(name, scalar.plain() ? YamlScalar.text(scalar.text()) : scalar.text(), merged);
+            put(
+                    name,
+                    scalar.plain() ? YamlScalar.text(scalar.text()) : scalar.text(),
+                    scalar.plain() && YamlScalar.isFloat(scalar.text()),
+                    merged);
         }
     }
 
@@ -57,11 +89,19 @@ final class YamlSettings {
     }
 
     /**
-     * Adds a value to the current document. A value from a YAML merge key never replaces another, even if one name is written as
+     * Adds a value to the document. A value from a YAML merge key never replaces another, even if one name is written as
      * {@code a.b} and the other is nested.
      */
-    private void put(String name, String value, boolean merged) {
+    private void put(String name, String value, boolean isFloat, boolean merged) {
         limits.count(name);
-        documents.get(documents.size() - 1).merge(name, value, (first, second) -> merged ? first : second);
+        if (merged && entries.containsKey(name)) {
+            return;
+        }
+        entries.put(name, value);
+        if (isFloat) {
+            floats.add(name);
+        } else {
+            floats.remove(name);
+        }
     }
 }
