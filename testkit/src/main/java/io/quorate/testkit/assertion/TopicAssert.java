@@ -173,7 +173,8 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
 
     /**
      * Waits until the topic has at least this many records, and returns all of them, with keys and values as UTF-8 strings. Each
-     * call reads the topic from its beginning with {@code read_committed}, without joining a group.
+     * call reads the topic from its beginning with {@code read_committed}, without joining a group. Like any such consumer, it does not
+     * see the records of a partition that follow an open transaction.
      *
      * @param atLeast the minimum number, at least 1
      * @return all records of the topic, ordered by partition and offset

@@ -286,6 +286,9 @@ final class CheckRun implements Waiter {
         // A missing item may be waiting for its retry.
         await(settings.missingTimeout(), () -> subjects.stream()
                 .noneMatch(subject -> subject.ledger().hasMissing()));
+        for (Subject subject : subjects) {
+            awaitHeldBackItems(subject);
+        }
         Duration limit = timeout().plus(settings.settleTime()).plus(latency);
         for (Subject subject : subjects) {
             if (!await(limit, () -> isSettled(subject, stopped, latency))) {
@@ -293,6 +296,20 @@ final class CheckRun implements Waiter {
                         + " after the last input." + subject.traffic().diagnosis());
             }
             subject.evidence().waited = Duration.ofNanos(time.nanos() - stopped);
+        }
+    }
+
+    /** A missing item may be committed behind an open transaction. It counts as lost only once the output has been read to its end. */
+    private void awaitHeldBackItems(Subject subject) throws InterruptedException {
+        if (!subject.ledger().hasMissing()) {
+            return;
+        }
+        Output output = subject.traffic().output();
+        output.markEnd();
+        if (!await(
+                timeout(),
+                () -> !subject.ledger().hasMissing() || output.describeUnread().isEmpty())) {
+            throw new Incomplete("Cannot tell whether the missing items are lost." + output.describeUnread());
         }
     }
 

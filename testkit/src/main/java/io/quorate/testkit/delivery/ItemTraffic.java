@@ -117,6 +117,10 @@ final class ItemTraffic implements AutoCloseable {
         return sender;
     }
 
+    Output output() {
+        return output;
+    }
+
     Ledger ledger() {
         return ledger;
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what the application has put out. Used by one thread at a time. */
+/** Reads what the application has put out. Used by one thread at a time, unless a method says otherwise. */
 @FunctionalInterface
 interface Output extends AutoCloseable {
     /** An id in the output, and the partition within which it has an order. A callback has no topic. */
@@ -37,6 +37,17 @@ interface Output extends AutoCloseable {
 
     /** Explains an output without items, as a sentence with a leading space; empty if nothing is known. */
     default String diagnosis() {
+        return "";
+    }
+
+    /** Makes the next read note where the output ends, for {@link #describeUnread}. Any thread may call it. */
+    default void markEnd() {}
+
+    /**
+     * Says what has not been read up to the end that {@link #markEnd} asked for, as a sentence with a leading space; empty once earlier
+     * reads have returned all of it. Any thread may call it.
+     */
+    default String describeUnread() {
         return "";
     }
 
@@ -69,6 +80,16 @@ interface Output extends AutoCloseable {
             @Override
             public String diagnosis() {
                 return topics.stream().map(Output::diagnosis).collect(Collectors.joining());
+            }
+
+            @Override
+            public void markEnd() {
+                topics.forEach(Output::markEnd);
+            }
+
+            @Override
+            public String describeUnread() {
+                return topics.stream().map(Output::describeUnread).collect(Collectors.joining());
             }
 
             @Override

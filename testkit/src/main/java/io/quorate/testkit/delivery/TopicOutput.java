@@ -2,6 +2,7 @@
 package io.quorate.testkit.delivery;
 
 import io.quorate.testkit.internal.Consumers;
+import io.quorate.testkit.internal.HighWatermarks;
 import io.quorate.testkit.load.WorkloadException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,10 +27,14 @@ final class TopicOutput implements Output {
 
     private final String topic;
     private final Function<ConsumerRecord<String, byte[]>, ? extends @Nullable Object> ids;
+    private final Map<String, Object> config;
     private final Consumer<String, byte[]> consumer;
     private final List<Entry> entries = new ArrayList<>();
     private volatile boolean exists;
     private boolean started;
+    private volatile boolean isEndWanted;
+    private @Nullable Map<TopicPartition, Long> markedEnds;
+    private volatile String unread = "";
 
     TopicOutput(
             Map<String, Object> clientConfig,
@@ -37,7 +42,7 @@ final class TopicOutput implements Output {
             Function<ConsumerRecord<String, byte[]>, ? extends @Nullable Object> ids) {
         this.topic = topic;
         this.ids = ids;
-        Map<String, Object> config = new HashMap<>(clientConfig);
+        this.config = new HashMap<>(clientConfig);
         config.remove("group.id");
         config.put("enable.auto.commit", false);
         config.put("allow.auto.create.topics", false);
@@ -59,14 +64,44 @@ final class TopicOutput implements Output {
             consumer.assign(partitions);
             // Only the first read skips to the end. A partition that appears later is read from its beginning.
             if (!started) {
-                consumer.endOffsets(partitions, CALL_TIMEOUT).forEach(consumer::seek);
+                HighWatermarks.read(config, partitions, CALL_TIMEOUT).forEach(consumer::seek);
             }
         }
         started = true;
+        // Before the poll, so that the caller already has every record that counts as read.
+        if (isEndWanted) {
+            compareWithMarkedEnds(partitions);
+        }
         if (exists) {
             consumer.poll(Duration.ofMillis(20)).forEach(this::add);
         }
         return new Content(List.copyOf(entries), false);
+    }
+
+    private void compareWithMarkedEnds(List<TopicPartition> partitions) {
+        if (markedEnds == null) {
+            markedEnds = HighWatermarks.read(config, partitions, CALL_TIMEOUT);
+        }
+        StringBuilder text = new StringBuilder();
+        markedEnds.forEach((partition, end) -> {
+            long position = consumer.position(partition, CALL_TIMEOUT);
+            if (position < end) {
+                text.append(" %s was read up to offset %s of %s: an open transaction may hold back the rest."
+                        .formatted(partition, position, end));
+            }
+        });
+        unread = text.toString();
+    }
+
+    @Override
+    public void markEnd() {
+        unread = " The end offsets of " + topic + " could not be read.";
+        isEndWanted = true;
+    }
+
+    @Override
+    public String describeUnread() {
+        return unread;
     }
 
     private void add(ConsumerRecord<String, byte[]> record) {

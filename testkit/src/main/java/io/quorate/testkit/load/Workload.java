@@ -308,7 +308,8 @@ public final class Workload implements AutoCloseable {
      * it must copy each value unchanged. For an application that transforms values, use {@code DeliveryCheck}.
      *
      * @param applicationId the application's group id. The group's committed offsets indicate the application's progress
-     * @param topic the output topic, which is read from the beginning with {@code read_committed}
+     * @param topic the output topic, which is read from the beginning with {@code read_committed}. An open transaction hides the
+     *     records after it, so this method waits for it to end. If it stays open, the report is incomplete
      * @param atMost the maximum time for the application to finish copying and for this method to read the output topic
      * @return the report
      * @throws IllegalStateException if the workload is still running, because the outcome of some records is not yet known

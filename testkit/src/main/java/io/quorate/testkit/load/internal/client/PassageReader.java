@@ -2,6 +2,7 @@
 package io.quorate.testkit.load.internal.client;
 
 import io.quorate.testkit.internal.Consumers;
+import io.quorate.testkit.internal.HighWatermarks;
 import io.quorate.testkit.load.PassageReport;
 import io.quorate.testkit.load.WorkloadException;
 import io.quorate.testkit.load.internal.history.LoadHistory;
@@ -26,8 +27,9 @@ import org.apache.kafka.common.errors.RetriableException;
  * Reads the output topic to which an application copies the records of a stopped workload, and passes each record to a
  * {@link PassageJudge}. {@code Workload.judgePassage} uses it.
  *
- * <p>It first reads until the application's group has committed past all acknowledged input records, and then on to the end of the output.
- * If the deadline passes in either step, the report is incomplete.
+ * <p>It first reads until the application's group has committed past all acknowledged input records, and then on to the high watermarks
+ * that the output has at that moment, which includes waiting for open transactions to end. If the deadline passes in either step, the
+ * report is incomplete.
  */
 public final class PassageReader {
     private static final Duration POLL = Duration.ofMillis(200);
@@ -37,6 +39,9 @@ public final class PassageReader {
     private final PassageJudge judge;
     private final Time time;
     private final long deadline;
+
+    /** Where the output ended once the input was committed; empty until then. It is read once, because the output may keep growing. */
+    private Map<TopicPartition, Long> outputEnds = Map.of();
 
     public PassageReader(LoadHistory history, List<RecordCodec> codecs, Time time, Duration atMost) {
         this.history = history;
@@ -63,10 +68,10 @@ public final class PassageReader {
             if (!behind.isEmpty()) {
                 return judge.report(behind);
             }
-            List<String> unread = describeUnreadOutput(client, partitions);
+            List<String> unread = describeUnreadOutput(client, config, partitions);
             while (!unread.isEmpty() && !isPastDeadline()) {
                 poll(client);
-                unread = describeUnreadOutput(client, partitions);
+                unread = describeUnreadOutput(client, config, partitions);
             }
             return judge.report(unread);
         } finally {
@@ -130,14 +135,18 @@ public final class PassageReader {
         return behind;
     }
 
-    private List<String> describeUnreadOutput(Consumer<byte[], byte[]> client, List<TopicPartition> partitions) {
+    private List<String> describeUnreadOutput(
+            Consumer<byte[], byte[]> client, Map<String, Object> config, List<TopicPartition> partitions) {
         try {
-            Map<TopicPartition, Long> ends = client.endOffsets(partitions, CALL_TIMEOUT);
+            if (!outputEnds.keySet().containsAll(partitions)) {
+                outputEnds = HighWatermarks.read(config, partitions, CALL_TIMEOUT);
+            }
             List<String> unread = new ArrayList<>();
             for (TopicPartition partition : partitions) {
                 long position = client.position(partition, CALL_TIMEOUT);
-                if (position < ends.getOrDefault(partition, Long.MAX_VALUE)) {
-                    unread.add("%s was read up to offset %s of %s".formatted(partition, position, ends.get(partition)));
+                if (position < outputEnds.getOrDefault(partition, Long.MAX_VALUE)) {
+                    unread.add("%s was read up to offset %s of %s: an open transaction may hold back the rest"
+                            .formatted(partition, position, outputEnds.get(partition)));
                 }
             }
             return unread;
