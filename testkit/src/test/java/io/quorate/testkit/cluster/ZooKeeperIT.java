@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.junit.TestClusterExtension;
+import io.quorate.testkit.link.Link;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -59,6 +60,18 @@ class ZooKeeperIT {
         cluster.install(2, KafkaDistribution.of("2.1.1"));
         cluster.start(2);
         assertThat(cluster.node(2).release()).hasToString("2.1.1");
+    }
+
+    @Test
+    void aClosedClusterStartsNoZooKeeper() {
+        TestCluster closed = TestCluster.builder().version("2.1.1").nodes(1).start();
+        closed.close();
+
+        assertThatThrownBy(() -> closed.start(Link.ZOOKEEPER)).hasMessageContaining("closed");
+        assertThatThrownBy(() -> closed.launch(Link.ZOOKEEPER)).hasMessageContaining("closed");
+        assertThat(closed.directory())
+                .as("a start would write the files of ZooKeeper")
+                .doesNotExist();
     }
 
     @Test

@@ -156,6 +156,7 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
                         Function.identity(), node -> settings.classData().apply(node.distribution())));
         NodeProperties properties = store.properties();
         store.prepareZooKeeperFor(starting, properties, settings, time);
+        killZooKeeperAndFailIfClosed();
         Instant since = time.now();
         for (ProcessNode node : starting) {
             node.start(
@@ -203,19 +204,28 @@ public final class ProcessTestCluster extends ManagedCluster<ProcessNode> {
 
     @Override
     public synchronized void start(int... nodeIds) {
-        startInRunningCluster(stopped(
-                store.applyToZooKeeperAndReturnOthers(nodeIds, process -> process.startUnlessRunning(settings))));
+        startInRunningCluster(startZooKeeperAndListStopped(nodeIds));
     }
 
     @Override
     public synchronized void launch(int... nodeIds) {
-        launch(stopped(
-                store.applyToZooKeeperAndReturnOthers(nodeIds, process -> process.startUnlessRunning(settings))));
+        launch(startZooKeeperAndListStopped(nodeIds));
     }
 
-    private List<ProcessNode> stopped(int... nodeIds) {
+    /** Starts ZooKeeper if the ids name it, and returns the stopped nodes that the other ids name. */
+    private List<ProcessNode> startZooKeeperAndListStopped(int... nodeIds) {
         failIfClosed();
-        return nodes.stopped(nodeIds);
+        int[] others = store.applyToZooKeeperAndReturnOthers(nodeIds, process -> process.startUnlessRunning(settings));
+        killZooKeeperAndFailIfClosed();
+        return nodes.stopped(others);
+    }
+
+    /** Another thread, such as the shutdown hook, may have closed the cluster while ZooKeeper was being started. */
+    private void killZooKeeperAndFailIfClosed() {
+        if (closed) {
+            store.kill();
+        }
+        failIfClosed();
     }
 
     @Override
