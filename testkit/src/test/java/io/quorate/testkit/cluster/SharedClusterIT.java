@@ -9,6 +9,7 @@ import io.quorate.testkit.cluster.internal.shared.SharedClusters;
 import io.quorate.testkit.distribution.QuorateCache;
 import io.quorate.testkit.fault.Faults;
 import io.quorate.testkit.fault.Target;
+import io.quorate.testkit.internal.FileDeletion;
 import io.quorate.testkit.security.Security;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -130,6 +131,24 @@ class SharedClusterIT {
 
     private static List<AlterConfigOp> set(String key, String value) {
         return List.of(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET));
+    }
+
+    @Test
+    @Tag("full")
+    void aClusterWhoseSecretsAreGoneIsStoppedAndReplaced() throws Exception {
+        TestClusterBuilder secured = TestCluster.builder().nodes(1).security(Security.saslScram());
+        ProcessHandle broker;
+        Path secrets;
+        try (TestCluster broken = take(secured)) {
+            broker = ProcessHandle.of(broken.node(1).pid().orElseThrow()).orElseThrow();
+            secrets = broken.directory().resolve("security");
+        }
+        FileDeletion.delete(secrets);
+
+        try (TestCluster replacement = take(secured)) {
+            assertThat(replacement.node(1).pid().orElseThrow()).isNotEqualTo(broker.pid());
+            Eventually.within(30, () -> !broker.isAlive());
+        }
     }
 
     @Test

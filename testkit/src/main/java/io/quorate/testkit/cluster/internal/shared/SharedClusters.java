@@ -4,7 +4,6 @@ package io.quorate.testkit.cluster.internal.shared;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.testkit.cluster.TestCluster;
-import io.quorate.testkit.cluster.TestClusterException;
 import io.quorate.testkit.cluster.internal.PropertiesFile;
 import io.quorate.testkit.cluster.internal.process.ProcessSettings;
 import io.quorate.testkit.cluster.internal.process.ProcessTestCluster;
@@ -106,10 +105,12 @@ public final class SharedClusters {
             Map<String, String> baseline = PropertiesFile.read(baselineFile(cluster));
             new ClusterCleaner(cluster).empty(ClusterSecurity.SUPER_USER, baseline);
             return Optional.of(cluster);
-        } catch (TestClusterException | IOException e) {
+        } catch (RuntimeException | IOException e) {
             LOGGER.info("Cannot reuse a shared cluster; starting another one", e);
             if (cluster != null) {
                 cluster.discard();
+            } else {
+                lease.end(); // the nodes then halt, and delete their files
             }
             return Optional.empty();
         }

@@ -145,8 +145,11 @@ public final class SharedLease {
         close();
     }
 
-    /** Deletes the state file, which makes any remaining nodes halt, and releases the lock. */
+    /** Deletes the state file, which makes any remaining nodes halt, and releases the lock. Does nothing once the lock is released. */
     public void end() {
+        if (!channel.isOpen()) {
+            return;
+        }
         if (FileDeletion.tryDelete(state)) {
             FileDeletion.tryDelete(Path.of(state + SharedLife.LOCK));
         }
