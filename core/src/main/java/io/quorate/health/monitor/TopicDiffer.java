@@ -47,14 +47,17 @@ final class TopicDiffer {
         TopicPartition topicPartition = topic.topicPartition(current.index());
         boolean differedAtPreviousPoll = pendingBaselines.containsKey(current.index());
         Partition baseline = pendingBaselines.getOrDefault(current.index(), previous);
+        // A pending baseline alone does not show that the previous poll had a leader: it may be for a change of the
+        // ISR.
+        boolean isBack = baseline.isOffline() && !previous.isOffline() && !current.isOffline();
         // Going offline is reported at once. Coming back is reported only at the second poll that shows a leader: the
         // first one keeps the offline baseline, below.
         if (current.isOffline() && !baseline.isOffline()) {
             events.add(new HealthEvent.PartitionOffline(at, topicPartition, previous.leader()));
-        } else if (!current.isOffline() && baseline.isOffline() && differedAtPreviousPoll) {
+        } else if (isBack) {
             events.add(new HealthEvent.PartitionOnline(at, topicPartition, current.leader()));
         }
-        if (current.isOffline() || (baseline.isOffline() && differedAtPreviousPoll)) {
+        if (current.isOffline() || isBack) {
             // The partition is offline, or has just been reported as online again. PartitionOffline and
             // PartitionOnline cover the change of leader, so the baseline takes the current leader, and only the ISR
             // is left to compare.
@@ -66,8 +69,9 @@ final class TopicDiffer {
         if (leftIsr.isEmpty() && joinedIsr.isEmpty() && current.leader() == baseline.leader()) {
             return;
         }
-        if (!differedAtPreviousPoll) {
-            // This is the first poll that shows a difference, so leave it for the next poll to confirm.
+        if (!differedAtPreviousPoll || (baseline.isOffline() && !current.isOffline())) {
+            // This is the first poll that shows a difference, or a leader of an offline partition, so leave it for the
+            // next poll to confirm.
             unconfirmedBaselines.put(current.index(), baseline);
             return;
         }

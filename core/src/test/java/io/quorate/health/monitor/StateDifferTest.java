@@ -105,6 +105,28 @@ class StateDifferTest {
     }
 
     @Test
+    void aPendingIsrChangeDoesNotCountAsAPollWithALeader() {
+        look(1, List.of(1, 2));
+        look(Partition.NO_LEADER, List.of(1));
+
+        assertThat(look(1, List.of(1, 2))).as("an outdated poll").isEmpty();
+        assertThat(look(Partition.NO_LEADER, List.of(1)))
+                .containsExactly(new HealthEvent.IsrShrank(NOW, ORDERS, List.of(1, 2), List.of(1)));
+    }
+
+    @Test
+    void aPartitionThatReturnsWhileAnIsrChangeIsPendingIsOnlineAtTheSecondPoll() {
+        look(1, List.of(1, 2));
+        look(Partition.NO_LEADER, List.of(1));
+
+        assertThat(look(1, List.of(1))).isEmpty();
+        assertThat(look(1, List.of(1)))
+                .containsExactly(
+                        new HealthEvent.PartitionOnline(NOW, ORDERS, 1),
+                        new HealthEvent.IsrShrank(NOW, ORDERS, List.of(1, 2), List.of(1)));
+    }
+
+    @Test
     void aPartitionThatGoesOfflineWhileItsIsrShrinksTellsBoth() {
         look(1, List.of(1, 2));
         look(2, List.of(2));
