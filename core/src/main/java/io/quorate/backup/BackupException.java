@@ -2,6 +2,8 @@
 package io.quorate.backup;
 
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.file.TextFile;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,12 @@ public final class BackupException extends KafkaOperationException {
     }
 
     static BackupException notRead(Path file, Exception cause) {
+        if (cause instanceof FileSystemException notOpened) {
+            return new BackupException(
+                    file,
+                    "Cannot read the backup " + file + ": " + TextFile.describeReadFailure(notOpened) + ".",
+                    cause);
+        }
         return new BackupException(
                 file,
                 "Cannot read the backup " + file + ": " + cause.getMessage()

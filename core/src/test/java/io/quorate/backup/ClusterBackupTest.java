@@ -225,7 +225,8 @@ class ClusterBackupTest {
         assertThatExceptionOfType(BackupException.class).isThrownBy(() -> ClusterBackup.readFrom(half));
         assertThatExceptionOfType(BackupException.class).isThrownBy(() -> ClusterBackup.readFrom(two));
         assertThatExceptionOfType(BackupException.class)
-                .isThrownBy(() -> ClusterBackup.readFrom(directory.resolve("none.json")));
+                .isThrownBy(() -> ClusterBackup.readFrom(directory.resolve("none.json")))
+                .withMessageEndingWith("none.json: there is no such file.");
     }
 
     /** Everything is there, apart from ACLs, which this cluster does not have. */
