@@ -64,7 +64,7 @@ public final class KafkaClients {
     public static Admin createAdmin(String purpose, Map<String, ?> settings) {
         ClientContext context = ClientContext.of(settings);
         Map<String, Object> given = context.addTo(withoutApplicationKeys(settings));
-        return new AdminConnection(context, () -> resolveAndCheck(given), overrides -> {
+        return new AdminConnection(context, () -> resolveAndCheck(given), new ProvidedAddresses(given), overrides -> {
                     Map<String, Object> clientSettings = new HashMap<>(given);
                     clientSettings.putAll(overrides);
                     return create(purpose, clientSettings, AppInfoGuardedAdmin::new);

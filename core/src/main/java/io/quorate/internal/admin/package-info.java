@@ -29,7 +29,8 @@
  *   <li><b>Replaced.</b> {@link AdminConnection} replaces only a client that is down, and only because of a call. A call of the library
  *       waits until a {@link BootstrapCheck} passes; if an address is silent, a background check of up to a minute can also do the
  *       replacing. A direct call of the application gets a new client after one check of up to 2 s, unless every address speaks another
- *       protocol. Each new client asks the config providers again.
+ *       protocol. Each new client asks the config providers again, and the checks follow their addresses
+ *       ({@link ProvidedAddresses}).
  *   <li><b>Closed for good.</b> The owner closes the proxy, and {@link AdminConnection} closes all its clients.
  * </ol>
  *
