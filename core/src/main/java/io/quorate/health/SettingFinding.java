@@ -10,6 +10,7 @@ import java.util.List;
 public sealed interface SettingFinding extends HealthFinding
         permits DefaultsIgnored,
                 ExpiringCertificates,
+                InternalTopicsUncreatable,
                 UnreadCertificates,
                 RetentionAtRisk,
                 RetentionDiffers,

@@ -11,6 +11,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.TieredPartition;
 import io.quorate.group.transaction.OpenTransaction;
+import io.quorate.health.InternalTopicsUncreatable.InternalTopic;
 import io.quorate.health.LogDirFinding.Place;
 import io.quorate.result.Finding;
 import java.io.IOException;
@@ -85,6 +86,8 @@ class FindingsDocumentedTest {
                     List.of(1, 2))),
             new RetentionDiffers(new TreeMap<>(Map.of(604_800_000L, List.of(1), 2_592_000_000L, List.of(2, 3)))),
             new DefaultsIgnored(Map.of(2, List.of("log.retention.ms", "num.replica.fetchers"))),
+            new InternalTopicsUncreatable(
+                    new TreeMap<>(Map.of(InternalTopic.OFFSETS, 3, InternalTopic.TRANSACTIONS, 3)), 1),
             new ExpiringCertificates(
                     Map.of(1, Clusters.NOW.plusSeconds(3600), 2, Clusters.NOW.minusSeconds(60)), Clusters.NOW),
             new UnreadCertificates(
