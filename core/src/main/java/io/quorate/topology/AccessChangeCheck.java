@@ -142,7 +142,7 @@ final class AccessChangeCheck {
         String oldValue = effectiveValue(runningSettings, listener, plainKey);
         String newValue = effectiveValue(newFile, listener, plainKey);
         if (plainKey.equals(MECHANISMS)
-                ? TopologyComparison.sameValue(oldValue, newValue)
+                ? TopologyComparison.sameValue(plainKey, oldValue, newValue)
                 : oldValue.equals(newValue)) {
             return;
         }

@@ -124,7 +124,7 @@ record DynamicOverrides(int nodeId, FormerNode former, Map<String, String> newFi
         String declaredValue = valueInTopicUnit(newFile, declaredKey);
         String dynamicValue = InheritedConfigs.toTopicUnit(dynamicKey, dynamic.value());
         if (BrokerSettings.isSameValue(declaredValue, dynamicValue)
-                || TopologyComparison.sameValue(declaredValue, dynamicValue)) {
+                || TopologyComparison.sameValue(dynamicKey, declaredValue, dynamicValue)) {
             return Optional.empty();
         }
         boolean isPerBroker = dynamic.source() == Source.DYNAMIC_BROKER;
@@ -155,7 +155,7 @@ record DynamicOverrides(int nodeId, FormerNode former, Map<String, String> newFi
     private boolean isChangedByNewFile(String key) {
         String oldValue = former.staticLogDefaults().get(key);
         String newValue = newFile.get(key);
-        return newValue != null && (oldValue == null || !TopologyComparison.sameValue(newValue, oldValue));
+        return newValue != null && (oldValue == null || !TopologyComparison.sameValue(key, newValue, oldValue));
     }
 
     private static boolean isClusterMinIsr(String dynamicKey, ConfigValue dynamic) {

@@ -7,6 +7,7 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -46,6 +47,20 @@ public final class BrokerKeys {
     private static final Pattern LISTENER_PREFIXED_KEY = Pattern.compile("listener\\.name\\.[^.]+\\.(.+)");
     private static final Pattern MECHANISM_PREFIXED_KEY =
             Pattern.compile("[^.]+\\.(sasl\\..+|connections\\.max\\.reauth\\.ms)");
+
+    /**
+     * Matches the text properties in whose values letter case does not count: enums that Kafka converts, listener names, host names, and
+     * names that the JDK looks up. It does count in all others, such as paths, issuers, racks, class names and most enums.
+     */
+    private static final Pattern CASE_INSENSITIVE_KEY = Pattern.compile(String.join(
+            "|",
+            // Kafka validates the exact spelling of ssl.client.auth only if the key has no listener prefix.
+            "listener\\.name\\.[^.]+\\.ssl\\.client\\.auth",
+            "group\\.consumer\\.migration\\.policy|sasl\\.oauthbearer\\.assertion\\.algorithm",
+            "(.+\\.)?listeners|.+\\.listener\\.names?|listener\\.security\\.protocol\\.map",
+            "(advertised\\.)?host\\.name|controller\\.quorum\\.(voters|bootstrap\\.servers)",
+            "(zookeeper\\.)?ssl\\.(protocol|.+store\\.type|.+\\.algorithm|secure\\.random\\.implementation)"));
+
     private static final int MAX_EDIT_DISTANCE = 3;
 
     private BrokerKeys() {}
@@ -120,6 +135,22 @@ public final class BrokerKeys {
     /** Returns whether brokers report the value of a property. They hide passwords, and every key that they do not define. */
     public static boolean isDisclosed(String key) {
         return typeOf(key).filter(type -> !type.equals("PASSWORD")).isPresent();
+    }
+
+    /**
+     * Returns a value in lower case if brokers ignore its letter case, and otherwise unchanged. For a key that Kafka does not define, only
+     * the case of a boolean is taken to be ignored.
+     */
+    public static String normalizeCase(String key, String value) {
+        boolean isCaseIgnored =
+                switch (typeOf(key).orElse("")) {
+                    case "BOOLEAN", "DOUBLE" -> true;
+                    case "" -> value.strip().matches("(?i)true|false");
+                    default ->
+                        Stream.concat(Stream.of(key), unprefixedKeys(key).stream())
+                                .anyMatch(CASE_INSENSITIVE_KEY.asMatchPredicate());
+                };
+        return isCaseIgnored ? value.toLowerCase(Locale.ROOT) : value;
     }
 
     /** Returns whether a value is only known on its node, because a config provider or Kubernetes completes it there. */

@@ -46,7 +46,7 @@ record OauthSettings(String who, Map<String, String> settings) {
             String keyPrefix = key.substring(0, key.length() - JWKS_URL.length());
             if (effectiveValue(keyPrefix, PREFIX + "expected." + claim).isEmpty()
                     && effectiveValue(keyPrefix, PREFIX + "allow.unverified." + claim)
-                            .filter(value -> !value.equals("false"))
+                            .filter(value -> !value.strip().equalsIgnoreCase("false"))
                             .isEmpty()) {
                 problems.add(
                         who + " has " + key + " without " + keyPrefix + PREFIX + "expected." + claim + ", and " + to

@@ -23,6 +23,8 @@ class OauthSettingsTest {
             4.3 | 4.4 | K=u A=k I=i | ''
             4.3 | 4.4 | K=u U=true I=i  | ''
             4.3 | 4.4 | K=u U=false I=i | audience
+            4.3 | 4.4 | K=u U=False I=i | audience
+            4.3 | 4.4 | K=u U=TRUE I=i  | ''
             4.3 | 4.4 | LK=[hidden]             | audience issuer
             4.3 | 4.4 | LK=[hidden] A=k I=i     | ''
             4.3 | 4.4 | LK=[hidden] LA=[hidden] LI=[hidden] | ''

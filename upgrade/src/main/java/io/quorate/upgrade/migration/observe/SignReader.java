@@ -74,7 +74,7 @@ final class SignReader {
         if (file.value("process.roles").isPresent()) {
             return BrokerMode.KRAFT;
         }
-        return file.value(MigrationSettings.FLAG).orElse("false").equals("true")
+        return file.value(MigrationSettings.FLAG).orElse("false").equalsIgnoreCase("true")
                 ? BrokerMode.MIGRATION
                 : BrokerMode.ZOOKEEPER;
     }

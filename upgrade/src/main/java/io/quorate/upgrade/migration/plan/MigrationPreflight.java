@@ -244,7 +244,7 @@ final class MigrationPreflight {
             addFailedUnlessBegun(
                     PreflightCheck.CONFIGS, List.of(generatedId + ", and remove any node.id=-1"), BROKER_CONFIG_REMEDY);
         } else if (node > 1000
-                && !settings.value("broker.id.generation.enable").orElse("true").equals("false")) {
+                && !settings.value("broker.id.generation.enable").orElse("true").equalsIgnoreCase("false")) {
             bad.add("broker " + node + " has an id above 1000: set broker.id.generation.enable=false");
         }
         settings.value("inter.broker.protocol.version")
