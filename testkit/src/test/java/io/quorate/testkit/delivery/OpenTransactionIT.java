@@ -2,6 +2,7 @@
 package io.quorate.testkit.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.testkit.cluster.Eventually;
 import io.quorate.testkit.cluster.TestCluster;
@@ -11,11 +12,14 @@ import io.quorate.testkit.load.ProducerSpec;
 import io.quorate.testkit.load.Workload;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -83,6 +87,44 @@ class OpenTransactionIT {
                     () -> !output.read().entries().isEmpty()
                             && output.describeUnread().isEmpty());
             assertThat(output.read().entries()).extracting(Output.Entry::id).containsExactly(2L);
+        }
+    }
+
+    @Test
+    void aMissingItemIsLostOnlyIfNoOpenTransactionCanHideIt() throws Exception {
+        create("shipped");
+        create("rejected");
+
+        assertThat(checkApplicationThatDropsAnItem(() -> {}).lost()).hasSize(1);
+
+        List<Producer<byte[], byte[]>> blockers = new ArrayList<>();
+        try {
+            assertThatThrownBy(() -> checkApplicationThatDropsAnItem(() -> blockers.add(openTransactionIn("rejected"))))
+                    .hasMessageContaining("Cannot tell")
+                    .hasMessageContaining("rejected-0");
+        } finally {
+            blockers.forEach(Producer::close);
+        }
+    }
+
+    private DeliveryReport checkApplicationThatDropsAnItem(DeliveryCheck.Hook duringFault) {
+        AtomicBoolean dropsNextItem = new AtomicBoolean();
+        try (Producer<byte[], byte[]> application = producer(cluster.clientConfig())) {
+            return DeliveryCheck.on(cluster)
+                    .input(next -> {
+                        if (!dropsNextItem.getAndSet(false)) {
+                            application.send(item("shipped", next.id())).get();
+                        }
+                    })
+                    .outputTopic("shipped", ConsumerRecord::value)
+                    .outputTopic("rejected", ConsumerRecord::value)
+                    .faults()
+                    .dependency("database", duringFault, () -> dropsNextItem.set(true))
+                    .faultDuration(Duration.ofSeconds(1))
+                    .settleTime(Duration.ofSeconds(1))
+                    .timeout(Duration.ofSeconds(10))
+                    .missingTimeout(Duration.ZERO)
+                    .run();
         }
     }
 
