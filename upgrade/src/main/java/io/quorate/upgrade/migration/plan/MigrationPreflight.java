@@ -251,8 +251,9 @@ final class MigrationPreflight {
                 .filter(protocol -> !protocol.startsWith(BRIDGE.toString()))
                 .ifPresent(protocol -> bad.add("broker " + node + " uses inter.broker.protocol.version=" + protocol
                         + ", but the controllers need " + BRIDGE
-                        + ": finalize the upgrade first, by passing upgrades.plan(KafkaVersion.of(\""
-                        + RECOMMENDED_RELEASE + "\")) to upgrades.start and then to upgrades.finalizeUpgrade"));
+                        + ": finalize the upgrade first. Get its plan from upgrades.plan(KafkaVersion.of(\""
+                        + RECOMMENDED_RELEASE
+                        + "\")), and call upgrades.start(plan) and then upgrades.finalizeUpgrade(plan)"));
         if (!bad.isEmpty()) {
             addFailed(PreflightCheck.CONFIGS, bad, BROKER_CONFIG_REMEDY);
         }
