@@ -34,7 +34,11 @@ public record ResetProblem(Kind kind, String subject, String detail) implements 
         AFTER_LAST_RECORD,
         /** The requested offset is relative to the committed offset, but the group has no committed offset. */
         NO_COMMIT,
-        /** There is nothing to reset. */
+        /**
+         * The request covers no partition, so there is nothing to reset. A request that names no topics or partitions covers those in
+         * which the group has committed offsets, and a new group, for example, has none. An empty selection, or a {@link
+         * ResetTarget.Offsets} without offsets, has the same effect. Name the topics or partitions in the request.
+         */
         NOTHING_MEANT,
         /** The committed offset, the topic or the cluster has changed since the plan was created. */
         MOVED_SINCE,
