@@ -3,10 +3,13 @@ package io.quorate.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Observed;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.testkit.distribution.KafkaDistribution;
+import java.lang.reflect.InvocationTargetException;
 import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -18,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,9 +50,7 @@ class KafkaDefinitionsTest {
 
     @Test
     void everyTopicConfigHasKafkasTypeAndARule() throws Exception {
-        Map<?, ?> keys = (Map<?, ?>) KAFKA.loadClass("org.apache.kafka.storage.internals.log.LogConfig")
-                .getMethod("configKeys")
-                .invoke(null);
+        Map<?, ?> keys = topicConfigDefinitions();
         assertThat(keys).hasSizeGreaterThan(30);
         for (Object definition : keys.values()) {
             String key = (String) field(definition, "name");
@@ -68,6 +70,68 @@ class KafkaDefinitionsTest {
                         .as(key)
                         .noneMatch(risk -> risk.reason().equals(ConfigRules.UNKNOWN));
             }
+        }
+    }
+
+    /** Kafka's validators do not expose their bounds, so both sides judge the numbers around every likely bound. */
+    @Test
+    void everyIntegerTopicConfigHasKafkasMinimumAndMaximum() throws Exception {
+        KafkaLimits limits = new KafkaLimits(new Seen()
+                .state().toBuilder()
+                        .features(Observed.present(new ClusterFeatures(Map.of("metadata.version", 27))))
+                        .build());
+        List<Object> integers = new ArrayList<>();
+        for (Object definition : topicConfigDefinitions().values()) {
+            if (!(Boolean) field(definition, "internalConfig")
+                    && Set.of("INT", "LONG").contains(field(definition, "type").toString())) {
+                integers.add(definition);
+            }
+        }
+        assertThat(integers).hasSizeGreaterThan(15);
+        for (Object definition : integers) {
+            String key = (String) field(definition, "name");
+            if (key.equals("max.decompressed.message.bytes")) {
+                continue; // KafkaLimits lacks its range, so only the broker rejects a value outside it.
+            }
+            for (long number : likelyBoundsAndTheirNeighbours()) {
+                assertThat(limits.rangeProblem(key, String.valueOf(number)).isEmpty())
+                        .as("whether KafkaLimits.minimum and maximum allow %s=%d", key, number)
+                        .isEqualTo(kafkaAccepts(definition, number));
+            }
+        }
+    }
+
+    private static long[] likelyBoundsAndTheirNeighbours() {
+        LongStream powersOfTwoAndTen = LongStream.concat(
+                LongStream.range(0, 63).map(exponent -> 1L << exponent),
+                LongStream.iterate(1, power -> power * 10).limit(19));
+        return LongStream.concat(
+                        LongStream.concat(
+                                LongStream.rangeClosed(0, 100),
+                                LongStream.rangeClosed(Integer.MAX_VALUE - 100, Integer.MAX_VALUE)),
+                        powersOfTwoAndTen)
+                .flatMap(bound -> LongStream.of(bound - 1, bound, bound + 1, -bound - 1, -bound, -bound + 1))
+                .distinct()
+                .toArray();
+    }
+
+    private static boolean kafkaAccepts(Object definition, long number) throws ReflectiveOperationException {
+        String key = (String) field(definition, "name");
+        Object type = field(definition, "type");
+        Object validator = field(definition, "validator");
+        try {
+            Object value = KAFKA.loadClass("org.apache.kafka.common.config.ConfigDef")
+                    .getMethod("parseType", String.class, Object.class, type.getClass())
+                    .invoke(null, key, String.valueOf(number), type);
+            if (validator != null) {
+                KAFKA.loadClass("org.apache.kafka.common.config.ConfigDef$Validator")
+                        .getMethod("ensureValid", String.class, Object.class)
+                        .invoke(validator, key, value);
+            }
+            return true;
+        } catch (InvocationTargetException e) {
+            assertThat(e.getCause()).isInstanceOf(KAFKA.loadClass("org.apache.kafka.common.config.ConfigException"));
+            return false;
         }
     }
 
@@ -120,6 +184,12 @@ class KafkaDefinitionsTest {
                         .isEmpty();
             }
         }
+    }
+
+    private static Map<?, ?> topicConfigDefinitions() throws ReflectiveOperationException {
+        return (Map<?, ?>) KAFKA.loadClass("org.apache.kafka.storage.internals.log.LogConfig")
+                .getMethod("configKeys")
+                .invoke(null);
     }
 
     private static Object field(Object owner, String name) throws ReflectiveOperationException {
