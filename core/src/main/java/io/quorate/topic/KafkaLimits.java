@@ -177,7 +177,11 @@ final class KafkaLimits {
             case "compression.zstd.level" -> -131_072;
             case "local.retention.ms", "local.retention.bytes" -> -2;
             case "retention.ms", "compression.gzip.level", "remote.copy.lag.ms", "remote.copy.lag.bytes" -> -1;
-            case "segment.ms", "max.compaction.lag.ms", "min.insync.replicas", "compression.lz4.level" -> 1;
+            case "segment.ms",
+                    "max.compaction.lag.ms",
+                    "min.insync.replicas",
+                    "compression.lz4.level",
+                    "max.decompressed.message.bytes" -> 1;
             case "flush.messages" -> isAtLeastKafka41 ? 1 : 0;
             case "segment.index.bytes" -> isAtLeastKafka41 ? 4 : 0;
             case "segment.bytes" -> isAtLeastKafka41 ? 1024 * 1024 : 14;
@@ -190,6 +194,7 @@ final class KafkaLimits {
             case "compression.gzip.level" -> 9;
             case "compression.lz4.level" -> 17;
             case "compression.zstd.level" -> 22;
+            case "max.decompressed.message.bytes" -> Integer.MAX_VALUE - 8;
             case "segment.bytes",
                     "segment.index.bytes",
                     "index.interval.bytes",

@@ -90,9 +90,6 @@ class KafkaDefinitionsTest {
         assertThat(integers).hasSizeGreaterThan(15);
         for (Object definition : integers) {
             String key = (String) field(definition, "name");
-            if (key.equals("max.decompressed.message.bytes")) {
-                continue; // KafkaLimits lacks its range, so only the broker rejects a value outside it.
-            }
             for (long number : likelyBoundsAndTheirNeighbours()) {
                 assertThat(limits.rangeProblem(key, String.valueOf(number)).isEmpty())
                         .as("whether KafkaLimits.minimum and maximum allow %s=%d", key, number)
