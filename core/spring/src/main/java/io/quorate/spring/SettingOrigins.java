@@ -14,7 +14,16 @@ import org.springframework.core.env.Environment;
 
 /**
  * Names the Spring properties behind the Kafka settings in a remedy, for refusals, the log and the health endpoint. It quotes no value,
- * because one may be a secret. {@code ofBoot} is true if Spring Boot, not the application, defines the source's bean.
+ * because one may be a secret.
+ *
+ * <p>For example, a remedy says "Correct ssl.truststore.location.", but the application's configuration has no key of that name. For a
+ * producer factory of Spring Boot, {@link #describe} returns "In this application, ssl.truststore.location comes from
+ * spring.kafka.producer.ssl.trust-store-location." if that property supplies the client's value. If no property does, it names code as the
+ * origin. If the client has no value, it names the property to set.
+ *
+ * @param source the bean that has the client's settings
+ * @param environment the application's properties
+ * @param ofBoot whether Spring Boot, not the application, defines the source's bean
  */
 record SettingOrigins(ClientSource source, Environment environment, boolean ofBoot) {
     private static final String SHARED = "spring.kafka.";

@@ -185,9 +185,9 @@ final class ZooKeeperProbe {
     }
 
     /**
-     * One round, which returns whether requests may pass again. If no broker is holding after its first attempt, the round ends there.
-     * Otherwise it goes on until no broker is holding, or until the interval is over and no request is waiting. It goes on even without
-     * calls, because a broker's restart shows only while its port is closed.
+     * One round, which returns true as soon as requests may pass again. It returns false once no broker is holding, the interval is over,
+     * or this probe is closed, even if a request is waiting: the next call of {@link #allowRequestOrStartProbe} then starts another round.
+     * Until then it goes on even without calls, because a broker's restart shows only while its port is closed.
      */
     private boolean runRound(Request request) {
         do {

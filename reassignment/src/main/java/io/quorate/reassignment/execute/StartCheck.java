@@ -27,6 +27,10 @@ import org.apache.kafka.common.errors.ReassignmentInProgressException;
 
 /**
  * Checks a plan against the cluster before anything is changed. {@code ReassignmentExecutor} calls it.
+ *
+ * @param leftovers finds what earlier runs have left; also supplies the gateways and the journal that this check reads
+ * @param foreign whether a conflicting reassignment that no journal knows refuses the plan
+ * @param throttled whether the run will set a throttle
  */
 record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean throttled) {
     /** The moves to make, the problems that refuse a new run but not one that is resumed, and throttles that no journal knows. */

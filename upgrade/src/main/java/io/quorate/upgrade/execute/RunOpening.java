@@ -45,6 +45,31 @@ import java.util.stream.Collectors;
 /**
  * Decides from the journal whether a call of {@link RollingUpgradeCoordinator} (start, finalize or roll back) begins a new run, continues
  * the unfinished one, or is refused. Records the decision in the journal, before the run's thread starts.
+ *
+ * <table>
+ * <caption>What a call does, by the state of the journal's latest run</caption>
+ * <tr><th>Latest run</th><th>Start</th><th>Finalize</th><th>Roll back</th></tr>
+ * <tr><td>None, or {@linkplain RunJournal#isSettled() settled}</td>
+ *     <td>begins a run</td><td>begins a run</td><td>continues a run of the same plan, or else begins one</td></tr>
+ * <tr><td>Another plan, which has {@linkplain #changedNothing() changed nothing}</td>
+ *     <td>begins a run</td><td>begins a run</td><td>begins a run</td></tr>
+ * <tr><td>Another plan, which has changed something</td>
+ *     <td>takes it over if it {@linkplain #correctsSettings() corrects its settings}, or else is refused</td>
+ *     <td>is refused</td><td>is refused</td></tr>
+ * <tr><td>The same plan, with restarts left</td>
+ *     <td>continues</td><td>is refused</td><td>continues</td></tr>
+ * <tr><td>The same plan, rolled, and no finalization has changed anything</td>
+ *     <td>continues</td><td>continues</td><td>continues</td></tr>
+ * <tr><td>The same plan, whose finalization {@linkplain #hasBegunFinalization() has begun}</td>
+ *     <td>returns {@code ROLLED} if every node has the target release, or else is refused</td>
+ *     <td>continues</td><td>continues only if a rollback is still available</td></tr>
+ * <tr><td>The same plan, rolling back</td>
+ *     <td>begins a run if nothing is left changed, or else is refused</td><td>is refused</td><td>continues</td></tr>
+ * </table>
+ *
+ * <p>To continue means to keep the run and its journal entries, and to enter the call's {@link Mode}. A call that the table allows can
+ * still be refused, for example by the plan's preflight, or by {@link UpgradeRollback#availableRollback}, which judges every rollback.
+ * {@link #outcomeIfAlreadyComplete} is asked before {@link #open}, and answers a repeated call that has nothing left to do.
  */
 final class RunOpening {
     private static final String START = "start the plan";

@@ -26,9 +26,18 @@ import java.util.stream.Stream;
  * ({@code REASSIGNMENTS}).
  *
  * <p>{@link Preflight} runs them for every plan. Without them, the operator would learn of such a partition only when the gate refuses a
- * stop in the middle of a roll. An unhealthy partition fails a check if the policy's safety level protects partitions and a restarted
- * broker has a replica of it. Otherwise it is a warning, except that {@code FULLY_REPLICATED} fails {@code REPLICATION} for any replica
- * that is out of sync.
+ * stop in the middle of a roll. A partition is <i>protected</i> if the policy's safety level is at least
+ * {@code HEALTHY_PARTITIONS_STAY_HEALTHY} and a restarted broker has a replica of it.
+ *
+ * <ul>
+ *   <li>{@code AVAILABILITY} fails for a protected partition, and warns of any other. At every level, it fails if topics or their replicas
+ *       could not be read. For hidden topics, see {@link #addHiddenTopicsFinding}.
+ *   <li>{@code REDUNDANCY} fails for a protected partition unless its topic is interruptible, and never warns. At every level, it fails if
+ *       topic configs could not be read.
+ *   <li>{@code REPLICATION} fails for a protected partition, and with {@code FULLY_REPLICATED} for every partition. It warns of any other.
+ *   <li>{@code UNCLEAN_ELECTION} only warns.
+ *   <li>{@code REASSIGNMENTS} fails for every partition that is being moved, protected or not. With {@code SafetyLevel.NONE} it only warns.
+ * </ul>
  */
 final class PartitionChecks {
     private static final String THROTTLE_REMEDY =

@@ -33,9 +33,17 @@ import org.apache.kafka.common.KafkaException;
  * afterwards that the node rejoins.
  *
  * <p>The journal gets an intent before each of the actions {@code STOP}, {@code SWAP} (the update) and {@code START}, and a result after
- * it. Each action can be repeated, so a run that was killed in between can be resumed. If the update or a write to the journal fails after
- * the stop, the node is still started, because the run would otherwise end with the node down. The exception is a {@link RestoredFile} that
- * could not be corrected, since a start with that file could delete records.
+ * it. Each action can be repeated, so a run that was killed in between can be resumed. If a call of the lifecycle, a request to Kafka or a
+ * write to the journal fails between the stop and the start, the node is still started, because the run would otherwise end with the node
+ * down. The node can stay down in these cases:
+ *
+ * <ul>
+ *   <li>The stop is reported as failed, and the process exits later.
+ *   <li>The node's host stays unreachable (see {@link HostWait}), or the start itself fails.
+ *   <li>Another coordinator has taken over, so this one must leave the node alone.
+ *   <li>A {@link RestoredFile} could not be corrected, and a start with that file could delete records.
+ *   <li>Any other exception ends the restart, such as a bug in a lifecycle.
+ * </ul>
  */
 final class NodeRestart {
     private static final int STATUS_ATTEMPTS = 3;
@@ -66,8 +74,8 @@ final class NodeRestart {
     }
 
     /**
-     * Returns the node's status, and ends the run if it is still unknown after a few attempts. Starting a node that may be running is not
-     * an option, because two processes on one log dir destroy it.
+     * Returns the node's status, and ends the run if it is still unknown after a few attempts. Such a node must not be taken for stopped:
+     * if it runs, it would be updated without a stop, and a second process would fail, because Kafka locks its log dirs.
      */
     static NodeStatus requireKnownStatus(RunContext context, int nodeId) {
         NodeStatus status = context.signals()
