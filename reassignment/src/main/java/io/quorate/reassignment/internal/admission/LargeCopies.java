@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -167,19 +166,21 @@ public final class LargeCopies {
         return copies.hasRoom(step.leader(), step.adding(), 0) && spareRate(step.leader()) > 0;
     }
 
-    /** Counts a step if it has room here, and {@code next} accepts it too. */
-    boolean admit(Candidate step, Predicate<Candidate> next) {
+    /** Whether a step may start beside the copies that are counted so far. Changes nothing. */
+    boolean admits(Candidate step) {
         if (!appliesTo(step)) {
-            return next.test(step);
+            return true;
         }
-        boolean admitted = hasRoom(traffic, step)
+        return hasRoom(traffic, step)
                 && writesOut.getOrDefault(step.leader(), 0.0) < BUSY * rate
-                && step.adding().stream().allMatch(node -> writesIn.getOrDefault(node, 0.0) < BUSY * rate)
-                && next.test(step);
-        if (admitted) {
+                && step.adding().stream().allMatch(node -> writesIn.getOrDefault(node, 0.0) < BUSY * rate);
+    }
+
+    /** Counts a step that will start, if it is a large copy and the limit is enforced. */
+    void countStarting(Candidate step) {
+        if (appliesTo(step)) {
             add(step.leader(), step.adding(), 0, assumedWriteRate(step.bytes()));
         }
-        return admitted;
     }
 
     /** Until its write rate is measured, a {@link #LONG} copy is assumed to take the whole throttle, so that no other copy joins it. */

@@ -69,9 +69,9 @@ public record StartDecision(
      * partitions with a single replica wait until no other move is left.
      */
     public Decision decide(List<ObservedMove> idle, PolledCluster view, Slots slots, LargeCopies large, int maxMoves) {
-
         boolean onlySingleReplicas = onlySingleReplicasAreLeft();
-        Traffic traffic = traffic(view.ongoing(), onlySingleReplicas ? slots.forSingleReplicas() : slots);
+        Slots limits = onlySingleReplicas ? slots.forSingleReplicas() : slots;
+        Traffic traffic = traffic(view.ongoing(), limits);
         Decision found = new Decision(
                 new ArrayList<>(),
                 new LinkedHashMap<>(),
@@ -95,12 +95,12 @@ public record StartDecision(
         }
         found.start().sort(Comparator.comparingInt(candidate -> order.rank(candidate.move())));
         large.countRunning();
-        Predicate<Candidate> fitsOnDisk = step -> reserveSpace(step, ledger, found);
-        List<Candidate> chosen = order.choose(
-                found.start(),
-                steps -> Admission.choose(steps, traffic, maxMoves, step -> large.admit(step, fitsOnDisk)));
-        large.describeBlockedSteps(found.start(), onlySingleReplicas ? slots.forSingleReplicas() : slots, table)
-                .ifPresent(found.reasons()::add);
+        // The order says which candidates may compete, and Admission picks among them by urgency and free slots. It
+        // calls reserve last, and starts every step that reserve accepts, so nothing is reserved in vain.
+        Predicate<Candidate> reserve = step -> tryReserve(step, large, ledger, found);
+        List<Candidate> chosen =
+                order.choose(found.start(), steps -> Admission.choose(steps, traffic, maxMoves, reserve));
+        large.describeBlockedSteps(found.start(), limits, table).ifPresent(found.reasons()::add);
         return new Decision(chosen, found.redirected(), found.impossible(), found.reasons(), onlySingleReplicas);
     }
 
@@ -178,8 +178,8 @@ public record StartDecision(
             Urgency urgency = urgency(partition, failed, view.minIsr().applyAsInt(name.topic()));
             found.start()
                     .add(new Candidate(move, partition.replicas(), target, partition.leader(), adding, bytes, urgency));
-        } else if (found.reasons().size() < MOST_REASONS) {
-            found.reasons().add(refusal.get());
+        } else {
+            addReason(found, refusal.get());
         }
     }
 
@@ -203,20 +203,33 @@ public record StartDecision(
                         "not rolled back to " + original + ", because that would change its leader. " + refusal);
     }
 
-    /** Adds a step to the ledger if it fits. */
-    private boolean reserveSpace(Candidate step, DiskLedger ledger, Decision found) {
+    /**
+     * Reserves a step's share of the throttle and its disk space: both, or neither. Returns whether it did. A lack of space is added to the
+     * decision's reasons.
+     */
+    private boolean tryReserve(Candidate step, LargeCopies large, DiskLedger ledger, Decision found) {
+        if (!large.admits(step)) {
+            return false;
+        }
         TopicPartition name = table.partition(step.move());
         var copies = step.adding().stream()
                 .map(node -> disks.copy(ledger, name, step.leader(), node))
                 .toList();
         Optional<String> refusal =
                 copies.stream().flatMap(copy -> ledger.refusal(copy).stream()).findFirst();
-        if (refusal.isEmpty()) {
-            copies.forEach(copy -> disks.reserve(ledger, name, copy));
-        } else if (found.reasons().size() < MOST_REASONS) {
-            found.reasons().add(name + " is waiting: " + refusal.get());
+        if (refusal.isPresent()) {
+            addReason(found, name + " is waiting: " + refusal.get());
+            return false;
         }
-        return refusal.isEmpty();
+        copies.forEach(copy -> disks.reserve(ledger, name, copy));
+        large.countStarting(step);
+        return true;
+    }
+
+    private static void addReason(Decision found, String reason) {
+        if (found.reasons().size() < MOST_REASONS) {
+            found.reasons().add(reason);
+        }
     }
 
     private Optional<String> reasonImpossible(ObservedMove observed, List<Integer> adding, List<Integer> failed) {
