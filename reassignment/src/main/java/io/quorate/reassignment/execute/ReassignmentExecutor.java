@@ -128,7 +128,8 @@ public final class ReassignmentExecutor {
         this.rates = new RunRates(builder.throttle, builder.window, builder.lowestThrottle);
         this.pollInterval = builder.pollInterval;
         this.stallTimeout = builder.stallTimeout;
-        this.startCheck = new StartCheck(leftovers, builder.foreign, builder.throttle.isPresent());
+        this.startCheck = new StartCheck(
+                gateway, builder.throttles, builder.journal, leftovers, builder.foreign, builder.throttle.isPresent());
         this.durabilityRunFields = Map.of();
         this.claims = new RunClaims(gateway, "reassignment");
     }

@@ -9,12 +9,15 @@ import io.quorate.reassignment.internal.admission.Preflight;
 import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.moves.Adoption;
 import io.quorate.reassignment.internal.moves.MoveTable;
+import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.ReceiverGuard;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.internal.run.RunHistory;
 import io.quorate.reassignment.internal.run.ThrottleConflict;
+import io.quorate.reassignment.journal.ReassignmentJournal;
 import io.quorate.reassignment.plan.PlanProblem;
 import io.quorate.reassignment.plan.ReassignmentPlan;
+import io.quorate.reassignment.throttle.ThrottleGateway;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -28,11 +31,17 @@ import org.apache.kafka.common.errors.ReassignmentInProgressException;
 /**
  * Checks a plan against the cluster before anything is changed. {@code ReassignmentExecutor} calls it.
  *
- * @param leftovers finds what earlier runs have left; also supplies the gateways and the journal that this check reads
+ * @param leftovers finds what earlier runs have left: a run to resume, and their reassignments in flight
  * @param foreign whether a conflicting reassignment that no journal knows refuses the plan
  * @param throttled whether the run will set a throttle
  */
-record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean throttled) {
+record StartCheck(
+        ClusterGateway gateway,
+        ThrottleGateway throttles,
+        ReassignmentJournal journal,
+        Leftovers leftovers,
+        ForeignReassignments foreign,
+        boolean throttled) {
     /** The moves to make, the problems that refuse a new run but not one that is resumed, and throttles that no journal knows. */
     record Result(
             String planId,
@@ -67,13 +76,13 @@ record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean thr
         problems.addAll(Preflight.problems(plan, state));
         if (plan.request().goal().requiresAllTopicsVisible()) {
             plan.request()
-                    .omittedTopics(control.retryOnce(leftovers.gateway()::topicVisibility))
+                    .omittedTopics(control.retryOnce(gateway::topicVisibility))
                     .ifPresent(gap -> problems.add(gap.cause()));
         }
         Optional<RunHistory> history = leftovers.resumable(plan.clusterId(), planId);
         if (history.isEmpty()) {
-            var receivers = new ReceiverGuard(
-                    leftovers.gateway(), control.time(), plan.request().dataLossAllowedOn());
+            var receivers =
+                    new ReceiverGuard(gateway, control.time(), plan.request().dataLossAllowedOn());
             problems.addAll(control.retryOnce(() -> receivers.refusalsBeforeStart(
                     state.onlineBrokers(), plan.moves(), plan.elections().keySet())));
         }
@@ -98,8 +107,7 @@ record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean thr
                 .filter(found -> table.find(found.partition()) < 0)
                 .toList();
         if (throttled && !unrelated.isEmpty()) {
-            control.retryOnce(() -> ThrottleConflict.find(
-                            leftovers.throttles(), plan.moves(), unrelated, state.onlineBrokers()))
+            control.retryOnce(() -> ThrottleConflict.find(throttles, plan.moves(), unrelated, state.onlineBrokers()))
                     .ifPresent(conflict -> problems.add(Reasons.typed(
                             conflict + " Wait for it to finish, and plan again.",
                             ReassignmentInProgressException::new)));
@@ -127,11 +135,10 @@ record StartCheck(Leftovers leftovers, ForeignReassignments foreign, boolean thr
         }
         brokers.retainAll(state.onlineBrokers());
         brokers.forEach(broker -> resources.add(ConfigCalls.brokerResource(broker)));
-        if (resources.isEmpty()
-                || !leftovers.journal().unfinished(plan.clusterId()).isEmpty()) {
+        if (resources.isEmpty() || !journal.unfinished(plan.clusterId()).isEmpty()) {
             return Map.of();
         }
-        return control.retryOnce(() -> leftovers.throttles().read(resources)).found();
+        return control.retryOnce(() -> throttles.read(resources)).found();
     }
 
     private static void refuseUnlessResumed(Optional<RunHistory> history, List<String> problems) {
