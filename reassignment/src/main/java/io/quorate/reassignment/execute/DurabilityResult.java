@@ -73,7 +73,11 @@ public record DurabilityResult(
                 + failure.map(e -> "\n" + e.getMessage()).orElse("")
                 + checklist
                         .map(list -> "\n" + list.describe())
-                        .orElse("\nThe final state of the cluster could not be read.");
+                        .orElse("\nThe final state of the cluster could not be read.")
+                + (outcome == Outcome.DETACHED
+                        ? "\nMoves in flight continue in Kafka. To finish the run, call resumeDurability() with the same"
+                                + " journal. If that finds no run, plan again."
+                        : "");
     }
 
     /**

@@ -57,8 +57,8 @@ public record ReassignmentResult(
         /** After {@link ReassignmentExecution#drainAndStop()}, the run finished the moves in flight and started no others. */
         DRAINED,
         /**
-         * The {@link ReassignmentExecution} was closed. Moves in flight continue in Kafka, under the throttle. To resume, start the same
-         * plan again.
+         * The {@link ReassignmentExecution} was closed. Moves in flight continue in Kafka, under the throttle. To finish the run, call
+         * {@code Reassignments.resume()} with the same journal, or start the same plan again.
          */
         DETACHED,
         /** The run stopped because of an error. To resume, start the same plan again. */
@@ -151,6 +151,11 @@ public record ReassignmentResult(
         facts.forEach(fact -> text.append('\n').append(fact));
         Text.lines(unfinished, 10, "\nNot done: ").forEach(text::append);
         owed.forEach(item -> text.append("\nCleanup pending: ").append(item));
+        if (outcome == Outcome.DETACHED) {
+            text.append("\nMoves in flight continue in Kafka, and any throttle stays set. To finish the run, call"
+                    + " resume() with the same journal. Without a journal, plan again, and afterwards remove the"
+                    + " throttle with ThrottleJanitor.");
+        }
         Stream<String> reasons = Stream.concat(
                 failure.stream().map(e -> Reasons.causedBy("", e)),
                 unfinished.stream().map(Unfinished::toString));

@@ -303,6 +303,7 @@ class DurabilityRefusalTest {
                     .hasMessageContaining("The run continues");
         }
         assertThat(run.await(Duration.ZERO).outcome()).isEqualTo(Outcome.DETACHED);
+        assertThat(run.await(Duration.ZERO).describe()).contains("call resumeDurability() with the same journal");
     }
 
     @Test

@@ -110,7 +110,8 @@ class LogDirProgressTest {
 
         ReassignmentResult behind = run(DataRate.ofMegabytesPerSecond(1));
 
-        assertThat(behind.describe()).contains("DETACHED", "0 of 2 log dir moves");
+        assertThat(behind.describe())
+                .contains("DETACHED", "0 of 2 log dir moves", "call resume() with the same journal");
         assertThat(progress()).isNotEmpty().allSatisfy(seen -> assertThat(seen.eta())
                 .isEmpty());
         assertThat(progress().get(0).describe()).contains("0 of 2 moves done", "waiting for hot-0", "572 MiB to copy");
