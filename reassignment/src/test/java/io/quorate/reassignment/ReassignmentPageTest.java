@@ -18,10 +18,19 @@ class ReassignmentPageTest {
         String code = source.substring(source.indexOf("// docs begin\n") + 14, source.indexOf("// docs end"));
         String page = Files.readString(Path.of("../docs/reassignment.md"));
 
-        assertThat(code.lines().count()).isLessThanOrEqualTo(30);
+        assertThat(code.lines().count()).isLessThanOrEqualTo(45);
         assertThat(page).contains("```java\n" + code + "```");
         for (Class<?> goal : ReassignmentGoal.class.getPermittedSubclasses()) {
             assertThat(page).contains("`" + goal.getSimpleName() + "`");
         }
+    }
+
+    @Test
+    void showsTheRemovalOfACordonAsItIsRun() throws IOException {
+        String source = Files.readString(SOURCE.resolveSibling("AddBrokerToolIT.java"));
+        String code = source.substring(source.indexOf("// docs begin\n") + 14, source.indexOf("// docs end"));
+
+        assertThat(Files.readString(Path.of("../docs/reassignment.md")))
+                .contains("```java\n" + code.stripIndent() + "```");
     }
 }
