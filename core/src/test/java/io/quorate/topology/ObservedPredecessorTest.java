@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Changes from a running cluster. {@code RenderedClusterIT} and {@code GrowthGuideIT} read real ones. */
 class ObservedPredecessorTest {
@@ -89,6 +91,22 @@ class ObservedPredecessorTest {
             assertThat(declared.changeFrom(before).describe()).contains("turn off tiered storage");
             assertThat(tiered.changeFrom(before).warnings()).isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "compression.type, GZIP, gzip",
+        "log.cleanup.policy, Compact, compact",
+        "log.message.timestamp.type, logappendtime, LogAppendTime",
+        "ssl.client.auth, NONE, none",
+        "group.coordinator.rebalance.protocols, CLASSIC, classic",
+        "metrics.recording.level, debug, DEBUG",
+        "ssl.enabled.protocols, tlsv1.3, TLSv1.3"
+    })
+    void noNodeRestartsToGetASpellingThatKafkaRejects(String key, String misspelled, String running) {
+        ClusterTopology live = running(declared, Map.of(key, running), Set.of());
+
+        assertThat(with(key, misspelled).changeFrom(live).describe()).isEqualTo(UNCHANGED);
     }
 
     @Test

@@ -15,7 +15,7 @@ class TopologyComparisonTest {
             listener.name.client.ssl.client.auth    | REQUIRED          | required          | true
             group.consumer.migration.policy         | upgrade           | UPGRADE           | true
             controller.listener.names               | b, A              | a,B               | true
-            compression.type                        | GZIP              | gzip              | false
+            compression.type                        | GZIP              | gzip              | true
             inter.broker.listener.name              | internal          | INTERNAL          | true
             advertised.listeners                    | a://Kafka:9092    | A://kafka:9092    | true
             listener.name.client.ssl.keystore.type  | pkcs12            | PKCS12            | true
@@ -27,7 +27,7 @@ class TopologyComparisonTest {
             sasl.enabled.mechanisms                 | plain             | PLAIN             | false
             super.users                             | User:Admin        | User:admin        | false
             """)
-    void letterCaseCountsUnlessKafkaIgnoresIt(String key, String declared, String observed, boolean isSame) {
+    void letterCaseCountsOnlyIfItCanSelectAnotherSetting(String key, String declared, String observed, boolean isSame) {
         assertThat(TopologyComparison.sameValue(key, declared, observed)).isEqualTo(isSame);
     }
 }

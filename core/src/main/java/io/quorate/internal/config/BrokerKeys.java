@@ -50,7 +50,7 @@ public final class BrokerKeys {
 
     /**
      * Matches the text properties in whose values letter case does not count: enums that Kafka converts, listener names, host names, and
-     * names that the JDK looks up. It does count in all others, such as paths, issuers, racks, class names and most enums.
+     * names that the JDK looks up. It does count in all others, such as paths, issuers and racks.
      */
     private static final Pattern CASE_INSENSITIVE_KEY = Pattern.compile(String.join(
             "|",
@@ -60,6 +60,17 @@ public final class BrokerKeys {
             "(.+\\.)?listeners|.+\\.listener\\.names?|listener\\.security\\.protocol\\.map",
             "(advertised\\.)?host\\.name|controller\\.quorum\\.(voters|bootstrap\\.servers)",
             "(zookeeper\\.)?ssl\\.(protocol|.+store\\.type|.+\\.algorithm|secure\\.random\\.implementation)"));
+
+    /**
+     * Matches the properties whose values are fixed names with only one valid spelling. If such a value differs from that of a running
+     * broker only in letter case, it is a typing error with which the broker would not start again.
+     */
+    private static final Pattern SINGLE_SPELLING_KEY = Pattern.compile(String.join(
+            "|",
+            "compression\\.type|log\\.cleanup\\.policy|log\\.message\\.(timestamp\\.type|format\\.version)",
+            "inter\\.broker\\.protocol\\.version|security\\.inter\\.broker\\.protocol|metrics\\.recording\\.level",
+            "group\\.coordinator\\.rebalance\\.protocols|.+\\.(assignors|reporters|class|class\\.name)",
+            "(zookeeper\\.)?ssl\\.(client\\.auth|enabled\\.protocols|cipher\\.suites)"));
 
     private static final int MAX_EDIT_DISTANCE = 3;
 
@@ -138,8 +149,8 @@ public final class BrokerKeys {
     }
 
     /**
-     * Returns a value in lower case if brokers ignore its letter case, and otherwise unchanged. For a key that Kafka does not define, only
-     * the case of a boolean is taken to be ignored.
+     * Returns a value in lower case if another letter case cannot mean another setting, because brokers ignore the case or accept only one
+     * spelling. Otherwise returns it unchanged. For a key that Kafka does not define, only the case of a boolean is taken to be ignored.
      */
     public static String normalizeCase(String key, String value) {
         boolean isCaseIgnored =
@@ -148,7 +159,9 @@ public final class BrokerKeys {
                     case "" -> value.strip().matches("(?i)true|false");
                     default ->
                         Stream.concat(Stream.of(key), unprefixedKeys(key).stream())
-                                .anyMatch(CASE_INSENSITIVE_KEY.asMatchPredicate());
+                                .anyMatch(CASE_INSENSITIVE_KEY
+                                        .asMatchPredicate()
+                                        .or(SINGLE_SPELLING_KEY.asMatchPredicate()));
                 };
         return isCaseIgnored ? value.toLowerCase(Locale.ROOT) : value;
     }
