@@ -36,6 +36,28 @@ class DegradedDropsAndLeadersTest {
         assertThat(plan.after().replicas(0)).containsExactly(1, 2);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = "TRAFFIC_ONLY", mode = EnumSource.Mode.EXCLUDE)
+    void aRackWhoseOnlyBrokerLagsForcesNoMove(PlacementStrategy strategy) {
+        for (var status : List.of(PlacementBroker.Status.AVAILABLE, PlacementBroker.Status.NOT_RECEIVING)) {
+            ReplicaMap cluster = ReplicaMap.builder(List.of(
+                            PlacementBroker.available(1, "b"),
+                            PlacementBroker.available(2, "a"),
+                            new PlacementBroker(3, "b", status, 1, List.of())))
+                    .topic("orders", Uuid.ZERO_UUID, 1)
+                    .partition(100, 1, 2, 3)
+                    .outOfSync(1)
+                    .build();
+
+            ReassignmentPlan plan = plan(cluster, lowerTo(2).strategy(strategy).movement(MovementPolicy.FULL_BALANCE));
+
+            assertThat(plan.problems()).isEmpty();
+            assertThat(plan.after().replicas(0)).containsExactly(1, 3);
+            assertThat(plan.describe()).contains("two replicas in one rack");
+            assertThat(plan.verify(cluster).findings()).isEmpty();
+        }
+    }
+
     @Test
     void aLaggingPreferredLeaderStaysWithAWarningIfAReplicaInSyncGoes() {
         ReassignmentPlan plan = plan(orders().outOfSync(0).build(), lowerTo(3));

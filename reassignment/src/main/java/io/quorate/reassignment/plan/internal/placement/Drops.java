@@ -109,7 +109,7 @@ public final class Drops {
         if (task.rackCount == 1 || !slots.hasTwoInOneRack(partition)) {
             return;
         }
-        spread.computeForPartition(slots, partition);
+        spread.computeWithoutUnhealthyDrops(slots, partition);
         for (int rack = spread.crowdedRack(); rack >= 0; rack = spread.crowdedRack()) {
             int slotToDrop = ReplicaSlots.NONE;
             for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {

@@ -49,6 +49,25 @@ public final class RackSpread {
 
     /** Computes the even spread of a partition at its target factor, and counts its current replicas in each rack. */
     public void computeForPartition(ReplicaSlots slots, int partition) {
+        countHoldersAndReplicas(slots, partition);
+        fillLevels(task.targetFactor[partition]);
+    }
+
+    /**
+     * Does the same as {@link #computeForPartition}, but does not count on a broker whose unhealthy replica a lower factor has dropped,
+     * because that broker does not get the partition back.
+     */
+    void computeWithoutUnhealthyDrops(ReplicaSlots slots, int partition) {
+        countHoldersAndReplicas(slots, partition);
+        for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
+            if (slots.wasDroppedAsUnhealthy(slot) && receives.test(slots.originalBroker(slot))) {
+                holdersInRack[task.rackOf[slots.originalBroker(slot)]]--;
+            }
+        }
+        fillLevels(task.targetFactor[partition]);
+    }
+
+    private void countHoldersAndReplicas(ReplicaSlots slots, int partition) {
         System.arraycopy(receiversInRack, 0, holdersInRack, 0, holdersInRack.length);
         Arrays.fill(replicasInRack, 0);
         for (int slot = slots.firstSlot(partition); slot < slots.endSlot(partition); slot++) {
@@ -58,7 +77,6 @@ public final class RackSpread {
                 holdersInRack[task.rackOf[broker]] += receives.test(broker) ? 0 : 1;
             }
         }
-        fillLevels(task.targetFactor[partition]);
     }
 
     /** Computes the even spread of any partition with this many replicas, given the number of possible holders in each rack. */

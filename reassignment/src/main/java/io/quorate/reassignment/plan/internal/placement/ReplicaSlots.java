@@ -260,7 +260,7 @@ public final class ReplicaSlots {
         droppedAsUnhealthy.set(slot);
     }
 
-    private boolean wasDroppedAsUnhealthy(int slot) {
+    boolean wasDroppedAsUnhealthy(int slot) {
         return slot != NONE && droppedAsUnhealthy.get(slot);
     }
 

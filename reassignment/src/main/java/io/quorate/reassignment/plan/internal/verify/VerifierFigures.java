@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Recounts the replicas and bytes that a plan moves, and checks its lower bounds. {@link PlanVerifier} calls it after
@@ -133,20 +134,34 @@ final class VerifierFigures {
                 || goal.relieves();
     }
 
+    /**
+     * Whether racks force moves while the factor of a partition with a replica out of sync falls. A broker that loses such a replica does
+     * not get it back, so the forced moves depend on which replica the planner has dropped.
+     */
+    private boolean mayCloseRacksByLowerFactor() {
+        return racksForceMoves()
+                && IntStream.range(0, before.partitionCount())
+                        .filter(partition -> after.replicationFactor(partition) < before.replicationFactor(partition))
+                        .flatMap(partition ->
+                                IntStream.range(before.firstSlot(partition), before.firstSlot(partition + 1)))
+                        .anyMatch(slot -> !before.isInSync(slot));
+    }
+
     /** The sums over all partitions from which the bounds follow. Every sum is in one unit: replicas, or bytes if {@code inBytes}. */
     private final class Sums {
         private final boolean inBytes;
 
         /**
          * With replica limits or known log dirs, the forced moves of a partition depend on all other partitions. That is not recomputed, so
-         * {@link #forced} is not reliable. A bound below it is then accepted. So is a {@code FORCED} bound, or an {@code OVERFLOW} bound in
+         * {@link #forced} is not reliable. The same holds if a lower factor may close a rack. A bound below it is then accepted. So is a {@code FORCED} bound, or an {@code OVERFLOW} bound in
          * bytes, up to the amount that the plan moves.
          */
         private final boolean hasCapacityLimits =
                 plan.request().limits().replicasPerTopicAndBroker().isPresent()
                         || plan.request().limits().replicasPerBroker().isPresent()
                         || before.brokers().stream()
-                                .anyMatch(broker -> !broker.logDirs().isEmpty());
+                                .anyMatch(broker -> !broker.logDirs().isEmpty())
+                        || mayCloseRacksByLowerFactor();
 
         /** By broker index: its replicas from before the plan that no rule about the broker or the single replica removes. */
         private final long[] keepable = new long[before.brokers().size()];
