@@ -251,6 +251,11 @@ final class ClusterReading {
             replicas = inFlight.target().stream().mapToInt(Integer::intValue).toArray();
         }
         map.partition(state.sizeOf(name).orElse(ReplicaMap.UNKNOWN_SIZE), replicas);
+        if (inFlight != null
+                && inFlight.removing().contains(topic.leader(partition))
+                && state.onlineBrokers().contains(topic.leader(partition))) {
+            map.ledByLeavingReplica();
+        }
         for (int position = 0; position < replicas.length; position++) {
             if (!topic.isInSync(partition, replicas[position])) {
                 map.outOfSync(position);

@@ -37,6 +37,9 @@ public final class ReplicaMap {
     private final BitSet outOfSync;
     private final byte @Nullable [] logDirs;
 
+    /** Indexed by partition. */
+    private final BitSet ledByLeavingReplica;
+
     /**
      * A topic.
      *
@@ -67,7 +70,9 @@ public final class ReplicaMap {
         }
     }
 
-    ReplicaMap(List<PlacementBroker> brokers, List<Topic> topics, Slots slots, long[] sizes) {
+    ReplicaMap(
+            List<PlacementBroker> brokers, List<Topic> topics, Slots slots, long[] sizes, BitSet ledByLeavingReplica) {
+        this.ledByLeavingReplica = ledByLeavingReplica;
         this.brokers = List.copyOf(brokers);
         this.topics = List.copyOf(topics);
         this.firstSlot = slots.first;
@@ -212,6 +217,17 @@ public final class ReplicaMap {
     }
 
     /**
+     * Returns whether a partition is led by a replica that a reassignment in flight is removing. The map does not list that replica, so the
+     * partition is online even if none of its listed replicas is in sync.
+     *
+     * @param partition the cluster-wide index of the partition
+     * @return {@code true} if its leader is online, and is not among its replicas in this map
+     */
+    public boolean isLedByLeavingReplica(int partition) {
+        return ledByLeavingReplica.get(partition);
+    }
+
+    /**
      * Returns the log dir of a replica.
      *
      * @param slot the slot
@@ -283,7 +299,8 @@ public final class ReplicaMap {
 
     /** Returns the same cluster with other replicas; what was out of sync is forgotten. The arrays become the map's own. */
     ReplicaMap with(int[] newFirstSlot, int[] newSlots) {
-        return new ReplicaMap(brokers, topics, new Slots(newFirstSlot, newSlots, new BitSet(), null), sizes);
+        return new ReplicaMap(
+                brokers, topics, new Slots(newFirstSlot, newSlots, new BitSet(), null), sizes, new BitSet());
     }
 
     /** Returns the partitions whose replicas or their order differ, in ascending order. */

@@ -21,6 +21,7 @@ public final class ReplicaMapBuilder {
     private final TreeMap<Integer, PlacementBroker> brokers = new TreeMap<>();
     private final List<ReplicaMap.Topic> topics = new ArrayList<>();
     private final BitSet outOfSync = new BitSet();
+    private final BitSet ledByLeavingReplica = new BitSet();
     private int[] firstSlot = new int[1024];
     private int[] slots = new int[1024];
     private long[] sizes = new long[1024];
@@ -144,6 +145,12 @@ public final class ReplicaMapBuilder {
         return outOfSync(position).mark(firstSlot[partitions - 1] + position, ReplicaMap.FAILED_LOG_DIR);
     }
 
+    /** Marks the last partition; see {@link ReplicaMap#isLedByLeavingReplica}. */
+    ReplicaMapBuilder ledByLeavingReplica() {
+        ledByLeavingReplica.set(partitions - 1);
+        return this;
+    }
+
     private ReplicaMapBuilder mark(int slot, byte logDir) {
         if (logDirs.length <= slot) {
             logDirs = Arrays.copyOf(logDirs, slots.length);
@@ -177,6 +184,7 @@ public final class ReplicaMapBuilder {
                         indexes,
                         (BitSet) outOfSync.clone(),
                         logDirs.length == 0 ? null : Arrays.copyOf(logDirs, count)),
-                Arrays.copyOf(sizes, partitions));
+                Arrays.copyOf(sizes, partitions),
+                (BitSet) ledByLeavingReplica.clone());
     }
 }

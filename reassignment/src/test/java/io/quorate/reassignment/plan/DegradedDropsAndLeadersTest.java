@@ -88,6 +88,24 @@ class DegradedDropsAndLeadersTest {
     }
 
     @Test
+    void aPartitionIsNotOfflineWhileAReplicaThatIsBeingRemovedLeadsIt() {
+        ClusterState state = States.withTopic(States.cluster(1, 2, 3, 4), "orders", List.of(1, 2, 3));
+        state = States.reassigning(state, ORDERS, List.of(4), List.of(1));
+        state = States.edit(
+                state, ORDERS, partition -> partition.isr(List.of(1)).leader(1));
+        ClusterState oneOffline = States.fence(state, 3);
+
+        for (ClusterState degraded : List.of(oneOffline, States.fence(oneOffline, 4))) {
+            ReassignmentPlan plan =
+                    ReassignmentPlanner.plan(degraded, lowerTo(1).build());
+
+            assertThat(plan.problems()).isEmpty();
+            assertThat(plan.after().replicas(0)).containsExactly(2);
+            assertThat(plan.describe()).doesNotContain("is online and in sync");
+        }
+    }
+
+    @Test
     void aLowerFactorDoesNotGuessWhichOfflineReplicaIsComplete() {
         ReplicaMap cluster = withEmptyIsr(orders(2, 3));
 

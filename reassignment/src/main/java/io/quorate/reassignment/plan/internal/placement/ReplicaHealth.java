@@ -21,6 +21,9 @@ public final class ReplicaHealth {
 
     /** Returns whether a partition has an offline replica, and no online one that is in sync. It then has no leader. */
     public static boolean isPartitionOffline(ReplicaMap cluster, int partition) {
+        if (cluster.isLedByLeavingReplica(partition)) {
+            return false;
+        }
         boolean hasOfflineReplica = false;
         for (int slot = cluster.firstSlot(partition); slot < cluster.firstSlot(partition + 1); slot++) {
             if (isOnlineAndInSync(cluster, slot)) {
@@ -38,7 +41,7 @@ public final class ReplicaHealth {
                 return false;
             }
         }
-        return true;
+        return !cluster.isLedByLeavingReplica(partition);
     }
 
     /**
