@@ -55,7 +55,11 @@ final class ClusterReading {
     private final Map<Integer, List<LogDir>> healthyDirsByNode = new HashMap<>();
     private final Set<Integer> nodesWithFailedDir;
 
-    private ClusterReading(ClusterState state) {
+    /** The partitions for whose copies in flight the caller reserves the space. */
+    private final Set<TopicPartition> reservedByCaller;
+
+    private ClusterReading(ClusterState state, Set<TopicPartition> reservedByCaller) {
+        this.reservedByCaller = reservedByCaller;
         this.state = state;
         this.ongoing = state.reassignments().orElse(List.of()).stream()
                 .collect(Collectors.toMap(OngoingReassignment::partition, found -> found));
@@ -67,7 +71,12 @@ final class ClusterReading {
     }
 
     static ReplicaMap toReplicaMap(ClusterState state) {
-        return new ClusterReading(state).buildReplicaMap();
+        return toReplicaMap(state, Set.of());
+    }
+
+    /** The copies in flight of the {@code reservedByCaller} partitions take only the space that they have filled so far. */
+    static ReplicaMap toReplicaMap(ClusterState state, Set<TopicPartition> reservedByCaller) {
+        return new ClusterReading(state, reservedByCaller).buildReplicaMap();
     }
 
     /** Returns a problem for each part of the cluster that the request needs but that was not observed. */
@@ -315,7 +324,7 @@ final class ClusterReading {
         List<LogDir> dirs = healthyLogDirs(nodeId);
         Map<String, Long> toCome = new HashMap<>();
         for (OngoingReassignment inFlight : ongoing.values()) {
-            if (inFlight.adding().contains(nodeId)) {
+            if (inFlight.adding().contains(nodeId) && !reservedByCaller.contains(inFlight.partition())) {
                 TopicPartition name = inFlight.partition();
                 long size = state.sizeOf(name).orElse(0);
                 dirs.stream()

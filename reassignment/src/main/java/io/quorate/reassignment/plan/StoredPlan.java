@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -123,6 +124,8 @@ public final class StoredPlan {
      */
     public static ReassignmentPlan resume(
             String json, List<PartitionMove> moves, Map<String, Uuid> topicIds, ClusterState state) {
+        // The run reserves space for all of its moves, including those in flight.
+        Set<TopicPartition> moved = moves.stream().map(PartitionMove::partition).collect(Collectors.toSet());
         return StoredPlanJson.read(
                 json,
                 stored -> plan(
@@ -130,7 +133,7 @@ public final class StoredPlan {
                         StoredRequest.read(stored),
                         stored.get("clusterId").text(),
                         rewind(
-                                ReplicaMap.of(state),
+                                ClusterReading.toReplicaMap(state, moved),
                                 moves,
                                 topicIds,
                                 stored.get("offline").list(JsonTree::integer)),

@@ -77,6 +77,26 @@ class FillingDiskTest {
     }
 
     @Test
+    void aResumedRunCountsItsOwnCopiesOnceWhenItReroutes() {
+        cluster.topic("orders", 1, List.of(List.of(1, 2), List.of(1, 2)));
+        ReassignmentPlan plan = Plans.observed(cluster, ReassignmentGoal.decommission(2));
+        fill("4/data", 650);
+        rig.on(event -> {
+            if (cluster.submitted() == 2) {
+                rig.detach();
+            }
+        });
+        assertThat(rig.run(cluster, plan).outcome()).isEqualTo(Outcome.DETACHED);
+        rig.on(event -> {});
+        cluster.kill(3);
+
+        ReassignmentResult result = rig.resume(cluster).orElseThrow();
+
+        assertThat(result.outcome()).as(result.describe()).isEqualTo(Outcome.COMPLETED);
+        assertThat(cluster.partition("orders", 0).replicas).containsExactlyInAnyOrder(1, 4);
+    }
+
+    @Test
     void copiesThatEndBetweenTwoReadingsStillCount() {
         ReassignmentPlan plan = toBroker3(8);
         fill(RECEIVER, 650);
