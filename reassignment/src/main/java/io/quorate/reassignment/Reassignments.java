@@ -306,7 +306,7 @@ public final class Reassignments {
     /**
      * Uses only the journal to resume a durability run that stopped early while it was moving replicas. A run that stopped in any other
      * step needs no cleanup and has no entry in the journal; to continue it, make a new plan. If the run was cancelled, the resumed run
-     * only finishes the cancellation.
+     * only finishes the cancellation, unless a kill has lost that request (see {@link DurabilityExecution#cancel()}).
      *
      * <p>You can resume while a broker is offline only if all its replicas are unfinished copies; the run sends those to another broker. If
      * the offline broker has any complete replica, including one that this run created, start the broker before you resume. Alternatively,

@@ -49,6 +49,9 @@ public final class DurabilityExecution implements AutoCloseable {
      * replicas. Completed changes are kept. If all original replicas of a partition are out of sync, its reassignment continues in Kafka,
      * because cancelling it would leave the partition without a leader. Returns at once; use {@link #await} to wait for the stop. Does
      * nothing if the run has ended.
+     *
+     * <p>The request is not journaled at once. If the process is killed before {@link #await} or {@link #close()} has returned,
+     * {@link DurabilityExecutor#resume()} may continue the plan; cancel that run again.
      */
     public void cancel() {
         run.stop(RunControl.Stop.ABANDON);
