@@ -145,6 +145,8 @@ public final class GroupChanges {
      *
      * <p>Nothing is written either if an unclean election has truncated a log, and newer records have taken offsets before the target.
      * The check uses lookups by time, so it misses those records if none has a higher timestamp than the records that survived.
+     * With {@link ResetRequest.Builder#allowUncheckedOffsets}, it leaves out a partition whose log cannot be read now, or could not be
+     * read when the plan was made.
      *
      * @param plan the plan
      * @return the offsets that were committed, and the reasons why the other offsets were not

@@ -133,7 +133,7 @@ final class ResetReader {
      * Reads the logs and the groups' types at once. The returned function reads a group's commits and then its members, so call it right
      * before that group's write.
      */
-    Function<ResetPlan, ResetObservation> readAgain(List<ResetPlan> plans) {
+    Rereading readAgain(List<ResetPlan> plans) {
         LeaderCalls leaders = calls.leaders(List.of());
         PartitionCounts counts = PartitionCounts.ask(
                 leaders,
@@ -143,7 +143,11 @@ final class ResetReader {
         Set<String> ids = plans.stream().map(plan -> plan.request().groupId()).collect(Collectors.toSet());
         Observed<Map<String, ListedGroup>> listed =
                 ids.isEmpty() ? Observed.present(Map.of()) : new GroupListings(calls).find(ids);
-        return plan -> {
+        Set<TopicPartition> unreachable = shared.entrySet().stream()
+                .filter(log -> log.getValue().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+        return new Rereading(unreachable, plan -> {
             String id = plan.request().groupId();
             Set<TopicPartition> toCheck = partitionsToCheck(List.of(plan), counts);
             // The position of a share group is derived from the log end, which must therefore be recent.
@@ -159,8 +163,16 @@ final class ResetReader {
                     logs,
                     counts.otherPartitionsOfSameTopics(partitions(List.of(plan))),
                     Map.of());
-        };
+        });
     }
+
+    /**
+     * The result of {@link #readAgain}.
+     *
+     * @param unreachableLogs the partitions whose leader is offline or could not report the range of the log
+     * @param observations reads the group of one plan, and adds what the plans share
+     */
+    record Rereading(Set<TopicPartition> unreachableLogs, Function<ResetPlan, ResetObservation> observations) {}
 
     /**
      * Describes the group as the type that it had earlier. Unless that finds a live group or its coordinator is unreachable, the group is

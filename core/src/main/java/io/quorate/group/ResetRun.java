@@ -118,8 +118,8 @@ final class ResetRun {
                 : plan.problems();
         List<ResetPlan> applicable =
                 plans.stream().filter(plan -> refusals.apply(plan).isEmpty()).toList();
-        var observations = resets.readAgain(applicable);
-        var truncations = ResetTruncation.prepareSearch(calls, applicable);
+        ResetReader.Rereading rereading = resets.readAgain(applicable);
+        var truncations = ResetTruncation.prepareSearch(calls, applicable, rereading.unreachableLogs());
         long since = time.nanos();
         List<ResetResult> results = new ArrayList<>();
         for (ResetPlan plan : plans) {
@@ -127,7 +127,7 @@ final class ResetRun {
             if (problems.isEmpty()) {
                 // The search comes first, so that the group's members and commits are read right before its write.
                 List<ResetProblem> truncated = truncations.apply(plan);
-                results.add(apply(plan, observations.apply(plan), truncated));
+                results.add(apply(plan, rereading.observations().apply(plan), truncated));
             } else {
                 results.add(new ResetResult(plan, List.of(), problems));
             }

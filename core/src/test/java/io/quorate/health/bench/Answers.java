@@ -50,6 +50,7 @@ final class Answers {
             ApiKeys.LIST_TRANSACTIONS,
             ApiKeys.DESCRIBE_TRANSACTIONS,
             ApiKeys.OFFSET_FETCH,
+            ApiKeys.OFFSET_COMMIT,
             ApiKeys.LIST_OFFSETS);
 
     private final LargeCluster cluster;

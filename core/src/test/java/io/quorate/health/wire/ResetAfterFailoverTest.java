@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.health.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.group.GroupChanges;
+import io.quorate.group.ResetPlan;
+import io.quorate.group.ResetProblem;
+import io.quorate.group.ResetRequest;
+import io.quorate.group.ResetResult;
+import io.quorate.group.ResetTarget;
+import io.quorate.health.bench.WireCluster;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Applies a stored reset after its partition has lost or changed its leader. The timestamp of each record equals its offset. */
+class ResetAfterFailoverTest {
+    private static final TopicPartition PARTITION = new TopicPartition("topic-00000", 0);
+    private static final long TARGET = 600;
+    private static final long LOG_END = 1_000;
+
+    private final WireCluster wire;
+    private final Admin admin;
+    private final GroupChanges changes;
+    private final List<Long> commits = new CopyOnWriteArrayList<>();
+    private final AtomicInteger lookupsByTime = new AtomicInteger();
+    private volatile int leader = 1;
+    private volatile int leaderEpoch = 1;
+    private volatile long firstOffsetOfLeaderEpoch;
+    private volatile boolean knowsLogEnd = true;
+
+    ResetAfterFailoverTest() throws IOException {
+        wire = new WireCluster(1, 1);
+        wire.answerWith((nodeId, request) -> answer(request));
+        admin = Admin.create(Map.of("bootstrap.servers", wire.bootstrapServers()));
+        changes = GroupChanges.builder(admin).callTimeout(Duration.ofSeconds(5)).build();
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        admin.close(Duration.ZERO);
+        wire.close();
+    }
+
+    @Test
+    void aCleanFailoverDoesNotAffectThePlan() {
+        ResetPlan plan = storedPlan(request());
+        electLeaderWithLogEnd(TARGET);
+
+        changes.apply(plan).throwIfFailed();
+
+        assertThat(commits).containsExactly(TARGET);
+    }
+
+    @Test
+    void newRecordsBeforeTheTargetVoidThePlanEvenIfItAllowsUncheckedOffsets() {
+        ResetPlan plan = storedPlan(request().allowUncheckedOffsets());
+        electLeaderWithLogEnd(TARGET - 1);
+
+        assertThat(changes.apply(plan).describe()).contains("was truncated");
+        assertThat(commits).isEmpty();
+    }
+
+    @Test
+    void aNewPlanFromTheRequestOfAVoidPlanHasTheNewLeaderEpoch() {
+        ResetPlan plan = storedPlan(request());
+        electLeaderWithLogEnd(TARGET - 1);
+
+        changes.apply(changes.plan(plan.request())).throwIfFailed();
+
+        assertThat(commits).containsExactly(TARGET);
+    }
+
+    @Test
+    void aPlanThatAllowsUncheckedOffsetsIsAppliedAfterItsPartitionHasGoneOffline() {
+        ResetPlan plan = storedPlan(request().allowUncheckedOffsets());
+        leader = -1;
+
+        changes.apply(plan).throwIfFailed();
+
+        assertThat(commits).containsExactly(TARGET);
+    }
+
+    @Test
+    @Tag("sweep")
+    void aLeaderThatCannotReportItsLogEndIsNotSearched() {
+        ResetPlan plan = storedPlan(request());
+        knowsLogEnd = false;
+
+        ResetResult result = changes.apply(plan);
+
+        assertThat(result.problems()).extracting(ResetProblem::kind).containsExactly(ResetProblem.Kind.UNREADABLE);
+        assertThat(commits).isEmpty();
+        assertThat(lookupsByTime).hasValue(0);
+    }
+
+    private static ResetRequest.Builder request() {
+        return ResetRequest.builder("group-0", new ResetTarget.Offset(TARGET)).partitions(Set.of(PARTITION));
+    }
+
+    private ResetPlan storedPlan(ResetRequest.Builder request) {
+        return changes.restorePlan(changes.plan(request.build()).toJson());
+    }
+
+    /** Producers then fill the log up to {@link #LOG_END} again. */
+    private void electLeaderWithLogEnd(long logEnd) {
+        leaderEpoch = 2;
+        firstOffsetOfLeaderEpoch = logEnd;
+    }
+
+    private Optional<ApiMessage> answer(ApiMessage request) {
+        if (request instanceof DescribeTopicPartitionsRequestData asked
+                && asked.topics().get(0).name().equals(PARTITION.topic())) {
+            var response = new DescribeTopicPartitionsResponseData();
+            response.topics()
+                    .add(new DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic()
+                            .setName(PARTITION.topic())
+                            .setTopicId(new Uuid(1, 4711))
+                            .setPartitions(List.of(
+                                    new DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponsePartition()
+                                            .setLeaderId(leader)
+                                            .setReplicaNodes(List.of(1, 2))
+                                            .setIsrNodes(List.of(1))
+                                            .setEligibleLeaderReplicas(List.of())
+                                            .setLastKnownElr(List.of()))));
+            return Optional.of(response);
+        } else if (request instanceof ConsumerGroupDescribeRequestData asked) {
+            return Optional.of(new ConsumerGroupDescribeResponseData()
+                    .setGroups(List.of(new ConsumerGroupDescribeResponseData.DescribedGroup()
+                            .setGroupId(asked.groupIds().get(0))
+                            .setGroupState("Empty"))));
+        } else if (request instanceof ListOffsetsRequestData asked) {
+            long timestamp = asked.topics().get(0).partitions().get(0).timestamp();
+            return Optional.of(new ListOffsetsResponseData()
+                    .setTopics(List.of(new ListOffsetsResponseData.ListOffsetsTopicResponse()
+                            .setName(PARTITION.topic())
+                            .setPartitions(List.of(lookUp(timestamp))))));
+        } else if (request instanceof OffsetCommitRequestData asked) {
+            commits.add(asked.topics().get(0).partitions().get(0).committedOffset());
+            return Optional.of(new OffsetCommitResponseData()
+                    .setTopics(List.of(new OffsetCommitResponseData.OffsetCommitResponseTopic()
+                            .setName(PARTITION.topic())
+                            .setPartitions(List.of(new OffsetCommitResponseData.OffsetCommitResponsePartition())))));
+        }
+        return Optional.empty();
+    }
+
+    /** The timestamp -2 asks for the log start, and -1 for the log end. */
+    private ListOffsetsResponseData.ListOffsetsPartitionResponse lookUp(long timestamp) {
+        var found = new ListOffsetsResponseData.ListOffsetsPartitionResponse();
+        if (timestamp >= 0) {
+            lookupsByTime.incrementAndGet();
+        }
+        if (timestamp == -2) {
+            return found.setOffset(0);
+        } else if (!knowsLogEnd) {
+            return found.setErrorCode(Errors.OFFSET_NOT_AVAILABLE.code());
+        } else if (timestamp == -1) {
+            return found.setOffset(LOG_END).setLeaderEpoch(leaderEpoch);
+        }
+        return timestamp >= LOG_END
+                ? found
+                : found.setOffset(timestamp)
+                        .setTimestamp(timestamp)
+                        .setLeaderEpoch(timestamp < firstOffsetOfLeaderEpoch ? 1 : leaderEpoch);
+    }
+}
