@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * producers have one, and then the transaction coordinators whether each is ongoing or hanging.
  */
 final class ProducerStates {
+    private static final String LISTING_SUBJECT = "transactions";
+
     private final AdminCalls calls;
 
     ProducerStates(AdminCalls calls) {
@@ -70,6 +72,19 @@ final class ProducerStates {
                         .filter(ignored)
                         .isPresent());
         return withoutEnded(open, gaps);
+    }
+
+    /** Asks only the leader whether the transaction is still open. Returns false, and adds to {@code gaps}, if the read fails. */
+    boolean isOpenAtLeader(OpenTransaction transaction, List<Gap> gaps) {
+        return readProducersInTransaction(Set.of(transaction.partition()), gaps).values().stream()
+                .flatMap(List::stream)
+                .anyMatch(state -> state.producerId() == transaction.writer().producerId()
+                        && state.currentTransactionStartOffset().orElseThrow() == transaction.firstOffset());
+    }
+
+    /** Whether the gap says that a broker did not answer the request to list its transactions. */
+    static boolean isUnreachableListing(Gap gap) {
+        return gap.kind() == Gap.Kind.UNREACHABLE && gap.subject().equals(LISTING_SUBJECT);
     }
 
     /** No broker lists the transactions of an offline partition, and none reports an error. */
@@ -139,7 +154,7 @@ final class ProducerStates {
                     .list(options -> options.filterProducerIds(producerIds))
                     .get();
         } catch (KafkaException e) {
-            return Observed.unavailable(AdminErrors.gap("transactions", e));
+            return Observed.unavailable(AdminErrors.gap(LISTING_SUBJECT, e));
         }
         Map<Long, CoordinatorView> known = new HashMap<>();
         if (listed.isEmpty()) {

@@ -119,6 +119,8 @@ public final class TransactionChanges {
                 .findOpenTransactions(
                         plan.ends().stream().map(OpenTransaction::partition).collect(Collectors.toSet()), failures);
         Set<String> unread = failures.stream().map(Gap::subject).collect(Collectors.toSet());
+        // Asking the coordinators again would then put a whole timeout between each check and its abort.
+        boolean asksOnlyLeaders = failures.stream().anyMatch(ProducerStates::isUnreachableListing);
         List<OpenTransaction> ended = new ArrayList<>();
         Set<String> fenced = new HashSet<>();
         for (OpenTransaction open : plan.ends()) {
@@ -131,7 +133,9 @@ public final class TransactionChanges {
             if (stillOpen.isPresent()
                     && open.writer().transactionalId().filter(fenced::contains).isEmpty()) {
                 List<Gap> gaps = new ArrayList<>();
-                stillOpen = readAgain(open, gaps);
+                stillOpen = asksOnlyLeaders
+                        ? stillOpen.filter(found -> new ProducerStates(calls).isOpenAtLeader(found, gaps))
+                        : readAgain(open, gaps);
                 gaps.stream().filter(gap -> !failures.contains(gap)).forEach(failures::add);
                 if (gaps.stream().anyMatch(gap -> gap.subject().equals(ProducerStates.subject(open.partition())))) {
                     continue;

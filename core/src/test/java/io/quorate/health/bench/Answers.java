@@ -49,6 +49,7 @@ final class Answers {
             ApiKeys.DESCRIBE_PRODUCERS,
             ApiKeys.LIST_TRANSACTIONS,
             ApiKeys.DESCRIBE_TRANSACTIONS,
+            ApiKeys.WRITE_TXN_MARKERS,
             ApiKeys.OFFSET_FETCH,
             ApiKeys.OFFSET_COMMIT,
             ApiKeys.LIST_OFFSETS);

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
@@ -33,12 +34,16 @@ import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
+import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Orders of events that real brokers cannot be made to show on demand. */
 class TransactionRacesTest {
@@ -136,6 +141,44 @@ class TransactionRacesTest {
 
         assertThat(seen.orElse(List.of())).extracting(OpenTransaction::standing).containsExactly(Standing.UNKNOWN);
         assertThat(seen.gaps()).singleElement().asString().contains("coordinator is offline");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void coordinatorsThatDoNotAnswerAreNotAskedAgainButTheLeaderIs(boolean staysOpen) {
+        AtomicInteger aborts = new AtomicInteger();
+        List<ApiMessage> afterSecondCheck = new CopyOnWriteArrayList<>();
+        AtomicInteger checks = new AtomicInteger();
+        OpenTransaction unknown = new OpenTransaction(
+                PARTITION, found().get(0).writer(), Standing.UNKNOWN, firstOffset, Instant.EPOCH, Set.of());
+        wire.answerWith((nodeId, request) -> {
+            if (request instanceof DescribeProducersRequestData && checks.incrementAndGet() == 2 && !staysOpen) {
+                firstOffset = 9;
+            } else if (request instanceof WriteTxnMarkersRequestData) {
+                aborts.incrementAndGet();
+                var topic = new WriteTxnMarkersResponseData.WritableTxnMarkerTopicResult()
+                        .setName(PARTITION.topic())
+                        .setPartitions(List.of(new WriteTxnMarkersResponseData.WritableTxnMarkerPartitionResult()));
+                return Optional.of(new WriteTxnMarkersResponseData()
+                        .setMarkers(List.of(new WriteTxnMarkersResponseData.WritableTxnMarkerResult()
+                                .setProducerId(PRODUCER)
+                                .setTopics(List.of(topic)))));
+            } else if (request instanceof ListTransactionsRequestData) {
+                if (checks.get() >= 2) {
+                    afterSecondCheck.add(request);
+                }
+                return Optional.of(
+                        new ListTransactionsResponseData().setErrorCode(Errors.COORDINATOR_NOT_AVAILABLE.code()));
+            }
+            return answer(nodeId, request);
+        });
+        TransactionChanges changes = TransactionChanges.using(admin, Duration.ofSeconds(2));
+
+        TransactionResult result = changes.apply(changes.planDespiteUnknown(List.of(unknown)));
+
+        assertThat(result.ended()).containsExactly(unknown);
+        assertThat(aborts).hasValue(staysOpen ? 1 : 0);
+        assertThat(afterSecondCheck).isEmpty();
     }
 
     private static int coordinatorPartition(String id) {
