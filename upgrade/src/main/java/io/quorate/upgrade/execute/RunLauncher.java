@@ -14,6 +14,7 @@ import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunLogins;
 import io.quorate.upgrade.internal.run.RunSettings;
 import io.quorate.upgrade.internal.run.RunSignals;
+import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeJournal;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
@@ -45,14 +46,25 @@ record RunLauncher(
         Time time) {
     private static final Logger LOGGER = LoggerFactory.getLogger(RunLauncher.class);
 
-    /** Calls {@code opening}, which either throws a refusal or returns the run's work, and starts that work in a new thread. */
-    UpgradeExecution launch(UpgradePlan plan, Function<RunContext, UpgradeRun.Work> opening) {
-        return launch(plan, context -> Optional.empty(), opening);
+    /**
+     * Calls {@code opening}, which either throws a refusal or returns the run's work, and starts that work in a new thread. The run hides
+     * {@code secrets} in all its messages.
+     */
+    UpgradeExecution launch(UpgradePlan plan, Secrets secrets, Function<RunContext, UpgradeRun.Work> opening) {
+        return launch(plan, secrets, context -> Optional.empty(), opening);
     }
 
-    /** The same, unless {@code completed} returns the outcome of work that is already done. */
+    /** The same with the secrets of the plan's request, unless {@code completed} returns the outcome of work that is already done. */
     UpgradeExecution launch(
             UpgradePlan plan,
+            Function<RunContext, Optional<Outcome>> completed,
+            Function<RunContext, UpgradeRun.Work> opening) {
+        return launch(plan, Changes.secrets(plan.request()), completed, opening);
+    }
+
+    private UpgradeExecution launch(
+            UpgradePlan plan,
+            Secrets secrets,
             Function<RunContext, Optional<Outcome>> completed,
             Function<RunContext, UpgradeRun.Work> opening) {
         ClusterGateway gateway = gateways.apply(Optional.of(plan));
@@ -63,7 +75,7 @@ record RunLauncher(
         try {
             RunJournal run = requireCluster(new RunJournal(session, time), plan.clusterId());
             RunSignals signals = new RunSignals(time, settings.polling().longestPause());
-            ProgressTracker tracker = new ProgressTracker(time, listener, Changes.secrets(plan.request()));
+            ProgressTracker tracker = new ProgressTracker(time, listener, secrets);
             RunContext context = new RunContext(
                     plan,
                     RunLogins.withLoginWait(gateway, signals),

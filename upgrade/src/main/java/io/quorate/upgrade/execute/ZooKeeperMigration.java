@@ -11,6 +11,7 @@ import io.quorate.upgrade.internal.phase.UpgradeRun;
 import io.quorate.upgrade.internal.roll.BaselineVerifier;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.migration.observe.MigrationObserver;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
@@ -262,7 +264,7 @@ public final class ZooKeeperMigration {
             Optional<String> resumed) {
         MigrationRolls rolls = new MigrationRolls(plan, plan.brokerIds());
         UpgradePlan frame = rolls.asUpgradePlan(Era.ZOOKEEPER, rolls.brokerRoll(Roll.Purpose.MIGRATION_MODE));
-        return coordinator.launcher().launch(frame, context -> {
+        return coordinator.launcher().launch(frame, secretsOf(plan), context -> {
             RunLauncher.requireUnfinished(context.journal(), resumed);
             new MigrationOpening(plan, context.journal()).open(mode, access.signs());
             if (new MigrationJournal(context.journal()).isInFailback()) {
@@ -282,5 +284,13 @@ public final class ZooKeeperMigration {
                 }
             };
         });
+    }
+
+    /** The keys get the prefix of their role, because brokers and controllers may have different values for the same key. */
+    private static Secrets secretsOf(MigrationPlan plan) {
+        Map<String, String> settings = new TreeMap<>();
+        plan.request().brokerSettings().forEach((key, value) -> settings.put("broker/" + key, value));
+        plan.request().controllerSettings().forEach((key, value) -> settings.put("controller/" + key, value));
+        return new Secrets(settings);
     }
 }

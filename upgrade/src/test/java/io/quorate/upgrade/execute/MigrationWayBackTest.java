@@ -10,6 +10,7 @@ import io.quorate.upgrade.migration.plan.MigrationSettings;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -222,5 +223,23 @@ class MigrationWayBackTest {
         assertThat(operator.run(secured, Mode.ROLL, Outcome.BLOCKED).describe())
                 .contains("Controller 5 exited", "Cannot open the store")
                 .doesNotContain("hunter2");
+    }
+
+    @Test
+    void aBrokerThatExitsIsReportedWithItsErrorAndWithoutSecrets() {
+        operator.breakStart(2, settings -> settings.containsKey(FLAG));
+        migration.simulation.lifecycle().log = node ->
+                List.of("ERROR Exiting Kafka", "a.IllegalArgumentException: Value not specified for key 'hunter2'");
+        List<String> events = new ArrayList<>();
+        operator.settings = builder -> builder.listener(event -> events.add(event.describe()));
+        MigrationPlan secured = migration.plan(migration
+                .request()
+                .brokerSetting("ssl.key.password", "hunter2")
+                .controllerSetting("ssl.key.password", "another"));
+
+        String result = operator.run(secured, Mode.ROLL).describe();
+
+        assertThat(result).contains("Value not specified");
+        assertThat(result + events + operator.journal.read(SimulatedCluster.ID)).doesNotContain("hunter2");
     }
 }
