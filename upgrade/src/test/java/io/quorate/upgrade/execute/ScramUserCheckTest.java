@@ -14,9 +14,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A rollback whose restart of the active controller may erase SCRAM users from ZooKeeper. */
 class ScramUserCheckTest {
@@ -133,6 +136,23 @@ class ScramUserCheckTest {
                 }));
 
         assertThat(rollBack(Outcome.ROLLED_BACK)).contains("SCRAM users were not compared", "no access to users");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFailedReadDoesNotHideALossThatAnotherReadShows(boolean failsOnlyFirst) {
+        onSyncWithBrokersIn(BrokerMode.KRAFT, this::eraseFromZooKeeper);
+        AtomicInteger reads = new AtomicInteger();
+        operator.access = migration.access((ZooKeeperNodes) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ZooKeeperNodes.class}, (self, method, arguments) -> {
+                    if (Arrays.toString(arguments).contains(SHOP) && (reads.incrementAndGet() == 1) == failsOnlyFirst) {
+                        throw new ZooKeeperException("connection lost", null);
+                    }
+                    return method.invoke(migration, arguments);
+                }));
+
+        assertThat(rollBack(Outcome.BLOCKED)).contains("password for 2 users");
+        assertThat(operator.stops()).noneMatch(stop -> stop.matches("stop [123]"));
     }
 
     @Test

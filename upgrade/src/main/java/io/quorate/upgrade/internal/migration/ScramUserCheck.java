@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -72,18 +73,43 @@ final class ScramUserCheck {
             recordCredentials(expected);
         }
         sync.run();
-        Set<Credential> lost = expected.isEmpty()
-                ? Set.of()
-                : context.poller()
-                        .timeout(PROPAGATION_TIME)
-                        .until("the SCRAM users in ZooKeeper", () -> findLost(expected), Set::isEmpty)
-                        .last();
+        Set<Credential> lost = expected.isEmpty() ? Set.of() : awaitPropagationAndFindLost(expected);
         if (!lost.isEmpty()) {
             throw blockedByLoss(lost);
         }
         if (isCheckPending()) {
             context.journal().recordResult(Action.MIGRATION, LISTED_USERS_KEY, Map.of());
         }
+    }
+
+    /**
+     * Reads ZooKeeper until no credential is missing, or the propagation time is over. The last successful read decides, because a failed
+     * one proves nothing. Warns if none has succeeded.
+     */
+    private Set<Credential> awaitPropagationAndFindLost(Set<Credential> expected) {
+        List<Set<Credential>> findings = new ArrayList<>();
+        List<String> failures = new ArrayList<>();
+        Supplier<Boolean> pollIsNoneLost = () -> {
+            try {
+                Set<Credential> lost = findLost(expected);
+                findings.add(lost);
+                return lost.isEmpty();
+            } catch (ZooKeeperException e) {
+                failures.add(String.valueOf(e.getMessage()));
+                return false;
+            }
+        };
+        if (context.poller()
+                .timeout(PROPAGATION_TIME)
+                .until("the SCRAM users in ZooKeeper", pollIsNoneLost, Boolean::booleanValue)
+                .isMet()) {
+            return Set.of();
+        }
+        if (findings.isEmpty()) {
+            warnOfUncomparedUsers(failures.get(0));
+            return Set.of();
+        }
+        return findings.get(findings.size() - 1);
     }
 
     /**
@@ -110,13 +136,7 @@ final class ScramUserCheck {
 
     private Set<Credential> findMissingInZooKeeper(Set<Credential> expected) {
         Set<String> paths = expected.stream().map(Credential::znodePath).collect(Collectors.toUnmodifiableSet());
-        Map<String, Optional<String>> znodes;
-        try {
-            znodes = zooKeeper.readAll(paths);
-        } catch (ZooKeeperException e) {
-            warnOfUncomparedUsers(String.valueOf(e.getMessage()));
-            return new HashSet<>();
-        }
+        Map<String, Optional<String>> znodes = zooKeeper.readAll(paths);
         if (!znodes.keySet().containsAll(paths)) {
             warnOfUncomparedUsers(
                     "ZooKeeper's ACLs hide znodes below /config/users, or this ZooKeeperNodes does not implement readAll");
