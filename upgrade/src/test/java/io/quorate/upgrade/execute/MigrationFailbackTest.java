@@ -15,6 +15,8 @@ import io.quorate.upgrade.migration.state.MigrationSigns;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -93,6 +95,46 @@ class MigrationFailbackTest {
         crashAfterDeleting(Place.MIGRATION);
 
         abandonAndRequireRollbackBeforeStart();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theEpochsAreAlignedAfterAFailbackThatWasAbandonedAfterItsElection(boolean isStartTried) {
+        migration.epochGap = 20;
+        crashAfterDeleting(Place.CONTROLLER);
+        operator.cluster.sleep(Duration.ofMinutes(1));
+        assertThat(operator.coordinator().abandon("enough")).isPresent();
+        if (isStartTried) {
+            operator.run(Mode.ROLL, Outcome.BLOCKED);
+        }
+
+        operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+
+        operator.assertBrokersRunIn(BrokerMode.ZOOKEEPER);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anAbandonedFailbackIsNotRepeatedOnceTheBrokersWereRestoredByHand(boolean isMigratedAgain) {
+        Map<Integer, Map<String, String>> files = new HashMap<>();
+        migration.brokers().forEach(node -> files.put(node, Map.copyOf(operator.cluster.node(node).files)));
+        crashAfterDeleting(Place.CONTROLLER);
+        assertThat(operator.coordinator().abandon("enough")).isPresent();
+        files.forEach((node, file) -> {
+            operator.cluster.node(node).files.clear();
+            operator.cluster.node(node).files.putAll(file);
+            operator.cluster.node(node).start(operator.cluster.nanos());
+            operator.cluster.sleep(Duration.ofMinutes(1));
+        });
+        Optional<String> epoch = migration.read(Place.CONTROLLER_EPOCH);
+
+        operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+        if (isMigratedAgain) {
+            operator.crash(Mode.ROLL, "start 2", 1);
+            operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+        }
+
+        assertThat(migration.read(Place.CONTROLLER_EPOCH)).as("no election").isEqualTo(epoch);
     }
 
     @Test

@@ -167,6 +167,7 @@ final class ControllerFailback {
     void stopQuorumAndElectBroker() {
         context.signals().deferAbortAndPause();
         try {
+            new MigrationJournal(context.journal()).recordAlignmentPending();
             new Controllers(context, scope).stopAll();
             raiseControllerEpoch();
             // Before the election, so that no crash leaves a broker in charge while the quorum can still return.
@@ -205,6 +206,7 @@ final class ControllerFailback {
             stuckLeaders.forEach(
                     node -> context.journal().recordIntent(Action.MIGRATION, STUCK_LEADER_KEY + "/" + node, Map.of()));
         }
+        new MigrationJournal(context.journal()).clearPendingAlignment();
         activeController()
                 .ifPresent(broker -> context.tracker().note("Broker " + broker + " is the ZooKeeper controller"));
         context.signals().allowAbortAndPause();

@@ -40,6 +40,9 @@ public record MigrationJournal(RunJournal journal) {
     /** Followed by a controller's id, the key whose intent says whether the finalization has taken the migration flag from its file. */
     private static final String FLAG_KEY_PREFIX = "migration flag/";
 
+    /** The key whose intent says whether a failback has yet to align the partition epochs. It also counts for later runs. */
+    private static final String ALIGNMENT_KEY = "epoch alignment";
+
     /** The purpose of the step's roll. Empty for a step without a roll. */
     static Optional<Roll.Purpose> rollPurposeOf(MigrationStep step) {
         return switch (step) {
@@ -77,6 +80,25 @@ public record MigrationJournal(RunJournal journal) {
     public boolean isInFailback() {
         return interruptedStep().equals(Optional.of(MigrationStep.HAND_OVER))
                 && journal.hasIntent(Action.MIGRATION, QUORUM_EPOCH_KEY);
+    }
+
+    /** Whether a failback, in this run or an abandoned one, may have elected a broker without aligning the {@link PartitionEpochs}. */
+    boolean isAlignmentPending() {
+        return journal.intentOfAnyRun(Action.MIGRATION, ALIGNMENT_KEY)
+                .filter(values -> Boolean.parseBoolean(values.get("pending")))
+                .isPresent();
+    }
+
+    /** Must precede the election of a failback. */
+    void recordAlignmentPending() {
+        journal.recordIntent(Action.MIGRATION, ALIGNMENT_KEY, Map.of("pending", "true"));
+    }
+
+    /** Records that the epochs are aligned, or that every broker has restarted in ZooKeeper mode, which has the same effect. */
+    void clearPendingAlignment() {
+        if (isAlignmentPending()) {
+            journal.recordIntent(Action.MIGRATION, ALIGNMENT_KEY, Map.of("pending", "false"));
+        }
     }
 
     /** Whether a rollback has begun to remove the quorum, after which it can only be completed. */

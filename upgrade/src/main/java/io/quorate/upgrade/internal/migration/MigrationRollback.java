@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *       refused, because these brokers cannot restart safely.
  *   <li>The quorum is in charge, and no broker is in KRaft mode: {@code HAND_OVER}.
  *   <li>A broker is the controller, and some brokers are in KRaft mode: refused. The operator must restart these brokers by hand.
- *   <li>A broker is the controller, and the journal shows an interrupted failback: {@code HAND_OVER} again, to complete it.
+ *   <li>A broker is the controller, and the journal shows an interrupted or abandoned failback: {@code HAND_OVER} again, to complete it.
  *   <li>A broker is the controller, and some brokers are in migration mode: {@code BACK_TO_ZOOKEEPER}.
  *   <li>A broker is the controller, and all brokers are in ZooKeeper mode: {@code REMOVE_CONTROLLERS}.
  * </ul>
@@ -202,8 +202,11 @@ final class MigrationRollback {
                         + " settings, then repeat the call"));
             }
             steps().failback().preventReturnOfQuorum();
-            if (journal.isInFailback()) {
-                // An interrupted failback has elected the broker, but may not have aligned the partition epochs.
+            if (journal.isInFailback()
+                    || (journal.isAlignmentPending()
+                            && !signs.in(BrokerMode.MIGRATION).isEmpty())) {
+                // An interrupted or abandoned failback has elected the broker, but may not have aligned the partition
+                // epochs.
                 return MigrationStep.HAND_OVER;
             }
             checks.requireZooKeeperStorage(signs);

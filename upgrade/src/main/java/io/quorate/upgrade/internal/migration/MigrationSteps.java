@@ -68,7 +68,11 @@ final class MigrationSteps {
             context.journal().recordIntent(Action.MIGRATION, COPY_APPROVAL, Map.of("approval", "needed"));
         }
         switch (step) {
-            case START_CONTROLLERS -> startAndCheckControllers();
+            case START_CONTROLLERS -> {
+                // Every broker is in ZooKeeper mode, so an abandoned failback has nothing left to do.
+                journal.clearPendingAlignment();
+                startAndCheckControllers();
+            }
             case ENTER_MIGRATION -> {
                 startAndCheckControllers();
                 new MigrationChecks(access, context).requireNoEarlierMetadata(readSigns(), this);
