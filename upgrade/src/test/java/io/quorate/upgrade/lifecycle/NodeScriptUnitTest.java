@@ -183,6 +183,20 @@ class NodeScriptUnitTest {
         assertThat(installObstacle()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"data, true", "'../outside,ROOT/current/data', true", "../outside, false"})
+    void refusesAReleaseThatLacksARelativeLogDirectory(String directories, boolean isRefused) throws IOException {
+        Files.createDirectory(root.resolve("kafka_2.13-4.3.1"));
+        Files.createDirectory(root.resolve("current/data"));
+        Files.createDirectory(root.resolve("outside"));
+        Files.writeString(host.config(), "log.dirs=" + directories.replace("ROOT", host.escapedRoot()));
+        unit.show("WorkingDirectory=" + root.resolve("current"));
+
+        assertThat(installObstacle().filter(why -> why.contains("is inside the release")).isPresent())
+                .isEqualTo(isRefused);
+        assertThat(host.run("", "install", "4.3.1", "run/1").exitCode()).isEqualTo(isRefused ? 1 : 0);
+    }
+
     @Test
     void refusesAReleaseIfKafkaRunsWithoutTheSymlink() throws IOException {
         Files.createDirectory(root.resolve("kafka_2.13-4.3.1"));
