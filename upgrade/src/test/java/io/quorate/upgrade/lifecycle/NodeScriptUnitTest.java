@@ -198,6 +198,19 @@ class NodeScriptUnitTest {
     }
 
     @Test
+    void takesATemplateInsideTheReleaseAlong() throws IOException {
+        Path template = Files.writeString(root.resolve("current/server.properties"), "log.dirs=/data\n");
+        host.set("TEMPLATE", template.toString());
+        Path next = Files.createDirectory(root.resolve("kafka_2.13-4.3.1"));
+        Files.writeString(next.resolve("server.properties"), "sample=true\n");
+
+        lifecycle.install(FENCE, 1, KafkaVersion.of("4.3.1"));
+
+        assertThat(template).hasContent("log.dirs=/data");
+        assertThat(next.resolve("server.properties.orig")).hasContent("sample=true");
+    }
+
+    @Test
     void refusesAReleaseIfKafkaRunsWithoutTheSymlink() throws IOException {
         Files.createDirectory(root.resolve("kafka_2.13-4.3.1"));
         Files.delete(root.resolve("current"));
