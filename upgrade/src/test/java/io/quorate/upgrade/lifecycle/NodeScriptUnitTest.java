@@ -22,6 +22,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How {@code quorate-node} treats the common shapes of a unit. */
 @Tag("sweep")
@@ -208,6 +209,20 @@ class NodeScriptUnitTest {
 
         assertThat(template).hasContent("log.dirs=/data");
         assertThat(next.resolve("server.properties.orig")).hasContent("sample=true");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"elsewhere/kafka_2.13-3.9.2", "kafka_2.13-3.9.2-patched"})
+    void returnsToAReleaseThatOnlyTheSymlinkLedTo(String directory) throws IOException {
+        Path previous = host.link(directory);
+        Files.createFile(Files.createDirectory(previous.resolve("libs")).resolve("kafka_2.13-3.9.2.jar"));
+        lifecycle.install(FENCE, 1, KafkaVersion.of("4.3.0"));
+
+        assertThat(lifecycle.installObstacle(1, KafkaVersion.of("3.9.2")).value())
+                .contains(Optional.empty());
+        lifecycle.install(FENCE, 1, KafkaVersion.of("3.9.2"));
+
+        assertThat(root.resolve("current").toRealPath()).isEqualTo(previous.toRealPath());
     }
 
     @Test
