@@ -226,6 +226,17 @@ class NodeScriptUnitTest {
     }
 
     @Test
+    void startsWithoutAUnitIfTheNewReleaseHasNoDirectoryForTheLog() throws IOException {
+        host.set("UNIT", "");
+        host.set("LOG", root + "/current/logs/server.log");
+        host.set("RUN", "echo started");
+
+        lifecycle.start(FENCE, 1);
+
+        assertThat(root.resolve("current/logs/server.log")).hasContent("started");
+    }
+
+    @Test
     void refusesAReleaseIfKafkaRunsWithoutTheSymlink() throws IOException {
         Files.createDirectory(root.resolve("kafka_2.13-4.3.1"));
         Files.delete(root.resolve("current"));
