@@ -108,6 +108,16 @@ class NodeScriptNextStartTest {
     }
 
     @Test
+    void readsARelativeFileInTheReleaseThatTheSymlinkWasMovedTo() throws IOException {
+        Files.writeString(root.resolve("current/server.properties"), "a=running\n");
+        unit.activate(unit.kafkaIn(root.resolve("current"), "server.properties"));
+        unit.show("ExecStart={ argv[]=bin/kafka-server-start.sh server.properties");
+        Files.writeString(host.link("kafka_2.13-4.3.1").resolve("server.properties"), "a=next\n");
+
+        assertThat(next().settings()).isEqualTo(Map.of("a", "next"));
+    }
+
+    @Test
     void isUnavailableWithoutACompleteAnswer() throws IOException {
         host = new ScriptHost(root, ReleasedFile.of("a4920b2/quorate-node").path());
         assertThat(host.lifecycle().nextStart(1, KEYS).gaps().toString()).contains("install quorate-node");

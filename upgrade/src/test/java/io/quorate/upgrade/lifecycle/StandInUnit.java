@@ -64,6 +64,11 @@ final class StandInUnit implements AutoCloseable {
         return start(List.of(), classPath, arguments).pid();
     }
 
+    /** Like {@link #kafka}, with this working directory. */
+    long kafkaIn(Path directory, String config) throws IOException {
+        return start(List.of("env", "--chdir=" + directory), "-cp", config).pid();
+    }
+
     /** Makes a shell the main process, and returns its child. */
     ProcessHandle wrappedKafka(Path config) throws IOException {
         Process shell = start(List.of("sh", "-c", "\"$@\"; exit", "sh"), "-cp", config);
