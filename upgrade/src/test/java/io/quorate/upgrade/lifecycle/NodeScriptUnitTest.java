@@ -193,7 +193,9 @@ class NodeScriptUnitTest {
         Files.writeString(host.config(), "log.dirs=" + directories.replace("ROOT", host.escapedRoot()));
         unit.show("WorkingDirectory=" + root.resolve("current"));
 
-        assertThat(installObstacle().filter(why -> why.contains("is inside the release")).isPresent())
+        assertThat(installObstacle()
+                        .filter(why -> why.contains("is inside the release"))
+                        .isPresent())
                 .isEqualTo(isRefused);
         assertThat(host.run("", "install", "4.3.1", "run/1").exitCode()).isEqualTo(isRefused ? 1 : 0);
     }
