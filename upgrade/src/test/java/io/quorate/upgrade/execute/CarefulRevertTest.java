@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -275,6 +276,22 @@ class CarefulRevertTest {
         UpgradeResult result = simulation.start(simulation.restart("ssl.client.auth", SimulatedLifecycle.LOCKED));
 
         assertThat(result.describe()).contains(keepsFlapping ? "a stop is not safe" : "previous settings again");
+    }
+
+    @Test
+    void anAbortDoesNotPreventARevertThatTheGateAllows() {
+        Simulation simulation = Simulation.of(Simulation.combined(SimulatedCluster.Weather.CALM));
+        UpgradePlan plan = simulation.restart("ssl.client.auth", SimulatedLifecycle.LOCKED);
+        CompletableFuture<UpgradeExecution> execution = new CompletableFuture<>();
+        simulation.lifecycle().misfortune = node -> execution.join().abort();
+
+        UpgradeResult result = simulation.run(coordinator -> {
+            execution.complete(coordinator.start(plan));
+            return execution.join();
+        });
+
+        assertThat(result.describe()).contains("previous settings again");
+        assertThat(simulation.cluster().nodes.values()).noneMatch(SimulatedNode::refusesLogins);
     }
 
     @ParameterizedTest

@@ -59,7 +59,7 @@ final class RevertCheck {
     /** How many polls in a row the gate has allowed the stop. */
     private int agreeingPolls;
 
-    /** Whether the latest poll allowed the stop, but too few before it did. The timeout does not end the wait then. */
+    /** Whether the latest poll allowed the stop, but too few before it did. Neither the timeout nor an abort ends the wait then. */
     private boolean isAwaitingAgreement;
 
     /** Whether the run's own login fails, through no fault of the node. That ends the wait, and is no reason for a blind stop. */
@@ -92,11 +92,8 @@ final class RevertCheck {
                 .until(
                         "a safe stop of failed nodes",
                         () -> pollGateAndStorage(basisWithoutGate),
-                        found -> found.isEmpty()
-                                || (!isAwaitingAgreement
-                                        && waited.hasLasted(context.settings().gateTimeout()))
-                                || context.signals().isAborted()
-                                || isOwnLoginFailing)
+                        found ->
+                                found.isEmpty() || (!isAwaitingAgreement && isTimedOutOrAborted()) || isOwnLoginFailing)
                 .last()
                 .map(why -> "Could not restore node " + node + ", because a stop is not safe: " + why)
                 .or(() -> storageObstacle);
@@ -110,6 +107,11 @@ final class RevertCheck {
             LostFollowers.warnOfRepair(context, Set.of(node));
         }
         return obstacle;
+    }
+
+    private boolean isTimedOutOrAborted() {
+        return waited.hasLasted(context.settings().gateTimeout())
+                || context.signals().isAborted();
     }
 
     /** Returns the reason to go on waiting. If there is none, {@link #storageObstacle} decides. */
