@@ -111,7 +111,11 @@ record LostQuorum(RunContext context) {
         }
     }
 
-    /** Only the active controller lists reassignments, so a list shows that there is one, even if the quorum cannot be described. */
+    /**
+     * A list of reassignments counts as a sign of an active controller, even if the quorum cannot be described, because brokers forward
+     * that request to the controller that they take for active. A former leader that still runs also answers it, until the broker learns
+     * from another forwarded request that it has resigned. Such a list only keeps the run from a stop, and a repeated call asks again.
+     */
     private boolean isControllerActive() {
         try {
             ClusterState state = context.gateway().observe();

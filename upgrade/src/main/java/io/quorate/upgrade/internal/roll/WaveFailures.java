@@ -17,7 +17,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 final class WaveFailures {
     private WaveFailures() {}
 
-    /** Runs the restarts. Throws a {@link NodeFailedException} with all reasons if any node needs a revert, unless the run has detached. */
+    /**
+     * Runs the restarts. Throws a {@link NodeFailedException} with all reasons if any node needs a revert, unless the run has detached. If
+     * the runner throws another kind of failure, such as that of the journal, the run ends with that alone, and nothing is reverted.
+     */
     static void runAndCombine(RunSettings settings, List<Runnable> restarts) {
         Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
         try {
