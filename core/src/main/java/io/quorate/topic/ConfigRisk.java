@@ -103,8 +103,8 @@ public record ConfigRisk(Risk risk, String reason) {
      * @param readBrokers the brokers whose defaults were read
      * @param known the risks if the unread defaults are those that came with the topic's description
      * @param worst the risks if all inherited values are unknown
-     * @return the risks that only the worst case has. They are {@linkplain #warning warnings}, unless a partition on an unread broker has
-     *     no leader
+     * @return the risks that only the worst case has. They are {@linkplain #warning warnings}, except for {@link Risk#DATA_LOSS} while a
+     *     partition on an unread broker has no leader
      */
     public static List<ConfigRisk> ofUnreadDefaults(
             Topic topic, Set<Integer> readBrokers, List<ConfigRisk> known, List<ConfigRisk> worst) {

@@ -11,18 +11,18 @@ import java.util.Set;
  * The risks that come from settings that were not read: the defaults of a broker, and the file of a controller. {@link ConfigRisk} is the
  * public entry.
  *
- * <p>They need consent only while a partition has no leader. Otherwise they are warnings, because applications must be able to change their
- * topics during a restart, and without access to broker configs.
+ * <p>They need consent only if they could lose records while a partition has no leader. Otherwise they are warnings, because applications
+ * must be able to change their topics during a restart, and without access to broker configs.
  */
 final class UnseenSettingRules {
     private UnseenSettingRules() {}
 
     static List<ConfigRisk> ofUnreadDefaults(
             Topic topic, Set<Integer> readBrokers, List<ConfigRisk> known, List<ConfigRisk> worst) {
-        boolean needsConsent = InheritedConfigs.hasOfflinePartitionOnUnreadBroker(topic, readBrokers);
+        boolean isOffline = InheritedConfigs.hasOfflinePartitionOnUnreadBroker(topic, readBrokers);
         return worst.stream()
                 .filter(risk -> risk.risk() != Risk.SAFE && known.stream().noneMatch(one -> one.risk() == risk.risk()))
-                .map(risk -> needsConsent
+                .map(risk -> isOffline && risk.risk() == Risk.DATA_LOSS
                         ? new ConfigRisk(
                                 risk.risk(),
                                 "a partition has no live leader, and the defaults of one of its brokers are unknown (plan"

@@ -50,6 +50,18 @@ class UnseenSettingsTest {
     }
 
     @Test
+    void aRiskOfUnreadDefaultsThatLosesNoRecordsIsOnlyANote() {
+        scene.described = new Config(List.of(entry("max.message.bytes", "1048588", DEFAULT_CONFIG)));
+        scene.withBroker(1);
+        loseLeader();
+
+        ConfigPlan plan = scene.plan(ORDERS.set("max.message.bytes", "2000000"));
+
+        assertThat(plan.risks()).isEmpty();
+        assertThat(plan.notes()).anyMatch(note -> note.contains("could not be read"));
+    }
+
+    @Test
     void aLeaderThatDoesNotRespondIsNotLive() {
         scene.unreachable.add(2);
         assertThat(scene.plan(MONTH).risks()).isEmpty();
