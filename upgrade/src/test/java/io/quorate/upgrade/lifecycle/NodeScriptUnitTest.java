@@ -213,6 +213,24 @@ class NodeScriptUnitTest {
         assertThat(next.resolve("server.properties.orig")).hasContent("sample=true");
     }
 
+    @Test
+    void keepsAReplacedFileAlthoughAnEarlierOneWasKept() throws IOException {
+        Path template = Files.writeString(root.resolve("current/server.properties"), "log.dirs=/data\n");
+        host.set("TEMPLATE", template.toString());
+        Path next = Files.createDirectory(root.resolve("kafka_2.13-4.3.1"));
+        Files.writeString(next.resolve("server.properties.orig"), "sample=true\n");
+        Files.writeString(next.resolve("server.properties"), "prepared=true\n");
+
+        for (String release : List.of("4.3.1", "4.3.0", "4.3.1")) {
+            lifecycle.install(FENCE, 1, KafkaVersion.of(release));
+        }
+
+        assertThat(template).hasContent("log.dirs=/data");
+        assertThat(next.resolve("server.properties.orig")).hasContent("sample=true");
+        assertThat(next.resolve("server.properties.~1~")).hasContent("prepared=true");
+        assertThat(next.resolve("server.properties.~2~")).doesNotExist();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"elsewhere/kafka_2.13-3.9.2", "kafka_2.13-3.9.2-patched"})
     void returnsToAReleaseThatOnlyTheSymlinkLedTo(String directory) throws IOException {
