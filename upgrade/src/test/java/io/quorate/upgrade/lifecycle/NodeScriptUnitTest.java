@@ -232,6 +232,30 @@ class NodeScriptUnitTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"CONFIG, false, running", "TEMPLATE, false, running", "CONFIG, true, other"})
+    void returnsFromASymlinkMovedByHandWithTheFileThatKafkaLastRanWith(
+            String variable, boolean isStartedInBetween, String expected) throws IOException {
+        Path file = Files.writeString(root.resolve("current/server.properties"), "a=running\n");
+        host.set(variable, file.toString());
+        unit.activate(unit.kafka("/kafka_2.13-4.3.0.jar", variable.equals("CONFIG") ? file : host.config()));
+        Files.writeString(host.link("kafka_2.13-4.3.1").resolve("server.properties"), "a=other\n");
+        assertThat(host.run("", "stop", lifecycle.status(1).startId().orElseThrow(), "run/1")
+                        .exitCode())
+                .isZero();
+        unit.close();
+        unit.show("MainPID=0", "ActiveState=inactive", "SubState=dead");
+        LocalKafka.await(() -> lifecycle.status(1), NodeStatus::isStopped);
+        if (isStartedInBetween) {
+            assertThat(host.run("", "start", "run/1").exitCode()).isZero();
+        }
+
+        lifecycle.install(FENCE, 1, KafkaVersion.of("4.3.0"));
+
+        assertThat(root.resolve("current").toRealPath()).hasFileName("kafka_2.13-4.3.0");
+        assertThat(file).hasContent("a=" + expected);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"elsewhere/kafka_2.13-3.9.2", "kafka_2.13-3.9.2-patched"})
     void returnsToAReleaseThatOnlyTheSymlinkLedTo(String directory) throws IOException {
         Path previous = host.link(directory);
