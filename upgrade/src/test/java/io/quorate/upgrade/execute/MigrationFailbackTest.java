@@ -17,6 +17,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -120,12 +121,7 @@ class MigrationFailbackTest {
         migration.brokers().forEach(node -> files.put(node, Map.copyOf(operator.cluster.node(node).files)));
         crashAfterDeleting(Place.CONTROLLER);
         assertThat(operator.coordinator().abandon("enough")).isPresent();
-        files.forEach((node, file) -> {
-            operator.cluster.node(node).files.clear();
-            operator.cluster.node(node).files.putAll(file);
-            operator.cluster.node(node).start(operator.cluster.nanos());
-            operator.cluster.sleep(Duration.ofMinutes(1));
-        });
+        files.forEach(this::restartByHand);
         Optional<String> epoch = migration.read(Place.CONTROLLER_EPOCH);
 
         operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
@@ -133,6 +129,36 @@ class MigrationFailbackTest {
             operator.crash(Mode.ROLL, "start 2", 1);
             operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
         }
+
+        assertThat(migration.read(Place.CONTROLLER_EPOCH)).as("no election").isEqualTo(epoch);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anAbandonedFailbackIsNotRepeatedInALaterMigrationWhoseControllersWereStartedByHand(boolean isRolledBack) {
+        Map<Integer, Map<String, String>> files = new HashMap<>();
+        migration.brokers().forEach(node -> files.put(node, Map.copyOf(operator.cluster.node(node).files)));
+        crashAfterDeleting(Place.CONTROLLER);
+        assertThat(operator.coordinator().abandon("enough")).isPresent();
+        Map<String, String> migrationFile = Map.copyOf(operator.cluster.node(2).files);
+        SimulatedMigration.CONTROLLERS.forEach(node -> files.put(node, Map.copyOf(operator.cluster.node(node).files)));
+        migration.brokers().forEach(node -> restartByHand(node, Objects.requireNonNull(files.get(node))));
+        if (isRolledBack) {
+            operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+        }
+        for (int node : SimulatedMigration.CONTROLLERS) {
+            operator.cluster.node(node).hasCopy = false;
+            restartByHand(node, Objects.requireNonNull(files.get(node)));
+        }
+        if (isRolledBack) {
+            restartByHand(2, migrationFile);
+        } else {
+            operator.crash(Mode.ROLL, "start 2", 1);
+            operator.cluster.sleep(Duration.ofMinutes(1));
+        }
+        Optional<String> epoch = migration.read(Place.CONTROLLER_EPOCH);
+
+        operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
 
         assertThat(migration.read(Place.CONTROLLER_EPOCH)).as("no election").isEqualTo(epoch);
     }
@@ -184,6 +210,13 @@ class MigrationFailbackTest {
         assertThat(operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK).warnings())
                 .filteredOn(warning -> warning.contains("Could not check the storage of brokers [1, 2, 3]"))
                 .hasSize(1);
+    }
+
+    private void restartByHand(int node, Map<String, String> file) {
+        operator.cluster.node(node).files.clear();
+        operator.cluster.node(node).files.putAll(file);
+        operator.cluster.node(node).start(operator.cluster.nanos());
+        operator.cluster.sleep(Duration.ofMinutes(1));
     }
 
     private void abandonAndRequireRollbackBeforeStart() {

@@ -11,6 +11,7 @@ import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.ZooKeeperException;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.MigrationStep;
+import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.migration.state.MigrationSigns;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
@@ -115,6 +116,10 @@ public final class MigrationRun {
             // No forward step is left once the cluster is in dual write.
             if (next.isEmpty()) {
                 return;
+            }
+            // If the brokers were restored by hand, an abandoned failback has nothing left to do.
+            if (signs.in(BrokerMode.ZOOKEEPER).containsAll(scope.brokers())) {
+                new MigrationJournal(context.journal()).clearPendingAlignment();
             }
             // Before the copy, the next step may start controllers. ZooKeeper must have no earlier copy, and the plan
             // must have the brokers' present settings.

@@ -68,11 +68,7 @@ final class MigrationSteps {
             context.journal().recordIntent(Action.MIGRATION, COPY_APPROVAL, Map.of("approval", "needed"));
         }
         switch (step) {
-            case START_CONTROLLERS -> {
-                // Every broker is in ZooKeeper mode, so an abandoned failback has nothing left to do.
-                journal.clearPendingAlignment();
-                startAndCheckControllers();
-            }
+            case START_CONTROLLERS -> startAndCheckControllers();
             case ENTER_MIGRATION -> {
                 startAndCheckControllers();
                 new MigrationChecks(access, context).requireNoEarlierMetadata(readSigns(), this);
@@ -85,6 +81,8 @@ final class MigrationSteps {
             case HAND_OVER -> failback().failBackToBroker();
             case BACK_TO_ZOOKEEPER -> restartBrokersInZooKeeperMode();
             case REMOVE_CONTROLLERS -> {
+                // Every broker is in ZooKeeper mode, so an abandoned failback has nothing left to do.
+                journal.clearPendingAlignment();
                 controllers().stopAll();
                 controllers().wipeAllStorage();
                 zooKeeper.delete(Place.MIGRATION);
