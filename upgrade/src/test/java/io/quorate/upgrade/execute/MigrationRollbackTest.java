@@ -173,6 +173,33 @@ class MigrationRollbackTest {
     @Test
     void aBrokerThatCannotExpandAnIsrRestartsFirst() {
         operator.run(Mode.ROLL, Outcome.ROLLED);
+        failIsrProbeOfBroker3();
+
+        operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+
+        assertThat(operator.stops()).endsWith("stop 3", "stop 2", "stop 1");
+    }
+
+    @Test
+    void thatBrokerAlsoRestartsFirstAfterTheRunWasAbandonedButNotInALaterMigration() {
+        operator.run(Mode.ROLL, Outcome.ROLLED);
+        failIsrProbeOfBroker3();
+        operator.migration.simulation.lifecycle().storageVersion =
+                node -> Optional.of(operator.migration.isQuorumInCharge() ? 0 : 1);
+        operator.run(Mode.ROLL_BACK, Outcome.BLOCKED);
+        assertThat(operator.coordinator().abandon("enough")).isPresent();
+        operator.migration.simulation.lifecycle().storageVersion = node -> Optional.of(0);
+        operator.settings = builder -> builder;
+
+        operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+        assertThat(operator.stops()).startsWith("stop 3", "stop 2", "stop 1");
+
+        operator.run(Mode.ROLL, Outcome.ROLLED);
+        operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+        assertThat(operator.stops()).endsWith("stop 2", "stop 3", "stop 1");
+    }
+
+    private void failIsrProbeOfBroker3() {
         ClusterState healthy = cluster.observe();
         Topic probe = Topic.builder(ControllerProbe.TOPIC)
                 .partition(Partition.builder(0)
@@ -190,10 +217,6 @@ class MigrationRollbackTest {
                 cluster.stale = Optional.empty();
             }
         });
-
-        operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
-
-        assertThat(operator.stops()).endsWith("stop 3", "stop 2", "stop 1");
     }
 
     @Test

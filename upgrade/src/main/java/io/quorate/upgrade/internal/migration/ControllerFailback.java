@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -41,7 +42,7 @@ import org.apache.kafka.common.KafkaException;
 final class ControllerFailback {
     private static final String QUORUM_EPOCH_KEY = MigrationJournal.QUORUM_EPOCH_KEY;
 
-    /** The prefix of the journal key that marks a broker which failed the {@link IsrProbe}. */
+    /** The prefix of the journal key whose intent says whether a broker failed the latest {@link IsrProbe}. It also counts for later runs. */
     private static final String STUCK_LEADER_KEY = "restart first";
 
     private static final String WRITE_BEHIND_LAG_METRIC = "kafka.controller:type=KafkaController,name=ZkWriteBehindLag";
@@ -203,22 +204,35 @@ final class ControllerFailback {
             context.tracker()
                     .warn("Brokers " + stuckLeaders
                             + " did not expand the ISR of a probe partition, so they restart first.");
-            stuckLeaders.forEach(
-                    node -> context.journal().recordIntent(Action.MIGRATION, STUCK_LEADER_KEY + "/" + node, Map.of()));
         }
+        recordStuckLeaders(stuckLeaders);
         new MigrationJournal(context.journal()).clearPendingAlignment();
         activeController()
                 .ifPresent(broker -> context.tracker().note("Broker " + broker + " is the ZooKeeper controller"));
         context.signals().allowAbortAndPause();
     }
 
+    /** Marks these brokers, and removes the marks that an earlier probe has given to others. */
+    private void recordStuckLeaders(Set<Integer> stuckLeaders) {
+        Set<Integer> affected = new TreeSet<>(recordedStuckLeaders());
+        affected.addAll(stuckLeaders);
+        for (int node : affected) {
+            Map<String, String> values = Map.of("stuck", String.valueOf(stuckLeaders.contains(node)));
+            context.journal().recordIntent(Action.MIGRATION, STUCK_LEADER_KEY + "/" + node, values);
+        }
+    }
+
     /**
-     * The brokers that the journal marks as having failed the {@link IsrProbe}. No restarted follower would get back into the ISRs of the
-     * partitions that they lead. Their own restart clears the fault, so they restart first.
+     * The brokers that failed the latest {@link IsrProbe}, which may be that of an abandoned run. No restarted follower would get back into
+     * the ISRs of the partitions that they lead. Their own restart clears the fault, so they restart first.
      */
     Set<Integer> recordedStuckLeaders() {
         return scope.brokers().stream()
-                .filter(node -> context.journal().hasIntent(Action.MIGRATION, STUCK_LEADER_KEY + "/" + node))
+                .filter(node -> context.journal()
+                        .intentOfAnyRun(Action.MIGRATION, STUCK_LEADER_KEY + "/" + node)
+                        // The marks of earlier releases have no value.
+                        .filter(values -> Boolean.parseBoolean(values.getOrDefault("stuck", "true")))
+                        .isPresent())
                 .collect(Collectors.toSet());
     }
 
