@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.MigrationSettings;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -87,6 +89,31 @@ class MigrationWayBackTest {
         operator.run(plan, Mode.ROLL_BACK, Outcome.ROLLED_BACK);
 
         operator.assertBrokersRunIn(BrokerMode.ZOOKEEPER);
+    }
+
+    @Test
+    void afterTheRunWasAbandonedThatBrokerBlocksTheRollbackUntilTheFailbackIsDoneByHand() {
+        Map<Integer, Map<String, String>> originals = new HashMap<>();
+        migration.brokers().forEach(node -> originals.put(node, Map.copyOf(cluster.node(node).files)));
+        failLastBrokerAfterTakeover();
+        assertThat(operator.coordinator().abandon("enough")).isPresent();
+
+        assertThat(operator.run(plan, Mode.ROLL_BACK, Outcome.BLOCKED).describe())
+                .contains("broker 3 does not report its mode");
+        assertThat(operator.calls).isEmpty();
+
+        operator.stopControllers();
+        migration.writeControllerEpoch(cluster.epoch + 1000L);
+        migration.delete(Place.MIGRATION);
+        migration.delete(Place.CONTROLLER);
+        originals.forEach((node, file) -> {
+            cluster.node(node).files.clear();
+            cluster.node(node).files.putAll(file);
+            cluster.node(node).start(cluster.nanos());
+        });
+        cluster.sleep(Duration.ofMinutes(1));
+
+        operator.run(plan, Mode.ROLL_BACK, Outcome.ROLLED_BACK);
     }
 
     @Test
