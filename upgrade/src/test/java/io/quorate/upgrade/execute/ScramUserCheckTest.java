@@ -92,6 +92,22 @@ class ScramUserCheckTest {
     }
 
     @Test
+    void erasedUsersAreStillMissedAfterTheRunWasAbandoned() {
+        onSyncWithBrokersIn(BrokerMode.MIGRATION, () -> {
+            eraseFromZooKeeper();
+            listed.clear();
+        });
+        operator.run(Mode.ROLL_BACK, Outcome.BLOCKED);
+        assertThat(operator.coordinator().abandon("enough")).isPresent();
+
+        assertThat(rollBack(Outcome.BLOCKED)).contains("password for 2 users");
+
+        operator.afterCall = call -> {};
+        setPasswords();
+        operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+    }
+
+    @Test
     void oneMissingMechanismOfAUserIsALoss() {
         listed.put("shop", List.of("SCRAM-SHA-256", "SCRAM-SHA-512"));
 

@@ -40,6 +40,9 @@ final class ScramUserCheck {
     /** The journal key of the names that were listed before a sync. Each value is a mechanism's encoded names, separated by commas. */
     private static final String LISTED_USERS_KEY = "scram users";
 
+    /** The value of that intent which names its attempt to migrate. A run that continues an abandoned one is the same attempt. */
+    private static final String ATTEMPT = "attempt";
+
     /** Kafka drops all users of a mechanism at once, so a few names are enough to notice it in a later call. */
     private static final int RECORDED_NAMES_PER_MECHANISM = 20;
 
@@ -77,8 +80,9 @@ final class ScramUserCheck {
         if (!lost.isEmpty()) {
             throw blockedByLoss(lost);
         }
-        if (isCheckPending()) {
-            context.journal().recordResult(Action.MIGRATION, LISTED_USERS_KEY, Map.of());
+        if (pendingCheck().isPresent()) {
+            // An empty intent ends the check, because a later run does not see results.
+            context.journal().recordIntent(Action.MIGRATION, LISTED_USERS_KEY, Map.of());
         }
     }
 
@@ -164,17 +168,21 @@ final class ScramUserCheck {
         }
     }
 
-    private boolean isCheckPending() {
-        return context.journal().hasIntent(Action.MIGRATION, LISTED_USERS_KEY)
-                && !context.journal().hasResult(Action.MIGRATION, LISTED_USERS_KEY);
+    /** The intent of a check that has not passed, in this run or in an abandoned one that it continues. */
+    private Optional<Map<String, String>> pendingCheck() {
+        return context.journal()
+                .intentOfAnyRun(Action.MIGRATION, LISTED_USERS_KEY)
+                .filter(values -> attemptId().equals(values.get(ATTEMPT)));
+    }
+
+    private String attemptId() {
+        return new MigrationJournal(context.journal()).savedConfigsRunId();
     }
 
     /** The credentials that an earlier call recorded, if its check has not passed. */
     private Set<Credential> recordedCredentials() {
         Set<Credential> recorded = new HashSet<>();
-        if (isCheckPending()) {
-            Map<String, String> values =
-                    context.journal().intent(Action.MIGRATION, LISTED_USERS_KEY).orElseThrow();
+        pendingCheck().ifPresent(values -> {
             for (ScramMechanism known : ScramMechanism.values()) {
                 String mechanism = known.mechanismName();
                 Stream.ofNullable(values.get(mechanism))
@@ -182,12 +190,12 @@ final class ScramUserCheck {
                         .map(name -> new Credential(mechanism, URLDecoder.decode(name, StandardCharsets.UTF_8)))
                         .forEach(recorded::add);
             }
-        }
+        });
         return recorded;
     }
 
     private void recordCredentials(Set<Credential> credentials) {
-        Map<String, String> values = new TreeMap<>();
+        Map<String, String> values = new TreeMap<>(Map.of(ATTEMPT, attemptId()));
         usersByMechanism(credentials)
                 .forEach((mechanism, users) -> values.put(
                         mechanism,
