@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +51,7 @@ public final class HostLimits {
      * @param exposedSecretKeys the keys for which the file already has a secret; the host accepts the same value again
      * @return the new limits
      */
+    @CheckReturnValue
     public HostLimits withWorldReadableFile(String path, Set<String> exposedSecretKeys) {
         return new HostLimits(obstacles, warnings, fixedSettings, Optional.of(path), exposedSecretKeys);
     }
