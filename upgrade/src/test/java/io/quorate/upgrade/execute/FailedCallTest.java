@@ -37,8 +37,8 @@ class FailedCallTest {
             "deleteProbeTopic");
 
     /** Earlier releases ran without these reads, so a run must not need their ACLs. */
-    private static final Set<String> OPTIONAL =
-            Set.of("metricsSubscriptions", "staticSettings", "logSizes", "highWatermarksWithin");
+    private static final Set<String> OPTIONAL = Set.of(
+            "metricsSubscriptions", "staticSettings", "logSizes", "highWatermarksWithin", "scramMechanismsByUser");
 
     private static final Map<Mode, Outcome> ENDS =
             Map.of(Mode.ROLL, Outcome.ROLLED, Mode.FINALIZE, Outcome.FINISHED, Mode.ROLL_BACK, Outcome.ROLLED_BACK);
