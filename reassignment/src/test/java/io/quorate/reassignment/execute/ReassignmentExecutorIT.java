@@ -392,7 +392,7 @@ class ReassignmentExecutorIT extends LiveReassignments {
                 .satisfiesExactlyInAnyOrder(
                         moved -> assertThat(moved).startsWith("DONE").contains("topic moved"),
                         refused -> assertThat(refused)
-                                .startsWith("NOT_REASSIGNED")
+                                .startsWith("REFUSED_STALE")
                                 .contains("topic refused", "min.insync.replicas is 3"));
         assertThat(topics.plan(two, Mode.REASSIGN).describe()).contains("min.insync.replicas is 3: set it to 1 first");
     }
