@@ -163,6 +163,51 @@ class VoterSafetyTest {
         assertThat(result.checklist().orElseThrow().describe()).contains("keep both running");
     }
 
+    @Test
+    void aRetiredVoterThatWasStartedToSaveTheQuorumKeepsItsVote() {
+        SimulatedCluster cluster = new SimulatedCluster(voting(caughtUp(1), dead(102), caughtUp(103)));
+
+        DurabilityResult result = run(cluster, policy(1, 102), event -> {
+            if (event instanceof DurabilityEvent.StepStarted) {
+                cluster.change(voting(caughtUp(1), catchingUp(102), dead(103)));
+            }
+        });
+
+        assertThat(voters(cluster)).containsExactly(1, 102, 103);
+        assertThat(result.describe()).contains("controller 102 keeps its vote", "controller 103");
+    }
+
+    @Test
+    void aRetiredVoterIsRemovedOnceTheOthersHaveAMajority() {
+        ClusterState recovered = voting(caughtUp(1), dead(102), caughtUp(103));
+        SimulatedCluster cluster = new SimulatedCluster(voting(caughtUp(1), dead(102), catchingUp(103)));
+
+        DurabilityResult result = run(cluster, policy(1, 102), event -> {
+            if (event instanceof DurabilityEvent.StepWaiting) {
+                cluster.change(recovered);
+            }
+        });
+
+        assertThat(voters(cluster)).containsExactly(1, 103);
+        assertThat(result.outcome()).isEqualTo(DurabilityResult.Outcome.COMPLETED);
+    }
+
+    @Test
+    void aVoterEntryIsNotReplacedWhileTheQuorumNeedsIt() {
+        var newDisk = new QuorumReplica(2, new Uuid(7, 2), caughtUp(2).progress());
+        SimulatedCluster cluster =
+                new SimulatedCluster(state(List.of(caughtUp(1), dead(2), caughtUp(3)), List.of(newDisk)));
+
+        DurabilityResult result = run(cluster, policy(3), event -> {
+            if (event instanceof DurabilityEvent.StepStarted) {
+                cluster.change(state(List.of(caughtUp(1), catchingUp(2), dead(3)), List.of(newDisk)));
+            }
+        });
+
+        assertThat(cluster.truth().quorum().orElseThrow().voters()).contains(catchingUp(2));
+        assertThat(result.describe()).contains("controller 2 keeps its vote");
+    }
+
     private static DurabilityResult run(
             SimulatedCluster cluster, DurabilityPolicy policy, DurabilityListener listener) {
         var control = new RunControl(ManualTime.startingAt(NOW), Duration.ofMinutes(1), Duration.ofMillis(250));
@@ -204,6 +249,11 @@ class VoterSafetyTest {
         return States.withQuorum(
                 States.cluster(1, 2, 3, 4, 5),
                 new MetadataQuorum(new MetadataQuorum.Leadership(1, 1, 100), voters, observers, Map.of()));
+    }
+
+    private static QuorumReplica catchingUp(int node) {
+        var progress = new QuorumReplica.Progress(50, Optional.of(NOW), Optional.of(NOW.minusSeconds(60)));
+        return new QuorumReplica(node, new Uuid(9, node), progress);
     }
 
     private static QuorumReplica dead(int node) {

@@ -17,6 +17,7 @@ import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.durability.ForgetNode;
 import io.quorate.reassignment.durability.ReplaceVoter;
 import io.quorate.reassignment.durability.internal.DefaultMinIsr;
+import io.quorate.reassignment.durability.internal.VoterStatus;
 import io.quorate.reassignment.internal.ending.Unregistration;
 import io.quorate.reassignment.internal.run.CallErrors;
 import io.quorate.reassignment.internal.run.ClusterGateway;
@@ -116,6 +117,10 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         }
         // The new one has caught up, so the quorum lacks a voter for a moment only.
         if (votesWithReplacedDirectory) {
+            Optional<String> needed = whyVoteMustStay(quorum.get(), step.nodeId());
+            if (needed.isPresent()) {
+                return new PollResult(List.of(needed.get()));
+            }
             gateway.removeVoter(clusterId, step.nodeId(), voters.get(0).directoryId());
         }
         try {
@@ -190,9 +195,34 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         if (votes) {
             throw HaltException.stalePlan(List.of("controller " + gone.nodeId() + " is running and voting again"));
         }
+        Optional<String> needed = quorum.value()
+                .filter(any -> gone.voter().isPresent())
+                .flatMap(seen -> whyVoteMustStay(seen, gone.nodeId()));
+        if (needed.isPresent()) {
+            return new PollResult(List.of(needed.get()));
+        }
         Unregistration.run(gateway, gone.nodeId());
         gone.voter().ifPresent(directory -> gateway.removeVoter(clusterId, gone.nodeId(), directory));
         return new PollResult(List.of());
+    }
+
+    /**
+     * Returns why a voter must not be removed yet. One that has just restarted is not caught up, but the quorum may depend on it. Kafka
+     * does not check that the other voters have a majority, and without one the removal cannot be undone.
+     */
+    private static Optional<String> whyVoteMustStay(MetadataQuorum quorum, int nodeId) {
+        long others = quorum.voters().stream()
+                .filter(voter -> voter.nodeId() != nodeId)
+                .count();
+        Set<Integer> behind = new VoterStatus(quorum).behind();
+        behind.remove(nodeId);
+        if (others - behind.size() > others / 2) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "controller " + nodeId + " keeps its vote until a majority of the other voters is caught up; start "
+                        + Text.named("controller", behind) + ", or wait for " + Text.plural(behind.size(), "it", "them")
+                        + " to catch up");
     }
 
     /**
