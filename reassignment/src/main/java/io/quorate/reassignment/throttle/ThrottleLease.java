@@ -231,7 +231,8 @@ public final class ThrottleLease {
     }
 
     /**
-     * Selects the moves that this lease, or an earlier lease of the plan, has throttled.
+     * Selects the moves that this lease, or an earlier lease of the plan, has throttled. A move that was only ever throttled by
+     * {@code *} is not selected, because the journal does not name its replicas.
      *
      * @param running moves that are in flight
      * @return those with a receiver that was put on a throttled replica list which is not restored yet
