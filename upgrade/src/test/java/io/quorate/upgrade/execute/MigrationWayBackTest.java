@@ -3,8 +3,11 @@ package io.quorate.upgrade.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.MigrationSettings;
@@ -189,6 +192,60 @@ class MigrationWayBackTest {
         operator.crash(Mode.FINALIZE, "applyConfig 5", 1);
 
         assertThatThrownBy(() -> operator.run(plan, Mode.ROLL_BACK)).hasMessageContaining("Call finalizeMigration");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void inAJournalOfAnEarlierReleaseOnlyACompletedRevertOfTheLastFinalizationRestoresTheFlag(boolean isSecondAttempt) {
+        omitRecordsOfTheFlag();
+        migration.simulation.lifecycle().readsFiles = false;
+        operator.run(plan, Mode.ROLL, Outcome.ROLLED);
+        operator.breakStart(5, settings -> !settings.containsKey(FLAG));
+        if (isSecondAttempt) {
+            operator.run(plan, Mode.FINALIZE, Outcome.BLOCKED);
+            operator.crash(Mode.FINALIZE, "applyConfig 5", 1);
+        } else {
+            operator.journal = new FaultyJournal(operator.journal) {
+                @Override
+                void append(JournalSession session, UpgradeRecord record) {
+                    session.append(record);
+                    if (record.value("action").equals("BACK_OUT")) {
+                        throw new KillingJournal.Killed();
+                    }
+                }
+            };
+            assertThatThrownBy(() -> operator.run(plan, Mode.FINALIZE)).hasCauseInstanceOf(KillingJournal.Killed.class);
+        }
+        assertThat(cluster.node(5).files).doesNotContainKey(FLAG);
+        operator.calls.clear();
+
+        Throwable refusal = catchThrowable(() -> operator.run(plan, Mode.ROLL_BACK));
+
+        assertThat(operator.calls).isEmpty();
+        assertThat(refusal).hasMessageContaining("Call finalizeMigration");
+    }
+
+    @Test
+    void aFinalizationThatAnEarlierReleaseRevertedIsRolledBack() {
+        omitRecordsOfTheFlag();
+        migration.simulation.lifecycle().readsFiles = false;
+        operator.run(plan, Mode.ROLL, Outcome.ROLLED);
+        operator.breakStart(5, settings -> !settings.containsKey(FLAG));
+        operator.run(plan, Mode.FINALIZE, Outcome.BLOCKED);
+
+        operator.run(plan, Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+    }
+
+    /** Earlier releases did not record whether a controller's file has the migration flag. */
+    private void omitRecordsOfTheFlag() {
+        operator.journal = new FaultyJournal(operator.journal) {
+            @Override
+            void append(JournalSession session, UpgradeRecord record) {
+                if (!record.value("of").startsWith("migration flag/")) {
+                    session.append(record);
+                }
+            }
+        };
     }
 
     @ParameterizedTest

@@ -123,14 +123,16 @@ public record MigrationJournal(RunJournal journal) {
 
     /**
      * Whether a finalization, in this run or an earlier one, may have left the controller's file without the migration flag. Journals of
-     * earlier releases do not record that, so the fallback is a change of the file that no revert has followed.
+     * earlier releases do not record that, so the fallback is a change of the file after which no revert has started the controller.
+     * Only that start shows that the revert has restored the file.
      */
     boolean mayLackFlag(int controller) {
         String restart = RunJournal.restartKey(Roll.Purpose.WITHOUT_ZOOKEEPER.name(), controller);
+        String revert = RunJournal.restartKey(Roll.Purpose.RESTART.name(), controller);
         return journal.intentOfAnyRun(Action.MIGRATION, FLAG_KEY_PREFIX + controller)
                 .map(values -> Boolean.parseBoolean(values.get("removed")))
-                .orElseGet(() -> journal.intentOfAnyRun(Action.SWAP, restart).isPresent()
-                        && journal.intentOfAnyRun(Action.BACK_OUT, restart).isEmpty());
+                .orElseGet(() -> journal.positionOfIntent(Action.SWAP, restart)
+                        > journal.positionOfIntent(Action.START, revert));
     }
 
     /** Must precede the removal of the flag from the controller's file. */

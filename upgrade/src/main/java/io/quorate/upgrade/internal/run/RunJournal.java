@@ -183,6 +183,10 @@ public final class RunJournal {
 
     private final Map<String, Map<String, String>> intentsOfEarlierRuns = new HashMap<>();
     private final Map<String, Map<String, String>> results = new HashMap<>();
+    /** For each {@code ACTION/SUBJECT}, how many intents of all runs precede its latest intent. */
+    private final Map<String, Integer> intentPositions = new HashMap<>();
+
+    private int intentCount;
     private final Set<String> approvals = new HashSet<>();
     private final Map<String, String> overrideReasonsByCheck = new HashMap<>();
     /** For each interrupted node, the subject of its latest {@code STOP} intent. */
@@ -238,6 +242,7 @@ public final class RunJournal {
             }
             case INTENT -> {
                 intents.put(actionKey(record), record.values());
+                intentPositions.put(actionKey(record), intentCount++);
                 // If the action is being repeated, the result of the earlier attempt says nothing about this one.
                 results.remove(actionKey(record));
                 applyConsequencesOfIntent(record);
@@ -446,6 +451,11 @@ public final class RunJournal {
     public synchronized Optional<Map<String, String>> intentOfAnyRun(Action action, String subject) {
         return intent(action, subject)
                 .or(() -> Optional.ofNullable(intentsOfEarlierRuns.get(actionKey(action, subject))));
+    }
+
+    /** The position of the latest such intent among the intents of all runs, which tells their order. It is -1 if there is none. */
+    public synchronized int positionOfIntent(Action action, String subject) {
+        return intentPositions.getOrDefault(actionKey(action, subject), -1);
     }
 
     /** The nodes whose restart this run has begun in any roll, whether or not they were then stopped, in a new set. */
