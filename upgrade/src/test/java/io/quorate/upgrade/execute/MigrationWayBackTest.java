@@ -102,7 +102,7 @@ class MigrationWayBackTest {
         assertThat(operator.coordinator().abandon("enough")).isPresent();
 
         assertThat(operator.run(plan, Mode.ROLL_BACK, Outcome.BLOCKED).describe())
-                .contains("broker 3 does not report its mode");
+                .contains("broker 3 does not report its mode", "'A broker that cannot run in migration mode'");
         assertThat(operator.calls).isEmpty();
 
         operator.stopControllers();

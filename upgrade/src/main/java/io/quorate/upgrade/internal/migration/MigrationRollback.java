@@ -38,6 +38,9 @@ final class MigrationRollback {
             "Repair the controllers and repeat the call. If they are lost, do not format new ones: see "
                     + Controllers.LOST_CONTROLLERS_GUIDE;
 
+    private static final String STRANDED_BROKER_GUIDE =
+            "'A broker that cannot run in migration mode' in docs/zookeeper-to-kraft.md";
+
     /** The journal key which records that this run has tried to start a quorum that was down. */
     private static final String QUORUM_START_ATTEMPTED_KEY = "controllers restarted";
 
@@ -183,7 +186,8 @@ final class MigrationRollback {
                 .filter(node -> !found.brokers().containsKey(node))
                 // A removed broker must be unregistered, because the quorum announces every registered broker, even a
                 // fenced one, to those in migration mode.
-                .map(node -> "broker " + node + " does not report its mode; if it was removed, unregister it")
+                .map(node -> "broker " + node + " does not report its mode; if it was removed, unregister it;"
+                        + " if it fails in migration mode, see " + STRANDED_BROKER_GUIDE)
                 .toList());
         RollbackChecks.requireNotFinalized(signs);
         return signs;
