@@ -310,8 +310,7 @@ public final class UpgradeRollback {
                 .map(values -> Long.parseLong(values.getOrDefault("offset", "0")))
                 .orElse(0L);
         // If an earlier call has completed the wait, only a node that joined since can lack the snapshot. Neither the
-        // fixed time nor
-        // a node whose rollback has begun, and which may be down, is waited for again.
+        // fixed time nor a node whose rollback has begun, and which may be down, is waited for again.
         boolean wasCompleted = context.journal().hasResult(Action.ROLL, SNAPSHOT_WAIT_KEY);
         Set<Integer> nodes = context.plan().nodeIds();
         if (wasCompleted) {
