@@ -5,11 +5,15 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.internal.admin.Replies;
 import io.quorate.internal.topic.ByPartition;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
@@ -19,7 +23,8 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class LogRanges {
     private final ByPartition<Supplier<Observed<Long>>> starts;
-    private final ByPartition<Supplier<Observed<Long>>> ends;
+    private final ByPartition<Supplier<Observed<Long>>> ends = new ByPartition<>();
+    private final Replies<TopicPartition, ListOffsetsResultInfo> endReplies;
 
     /** The same as {@link #ends}, unless those are last stable offsets. */
     private final ByPartition<Supplier<Observed<Long>>> highWatermarks;
@@ -30,7 +35,10 @@ final class LogRanges {
             Collection<TopicPartition> partitions,
             IsolationLevel isolation) {
         this.starts = starts;
-        this.ends = OffsetQuery.end(isolation).send(leaders, partitions);
+        OffsetQuery endQuery = OffsetQuery.end(isolation);
+        this.endReplies = leaders.listOffsets(endQuery, partitions, answer -> answer);
+        endReplies.forEach((partition, reply) -> ends.put(partition, () -> reply.map(ListOffsetsResultInfo::offset)
+                .observed(() -> endQuery.subjectPrefix() + partition)));
         this.highWatermarks =
                 isolation == IsolationLevel.READ_UNCOMMITTED ? ends : OffsetQuery.END.send(leaders, partitions);
     }
@@ -57,6 +65,14 @@ final class LogRanges {
                 ? Observed.present(new ResetObservation.Range(
                         start.value().orElseThrow(), end.value().orElseThrow()))
                 : Observed.unavailable(gaps.get(0));
+    }
+
+    /** Returns the leader epochs that were reported together with the ends. A partition is missing if its leader reported none. */
+    Map<TopicPartition, Integer> leaderEpochs() {
+        Map<TopicPartition, Integer> epochs = new HashMap<>();
+        endReplies.observed(TopicPartition::toString).orElse(Map.of()).forEach((partition, end) -> end.leaderEpoch()
+                .ifPresent(epoch -> epochs.put(partition, epoch)));
+        return epochs;
     }
 
     /** The partition must be one of those that were asked about. */

@@ -50,7 +50,7 @@ final class ResetReader {
     }
 
     /** Reads all commits before the logs, so that no commit is beyond a log end. What the groups share is read once. */
-    Function<ResetRequest, ResetObservation> read(List<ResetRequest> requests, PrecedingRecords preceding) {
+    Reading read(List<ResetRequest> requests, PrecedingRecords preceding) {
         Set<String> ids = requests.stream().map(ResetRequest::groupId).collect(Collectors.toSet());
         Observed<Map<String, ListedGroup>> listed = new GroupListings(calls).find(ids);
         var positions = readPositions(listed, ids);
@@ -77,7 +77,7 @@ final class ResetReader {
                         Collectors.flatMapping(request -> entryFor(toReset, request).stream(), Collectors.toSet())))
                 .forEach((target, partitions) ->
                         atTime.put(target, readOffsetsAtTime(leaders, target, partitions, preceding)));
-        return request -> {
+        return new Reading(ends.leaderEpochs(), request -> {
             Observed<Map<TopicPartition, Long>> commits = offsets(entryFor(positions, request));
             var logs = ranges(ends, entryFor(toReset, request));
             // A named topic that cannot be described has no partitions to reset. Record its gap as that of partition 0,
@@ -96,8 +96,16 @@ final class ResetReader {
                     logs,
                     partitionsLeftOut(leaders, request, entryFor(toReset, request)),
                     times);
-        };
+        });
     }
+
+    /**
+     * The result of {@link #read}.
+     *
+     * @param leaderEpochs from the same responses as the log ends; a later read could miss an unclean election in between
+     * @param observations gives the observation for one of the requests
+     */
+    record Reading(Map<TopicPartition, Integer> leaderEpochs, Function<ResetRequest, ResetObservation> observations) {}
 
     private static <T> T entryFor(Map<String, T> byGroup, ResetRequest request) {
         return Objects.requireNonNull(byGroup.get(request.groupId()));

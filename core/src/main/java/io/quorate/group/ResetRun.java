@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
@@ -47,16 +46,19 @@ final class ResetRun {
         if (requests.isEmpty()) {
             return List.of();
         }
-        Function<ResetRequest, ResetObservation> observations = resets.read(requests, preceding);
+        ResetReader.Reading reading = resets.read(requests, preceding);
         List<ResetPlan> plans = requests.stream()
-                .map(request -> ResetDecision.plan(request, observations.apply(request), time.now()))
+                .map(request ->
+                        ResetDecision.plan(request, reading.observations().apply(request), time.now()))
                 .toList();
         List<ResetPlan> applicable =
                 plans.stream().filter(ResetRun::needsOrigin).toList();
-        UnaryOperator<ResetPlan> addLeaderEpochs = ResetTruncation.readLeaderEpochs(calls, applicable);
         var origins = ResetOrigin.read(calls, applicable);
         return plans.stream()
-                .map(plan -> needsOrigin(plan) ? withOrigin(addLeaderEpochs.apply(plan), origins.apply(plan)) : plan)
+                .map(plan -> needsOrigin(plan)
+                        ? withOrigin(
+                                ResetTruncation.withLeaderEpochs(plan, reading.leaderEpochs()), origins.apply(plan))
+                        : plan)
                 .toList();
     }
 

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -25,20 +24,11 @@ import org.apache.kafka.common.TopicPartition;
 final class ResetTruncation {
     private ResetTruncation() {}
 
-    /** Reads the leader epochs once for these plans. The returned function records them in one of the plans. */
-    static UnaryOperator<ResetPlan> readLeaderEpochs(AdminCalls calls, List<ResetPlan> plans) {
-        Map<TopicPartition, Integer> all = readEpochs(
-                calls,
-                plans.stream()
-                        .flatMap(plan -> targetsAtRisk(plan).keySet().stream())
-                        .collect(Collectors.toSet()));
-        return plan -> {
-            Map<TopicPartition, Integer> epochs = new HashMap<>(all);
-            epochs.keySet().retainAll(targetsAtRisk(plan).keySet());
-            epochs.values().removeIf(epoch -> epoch < 0);
-            return new ResetPlan(
-                    plan.request().withLeaderEpochs(epochs), plan.changes(), plan.problems(), plan.notes());
-        };
+    /** Records in the plan the leader epochs of the partitions in which it could skip records. */
+    static ResetPlan withLeaderEpochs(ResetPlan plan, Map<TopicPartition, Integer> all) {
+        Map<TopicPartition, Integer> epochs = new HashMap<>(all);
+        epochs.keySet().retainAll(targetsAtRisk(plan).keySet());
+        return new ResetPlan(plan.request().withLeaderEpochs(epochs), plan.changes(), plan.problems(), plan.notes());
     }
 
     /**

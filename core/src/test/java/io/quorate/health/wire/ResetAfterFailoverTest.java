@@ -50,6 +50,8 @@ class ResetAfterFailoverTest {
     private volatile int leaderEpoch = 1;
     private volatile long firstOffsetOfLeaderEpoch;
     private volatile boolean knowsLogEnd = true;
+    private volatile boolean failsLookupsByTime;
+    private volatile Runnable afterReportingLogEnd = () -> {};
 
     ResetAfterFailoverTest() throws IOException {
         wire = new WireCluster(1, 1);
@@ -80,6 +82,37 @@ class ResetAfterFailoverTest {
         electLeaderWithLogEnd(TARGET - 1);
 
         assertThat(changes.apply(plan).describe()).contains("was truncated");
+        assertThat(commits).isEmpty();
+    }
+
+    @Test
+    void anUncleanElectionWhileThePlanIsMadeVoidsIt() {
+        afterReportingLogEnd = () -> electLeaderWithLogEnd(TARGET - 1);
+        ResetPlan plan = storedPlan(request());
+
+        assertThat(changes.apply(plan).describe()).contains("was truncated");
+        assertThat(commits).isEmpty();
+    }
+
+    @Test
+    void anOutageThatBeginsWhileThePlanIsMadeDoesNotTurnOffTheCheck() {
+        afterReportingLogEnd = () -> leader = -1;
+        ResetPlan plan = storedPlan(request());
+        afterReportingLogEnd = () -> {};
+        leader = 1;
+        electLeaderWithLogEnd(TARGET - 1);
+
+        assertThat(changes.apply(plan).describe()).contains("was truncated");
+        assertThat(commits).isEmpty();
+    }
+
+    @Test
+    void aFailedLookupEndsTheSearchAndRefusesThePlan() {
+        ResetPlan plan = storedPlan(request());
+        electLeaderWithLogEnd(TARGET);
+        failsLookupsByTime = true;
+
+        assertThat(changes.apply(plan).describe()).contains("could not be checked for newer records");
         assertThat(commits).isEmpty();
     }
 
@@ -172,13 +205,18 @@ class ResetAfterFailoverTest {
         var found = new ListOffsetsResponseData.ListOffsetsPartitionResponse();
         if (timestamp >= 0) {
             lookupsByTime.incrementAndGet();
+            if (failsLookupsByTime) {
+                return found.setErrorCode(Errors.UNKNOWN_SERVER_ERROR.code());
+            }
         }
         if (timestamp == -2) {
             return found.setOffset(0);
         } else if (!knowsLogEnd) {
             return found.setErrorCode(Errors.OFFSET_NOT_AVAILABLE.code());
         } else if (timestamp == -1) {
-            return found.setOffset(LOG_END).setLeaderEpoch(leaderEpoch);
+            found.setOffset(LOG_END).setLeaderEpoch(leaderEpoch);
+            afterReportingLogEnd.run();
+            return found;
         }
         return timestamp >= LOG_END
                 ? found
