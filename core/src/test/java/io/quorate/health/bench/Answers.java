@@ -46,12 +46,16 @@ final class Answers {
             ApiKeys.SHARE_GROUP_DESCRIBE,
             ApiKeys.STREAMS_GROUP_DESCRIBE,
             ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+            ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
             ApiKeys.DESCRIBE_PRODUCERS,
             ApiKeys.LIST_TRANSACTIONS,
             ApiKeys.DESCRIBE_TRANSACTIONS,
             ApiKeys.WRITE_TXN_MARKERS,
             ApiKeys.OFFSET_FETCH,
             ApiKeys.OFFSET_COMMIT,
+            ApiKeys.DELETE_RECORDS,
+            ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
+            ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
             ApiKeys.LIST_OFFSETS);
 
     private final LargeCluster cluster;
