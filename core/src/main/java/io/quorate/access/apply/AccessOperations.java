@@ -209,7 +209,8 @@ public final class AccessOperations {
     }
 
     /**
-     * Lists the SCRAM users. Changes nothing.
+     * Lists the SCRAM users. Changes nothing. Older brokers with ZooKeeper, such as 3.3, report percent-encoded names, for example
+     * {@code ops%40corp}. Pass the plain name, {@code ops@corp}, to the other methods.
      *
      * @return the mechanisms and their iteration counts, by user name
      * @throws io.quorate.error.ClusterReadException if they could not be read

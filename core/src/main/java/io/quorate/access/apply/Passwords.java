@@ -12,6 +12,8 @@ import io.quorate.internal.text.NearestName;
 import io.quorate.internal.text.Reasons;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +64,22 @@ final class Passwords {
         return users;
     }
 
+    /**
+     * Lists the users, with the plain names of this user and of the brokers' users. Older brokers, such as 3.3, list the percent-encoded names
+     * that they store in ZooKeeper, so an existing password of {@code ops@corp} would seem new, and would be replaced without consent. Other
+     * names stay as they are, because on newer brokers a percent sign is part of the name.
+     */
+    private Map<String, List<ScramCredentialInfo>> usersWithDecodedNames(String user) {
+        Map<String, List<ScramCredentialInfo>> users = users();
+        Stream.concat(Stream.of(user), guard.brokerUsers().stream()).forEach(name -> {
+            String encoded = URLEncoder.encode(name, StandardCharsets.UTF_8)
+                    .replace("*", "%2A")
+                    .replace("+", "%20");
+            Optional.ofNullable(users.get(encoded)).ifPresent(credentials -> users.putIfAbsent(name, credentials));
+        });
+        return users;
+    }
+
     /** Returns the users that have a password of the mechanism, each with its iteration count. */
     private static Map<String, Integer> iterationsByUser(
             Map<String, List<ScramCredentialInfo>> users, ScramMechanism mechanism) {
@@ -87,7 +105,7 @@ final class Passwords {
                 "from " + MIN_ITERATIONS + " to " + MAX_ITERATIONS + " iterations, found " + number));
         Map<String, Integer> holders;
         try {
-            holders = iterationsByUser(users(), mechanism);
+            holders = iterationsByUser(usersWithDecodedNames(user), mechanism);
         } catch (KafkaException e) {
             return WriteOutcome.refused("set " + subject, unreadable(e));
         }
@@ -122,7 +140,7 @@ final class Passwords {
         String what = "delete " + subject;
         Map<String, List<ScramCredentialInfo>> users;
         try {
-            users = users();
+            users = usersWithDecodedNames(user);
         } catch (KafkaException e) {
             return WriteOutcome.refused(what, unreadable(e));
         }
@@ -147,8 +165,8 @@ final class Passwords {
         try {
             AdminCalls.writeAndRecheck(
                     () -> calls.access().alterScramCredential(new UserScramCredentialDeletion(user, mechanism)),
-                    () -> Recheck.appliedIf(
-                            !iterationsByUser(users(), mechanism).containsKey(user)));
+                    () -> Recheck.appliedIf(!iterationsByUser(usersWithDecodedNames(user), mechanism)
+                            .containsKey(user)));
         } catch (KafkaException e) {
             return WriteOutcome.failed(what, e);
         }
@@ -172,8 +190,8 @@ final class Passwords {
             String done, String user, ScramMechanism mechanism, Optional<Integer> iterations) {
         Supplier<String> doubt = () -> {
             try {
-                return iterations.equals(Optional.ofNullable(
-                                iterationsByUser(users(), mechanism).get(user)))
+                return iterations.equals(Optional.ofNullable(iterationsByUser(usersWithDecodedNames(user), mechanism)
+                                .get(user)))
                         ? ""
                         : "they still report the previous state";
             } catch (KafkaException e) {

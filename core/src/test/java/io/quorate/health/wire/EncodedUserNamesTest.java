@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.health.wire;
+
+import static org.apache.kafka.clients.admin.ScramMechanism.SCRAM_SHA_512;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.access.Caller;
+import io.quorate.access.apply.AccessOperations;
+import io.quorate.health.bench.WireCluster;
+import io.quorate.result.OperationResult;
+import io.quorate.time.Time;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Changes passwords on brokers that list SCRAM users by their percent-encoded names in ZooKeeper, as Kafka 2.8 and 3.3 do. */
+class EncodedUserNamesTest {
+    private static final Map<String, String> ENCODED =
+            Map.of("ops@corp", "ops%40corp", "kafka/a b*", "kafka%2Fa%20b%2A", "shop@corp", "shop%40corp");
+
+    private final WireCluster wire;
+    private final Admin admin;
+    private final AccessOperations access;
+    private final Set<String> users = ConcurrentHashMap.newKeySet();
+    private final List<String> changedUsers = new CopyOnWriteArrayList<>();
+
+    EncodedUserNamesTest() throws IOException {
+        users.addAll(Set.of("ops@corp", "kafka/a b*"));
+        wire = new WireCluster(1, 1);
+        wire.answerWith((nodeId, request) -> answer(request));
+        admin = Admin.create(Map.of("bootstrap.servers", wire.bootstrapServers()));
+        access = AccessOperations.using(admin, Duration.ofSeconds(5), Time.system())
+                .as(Caller.of("User:ops@corp"))
+                .brokersLogInAs("kafka/a b*");
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        admin.close(Duration.ZERO);
+        wire.close();
+    }
+
+    @Test
+    void thePasswordOfTheBrokersIsNotReplacedWithoutConsent() {
+        OperationResult result = access.setPassword("kafka/a b*", SCRAM_SHA_512, "new password");
+
+        assertThat(changedUsers).isEmpty();
+        assertThat(result.describe()).contains("brokers log in with it");
+    }
+
+    @Test
+    void thePasswordOfTheCallerIsNotReplacedWithoutConsent() {
+        OperationResult result = access.setPassword("ops@corp", SCRAM_SHA_512, "new password");
+
+        assertThat(changedUsers).isEmpty();
+        assertThat(result.describe()).contains("the caller's own password");
+    }
+
+    @Test
+    void thePasswordOfAnotherUserIsCreatedAndDeleted() {
+        access.setPassword("shop@corp", SCRAM_SHA_512, "new password").requireSuccess();
+        access.deletePassword("shop@corp", SCRAM_SHA_512).requireSuccess();
+
+        assertThat(changedUsers).containsExactly("shop@corp", "shop@corp");
+    }
+
+    private Optional<ApiMessage> answer(ApiMessage request) {
+        if (request instanceof DescribeUserScramCredentialsRequestData) {
+            var credential = new DescribeUserScramCredentialsResponseData.CredentialInfo()
+                    .setMechanism(SCRAM_SHA_512.type())
+                    .setIterations(4096);
+            return Optional.of(new DescribeUserScramCredentialsResponseData()
+                    .setResults(users.stream()
+                            .map(user ->
+                                    new DescribeUserScramCredentialsResponseData.DescribeUserScramCredentialsResult()
+                                            .setUser(ENCODED.get(user))
+                                            .setCredentialInfos(List.of(credential)))
+                            .toList()));
+        } else if (request instanceof AlterUserScramCredentialsRequestData asked) {
+            String user;
+            if (asked.deletions().isEmpty()) {
+                user = asked.upsertions().get(0).name();
+                users.add(user);
+            } else {
+                user = asked.deletions().get(0).name();
+                users.remove(user);
+            }
+            changedUsers.add(user);
+            return Optional.of(new AlterUserScramCredentialsResponseData()
+                    .setResults(List.of(new AlterUserScramCredentialsResponseData.AlterUserScramCredentialsResult()
+                            .setUser(user))));
+        }
+        return Optional.empty();
+    }
+}
