@@ -268,11 +268,15 @@ public final class GroupChanges {
                 AdminCalls.writeAndRecheck(
                         topicsOf(partitions),
                         topics -> ShareOffsets.delete(calls, groupId, topics),
+                        // The group's type is not looked up again: if that failed, it would seem to have no offsets.
                         topics -> recheck(
-                                resets.readCommits(groupId),
-                                (commits, topic) -> Recheck.appliedIf(commits.keySet().stream()
+                                ShareOffsets.read(calls, List.of(groupId))
+                                        .only()
+                                        .observed("offsets of group " + groupId),
+                                (starts, topic) -> Recheck.appliedIf(starts.entrySet().stream()
                                         .noneMatch(
-                                                partition -> partition.topic().equals(topic))))),
+                                                start -> start.getKey().topic().equals(topic)
+                                                        && start.getValue().isPresent())))),
                 topic -> "offsets of group " + groupId + " in topic " + topic);
     }
 
