@@ -358,7 +358,8 @@ public final class GroupChanges {
 
     /**
      * {@return the result of {@link #deleteOffsets}: a success if every committed offset was deleted} Unlike that method, this one
-     * deletes nothing and fails if a share group would also lose its offset in a partition that is not named.
+     * deletes nothing and fails if a share group would also lose its offset in a partition that is not named. That check misses a
+     * partition whose share coordinator is unavailable, because Kafka's client leaves such a partition out of the group's offsets.
      *
      * @param groupId the group
      * @param partitions the partitions whose committed offsets are deleted
