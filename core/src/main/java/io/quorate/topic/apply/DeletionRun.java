@@ -48,7 +48,7 @@ final class DeletionRun {
     private final List<String> reasons = new ArrayList<>();
     /** The groups and partitions whose commits are moved. */
     private final List<AffectedGroup> moves = new ArrayList<>();
-    /** Why the request was not repeated, for each partition that is no longer the planned one. */
+    /** Why the request must not be sent again, for each partition that is no longer the planned one. It may have been repeated before. */
     private final Map<TopicPartition, String> notRepeated = new HashMap<>();
 
     private boolean failed;
@@ -189,8 +189,8 @@ final class DeletionRun {
                 lines.add(cut.partition() + " starts at " + start + ": deleted " + Text.count(cut.deleted(), "offset"));
             } else if (error != null && notRepeated.containsKey(cut.partition())) {
                 failed = true;
-                lines.add(cut.partition() + ": records before " + cut.before() + " may or may not be deleted, and the"
-                        + " request was not repeated: " + notRepeated.get(cut.partition()));
+                lines.add(cut.partition() + ": records before " + cut.before() + " may or may not be deleted: "
+                        + notRepeated.get(cut.partition()));
             } else if (start >= cut.before() && error != null && AdminErrors.isTransient(error)) {
                 failed = true;
                 lines.add(cut.partition() + " starts at " + start
