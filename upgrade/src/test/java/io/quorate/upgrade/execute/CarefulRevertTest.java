@@ -9,6 +9,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
+import io.quorate.upgrade.journal.JournalException;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.LifecycleException;
@@ -33,6 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -149,6 +151,44 @@ class CarefulRevertTest {
 
         assertThat(result.describe()).contains("Node 2 did not stop", "Node 5 runs with its previous settings");
         assertThat(cluster.nodes.values()).allMatch(node -> node.running);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNodeThatExitsIsRestoredAlthoughTheJournalOrKafkaFailsFirst(boolean isJournalFailure) {
+        Simulation simulation = sixBrokers();
+        SimulatedCluster cluster = simulation.cluster();
+        UpgradePlan plan = planInWaves(
+                simulation,
+                UpgradeRequest.restart()
+                        .change(2, ConfigChange.setting("ssl.client.auth", "none"))
+                        .change(5, ConfigChange.setting("ssl.client.auth", SimulatedLifecycle.FATAL)));
+        // The update of node 2 fails. Node 5 exits at once, and the lifecycle reports that.
+        BrokerLifecycle lifecycle = (BrokerLifecycle) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {BrokerLifecycle.class}, (self, method, arguments) -> {
+                    if (method.getName().equals("applyConfig") && arguments[1].equals(2)) {
+                        throw isJournalFailure
+                                ? new JournalException("No answer in time.", null)
+                                : new TimeoutException("No answer in time.");
+                    }
+                    Object result = method.invoke(simulation.lifecycle(), arguments);
+                    if (method.getName().equals("start") && arguments[1].equals(5) && !cluster.node(5).running) {
+                        throw new LifecycleException(5, "The process exited.", null);
+                    }
+                    return result;
+                });
+
+        UpgradeResult result = RollingUpgradeCoordinator.builder(cluster, lifecycle, simulation.journal())
+                .time(cluster)
+                .runner(CarefulRevertTest::runAllAndThrowFirstFailure)
+                .build()
+                .start(plan)
+                .await(Duration.ofMinutes(1));
+
+        assertThat(result.describe())
+                .contains("BLOCKED", "No answer in time", "Node 5 runs with its previous settings");
+        assertThat(cluster.nodes.values()).allMatch(node -> node.running);
+        assertThat(cluster.violations).isEmpty();
     }
 
     /** Like the parallel runner, but on one thread, which the simulation needs. */

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.upgrade.internal.run.RunSettings;
 import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.upgrade.journal.JournalException;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.apache.kafka.common.KafkaException;
 
 /**
  * Runs the restarts of a wave for {@link NodeRoller}, and combines their failures. The runner throws only the first one, so a second node
@@ -19,7 +22,8 @@ final class WaveFailures {
 
     /**
      * Runs the restarts. Throws a {@link NodeFailedException} with all reasons if any node needs a revert, unless the run has detached. If
-     * the runner throws another kind of failure, such as that of the journal, the run ends with that alone, and nothing is reverted.
+     * the runner throws a failure that is not of a node, the journal or Kafka, such as a refused fencing token, the run ends with that
+     * alone, and nothing is reverted.
      */
     static void runAndCombine(RunSettings settings, List<Runnable> restarts) {
         Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
@@ -30,6 +34,12 @@ final class WaveFailures {
                             .toList());
         } catch (NodeFailedException | RunStoppedException first) {
             throw failures.size() > 1 && failures.contains(first) ? combine(List.copyOf(failures)) : first;
+        } catch (JournalException | KafkaException first) {
+            if (failures.stream().noneMatch(NodeFailedException.class::isInstance)) {
+                throw first;
+            }
+            failures.add(new RunStoppedException(Outcome.BLOCKED, AdminErrors.reason(first)));
+            throw combine(List.copyOf(failures));
         }
     }
 
