@@ -69,6 +69,12 @@ final class StandInUnit implements AutoCloseable {
         return start(List.of("env", "--chdir=" + directory), "-cp", config).pid();
     }
 
+    /** Like {@link #kafka}, with this jar open, as a JVM has. */
+    long kafkaWithOpenJar(Path jar, Path config) throws IOException {
+        return start(List.of("sh", "-c", "exec \"$@\" 3<\"$0\"", jar.toString()), "-cp", config)
+                .pid();
+    }
+
     /** Makes a shell the main process, and returns its child. */
     ProcessHandle wrappedKafka(Path config) throws IOException {
         Process shell = start(List.of("sh", "-c", "\"$@\"; exit", "sh"), "-cp", config);

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.upgrade.version.KafkaVersion;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Whether {@code quorate-node} returns to the directory and the configuration that the node ran with. */
+@Tag("sweep")
+@EnabledOnOs(OS.LINUX)
+class NodeScriptRevertTest {
+    private static final Fence FENCE = new Fence("run", 1);
+    private static final KafkaVersion OLD = KafkaVersion.of("4.3.0");
+    private static final KafkaVersion NEW = KafkaVersion.of("4.3.1");
+
+    @TempDir
+    private Path root;
+
+    private ScriptHost host;
+    private StandInUnit unit;
+    private CommandLifecycle lifecycle;
+    private Path file;
+
+    @BeforeEach
+    void prepare() throws IOException {
+        host = new ScriptHost(root, ScriptHost.CURRENT_SCRIPT);
+        unit = new StandInUnit(root, host);
+        lifecycle = host.lifecycle();
+        file = root.resolve("current/server.properties");
+        Files.writeString(host.config(), "a=generated\n");
+    }
+
+    @AfterEach
+    void endProcesses() throws IOException {
+        unit.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void returnsToAPatchedReleaseBesideTheStockOne(boolean isMovedByHand) throws IOException {
+        unpack("kafka_2.13-4.3.0", OLD, "a=sample");
+        unpack("kafka_2.13-4.3.1", NEW, "a=prepared");
+        runFrom("kafka_2.13-4.3.0-patched", "CONFIG");
+        if (isMovedByHand) {
+            host.link("kafka_2.13-4.3.1");
+        }
+        stop();
+        lifecycle.install(FENCE, 1, NEW);
+
+        lifecycle.install(FENCE, 1, OLD);
+
+        assertThat(file).hasContent("a=running");
+        assertThat(root.resolve("current").toRealPath()).hasFileName("kafka_2.13-4.3.0-patched");
+    }
+
+    @Test
+    void aSecondUpgradeTakesTheReleaseThatWasUnpackedSinceTheFirst() throws IOException {
+        unpack("kafka_2.13-4.3.1", NEW, "a=sample");
+        runFrom("kafka_2.13-4.3.0", "CONFIG");
+        stop();
+        lifecycle.install(FENCE, 1, NEW);
+        lifecycle.install(FENCE, 1, OLD);
+        Path corrected = unpack("releases/kafka_2.13-4.3.1", NEW, "a=sample");
+
+        lifecycle.install(FENCE, 1, NEW);
+
+        assertThat(root.resolve("current").toRealPath()).isEqualTo(corrected.toRealPath());
+    }
+
+    private Path unpack(String directory, KafkaVersion version, String settings) throws IOException {
+        host.program(directory + "/bin/kafka-server-start.sh", "");
+        host.program(directory + "/libs/kafka_2.13-" + version + ".jar", "");
+        Files.writeString(root.resolve(directory).resolve("server.properties"), settings + "\n");
+        return root.resolve(directory);
+    }
+
+    /** Starts the old release, with the file inside it as the script's {@code variable}. */
+    private void runFrom(String directory, String variable) throws IOException {
+        unpack(directory, OLD, "a=running");
+        host.link(directory);
+        host.set(variable, file.toString());
+        unit.activate(unit.kafkaWithOpenJar(
+                root.resolve("current/libs/kafka_2.13-4.3.0.jar"), variable.equals("CONFIG") ? file : host.config()));
+    }
+
+    private void stop() throws IOException {
+        assertThat(host.run("", "stop", lifecycle.status(1).startId().orElseThrow(), "run/1")
+                        .exitCode())
+                .isZero();
+        unit.close();
+        unit.show("MainPID=0", "ActiveState=inactive", "SubState=dead");
+        LocalKafka.await(() -> lifecycle.status(1), NodeStatus::isStopped);
+    }
+}
