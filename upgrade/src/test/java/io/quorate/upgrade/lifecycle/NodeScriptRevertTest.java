@@ -15,6 +15,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whether {@code quorate-node} returns to the directory and the configuration that the node ran with. */
@@ -77,6 +78,31 @@ class NodeScriptRevertTest {
         lifecycle.install(FENCE, 1, NEW);
 
         assertThat(root.resolve("current").toRealPath()).isEqualTo(corrected.toRealPath());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "CONFIG, false, 4.3.0, running",
+        "TEMPLATE, false, 4.3.0, running",
+        "CONFIG, true, 4.3.0, running",
+        "CONFIG, true, 4.3.1, other"
+    })
+    void restoresEachReleasesOwnFileIfTheSymlinkWasMovedByHand(
+            String variable, boolean isStartedInBetween, String release, String expected) throws IOException {
+        unpack("kafka_2.13-4.3.1", NEW, "a=other");
+        runFrom("kafka_2.13-4.3.0", variable);
+        host.link("kafka_2.13-4.3.1");
+        lifecycle.keepSettings(FENCE, 1, "before");
+        stop();
+        lifecycle.applyConfig(FENCE, 1, ConfigChange.setting("a", "changed"));
+        if (isStartedInBetween) {
+            assertThat(host.run("", "start", "run/1").exitCode()).isZero();
+        }
+
+        lifecycle.install(FENCE, 1, KafkaVersion.of(release));
+        assertThat(lifecycle.restoreSettings(FENCE, 1, "before")).isTrue();
+
+        assertThat(file).hasContent("a=" + expected);
     }
 
     private Path unpack(String directory, KafkaVersion version, String settings) throws IOException {
