@@ -105,6 +105,25 @@ class NodeScriptRevertTest {
         assertThat(file).hasContent("a=" + expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"4.3.0, running", "4.3.1, prepared", "4.3.2, prepared"})
+    void followsASymlinkMovedByHandIfTheUnitNamesItsFileByARelativePath(String release, String expected)
+            throws IOException {
+        unpack("kafka_2.13-4.3.0", OLD, "a=running");
+        unpack("kafka_2.13-4.3.1", NEW, "a=prepared");
+        unpack("kafka_2.13-4.3.2", KafkaVersion.of("4.3.2"), "a=sample");
+        host.set("CONFIG", "");
+        unit.show("WorkingDirectory=" + root.resolve("current"));
+        unit.activate(unit.kafkaIn(host.link("kafka_2.13-4.3.0"), "server.properties", "libs/kafka_2.13-4.3.0.jar"));
+        host.link("kafka_2.13-4.3.1");
+        stop();
+
+        lifecycle.install(FENCE, 1, KafkaVersion.of(release));
+        lifecycle.applyConfig(FENCE, 1, ConfigChange.setting("b", "changed"));
+
+        assertThat(file).hasContent("a=" + expected + "\nb=changed");
+    }
+
     private Path unpack(String directory, KafkaVersion version, String settings) throws IOException {
         host.program(directory + "/bin/kafka-server-start.sh", "");
         host.program(directory + "/libs/kafka_2.13-" + version + ".jar", "");

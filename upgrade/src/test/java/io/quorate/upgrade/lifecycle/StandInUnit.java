@@ -75,6 +75,12 @@ final class StandInUnit implements AutoCloseable {
                 .pid();
     }
 
+    /** Like {@link #kafkaIn(Path, String)}, with this jar open. */
+    long kafkaIn(Path directory, String config, String jar) throws IOException {
+        return start(List.of("env", "--chdir=" + directory, "sh", "-c", "exec \"$@\" 3<\"$0\"", jar), "-cp", config)
+                .pid();
+    }
+
     /** Makes a shell the main process, and returns its child. */
     ProcessHandle wrappedKafka(Path config) throws IOException {
         Process shell = start(List.of("sh", "-c", "\"$@\"; exit", "sh"), "-cp", config);
