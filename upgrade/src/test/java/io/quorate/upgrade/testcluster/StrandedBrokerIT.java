@@ -13,8 +13,10 @@ import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.MigrationSettings;
 import io.quorate.upgrade.progress.UpgradeResult;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -23,6 +25,8 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -32,53 +36,88 @@ class StrandedBrokerIT {
     private static final Duration LIMIT = Duration.ofMinutes(6);
     private static final String STATE_METRIC = "kafka.controller:type=KafkaController,name=ZkMigrationState";
 
+    private final ScheduledExecutorService crashes = Executors.newSingleThreadScheduledExecutor();
+
+    private TestCluster cluster;
+    private Quorate quorate;
+    private Upgrades upgrades;
+    private ZooKeeperMigration migration;
+    private MigrationPlan plan;
+    private int last;
+    private Map<String, String> zooKeeperSettings;
+    private Future<?> crashing;
     private boolean isCopied;
+
+    @BeforeEach
+    void strandTheLastBroker() throws Exception {
+        cluster = TestCluster.builder()
+                .version("3.9.2")
+                .layout(Layout.ZOOKEEPER)
+                .nodes(2)
+                .startTimeout(LIMIT)
+                .start();
+        quorate = Quorate.connect(cluster.clientConfig());
+        cluster.admin()
+                .createTopics(List.of(new NewTopic("orders", 2, (short) 2).configs(Map.of("min.insync.replicas", "1"))))
+                .all()
+                .get();
+        assertEachPartitionWritesAt(cluster, 0);
+        TestClusterLifecycle nodes = new TestClusterLifecycle(cluster);
+        upgrades = Upgrades.of(quorate, nodes, new MemoryUpgradeJournal()).canarySoak(Duration.ZERO);
+        migration = new TestClusterMigration(cluster, nodes, 1).using(upgrades);
+        plan = migration.plan();
+        last = plan.survey().cluster().zookeeperController().orElseThrow();
+        zooKeeperSettings = Map.copyOf(cluster.properties(last));
+        crashing = crashes.scheduleWithFixedDelay(() -> crashIfMigrating(cluster, last), 0, 200, TimeUnit.MILLISECONDS);
+
+        UpgradeResult started = migration.start(plan).await(LIMIT);
+
+        assertThat(started.describe()).contains("BLOCKED", "keeps the settings of migration mode");
+        assertThat(cluster.properties(last)).containsKey(MigrationSettings.FLAG);
+    }
+
+    @AfterEach
+    void stop() {
+        crashes.shutdownNow();
+        try {
+            quorate.close();
+        } finally {
+            cluster.close();
+        }
+    }
 
     @Test
     void itIsNotRevertedAndTheRollbackHandsOverWithoutIt() throws Exception {
-        ScheduledExecutorService crashes = Executors.newSingleThreadScheduledExecutor();
-        try (TestCluster cluster = TestCluster.builder()
-                        .version("3.9.2")
-                        .layout(Layout.ZOOKEEPER)
-                        .nodes(2)
-                        .startTimeout(LIMIT)
-                        .start();
-                Quorate quorate = Quorate.connect(cluster.clientConfig())) {
-            cluster.admin()
-                    .createTopics(
-                            List.of(new NewTopic("orders", 2, (short) 2).configs(Map.of("min.insync.replicas", "1"))))
-                    .all()
-                    .get();
-            assertEachPartitionWritesAt(cluster, 0);
-            TestClusterLifecycle nodes = new TestClusterLifecycle(cluster);
-            ZooKeeperMigration migration = new TestClusterMigration(cluster, nodes, 1)
-                    .using(Upgrades.of(quorate, nodes, new MemoryUpgradeJournal())
-                            .canarySoak(Duration.ZERO));
-            MigrationPlan plan = migration.plan();
-            int last = plan.survey().cluster().zookeeperController().orElseThrow();
-            Future<?> crashing = crashes.scheduleWithFixedDelay(
-                    () -> crashIfMigrating(cluster, last), 0, 200, TimeUnit.MILLISECONDS);
+        migration.rollBack(plan).await(LIMIT).requireSuccess();
 
-            UpgradeResult started = migration.start(plan).await(LIMIT);
+        assertBothBrokersWorkInZooKeeperMode();
+    }
 
-            assertThat(started.describe()).contains("BLOCKED", "keeps the settings of migration mode");
-            assertThat(cluster.properties(last)).containsKey(MigrationSettings.FLAG);
+    @Test
+    void afterTheRunWasAbandonedTheRollbackWorksOnceThatBrokerRunsInZooKeeperMode() throws Exception {
+        assertThat(upgrades.abandon("enough")).isPresent();
+        Set<String> addedKeys = new HashSet<>(cluster.properties(last).keySet());
+        addedKeys.removeAll(zooKeeperSettings.keySet());
+        cluster.stop(last);
+        cluster.configure(last, zooKeeperSettings, addedKeys);
+        cluster.launch(last);
 
-            migration.rollBack(plan).await(LIMIT).requireSuccess();
+        migration.rollBack(plan).await(LIMIT).requireSuccess();
 
-            assertThat(crashing).isNotDone();
-            assertThat(cluster.properties(last)).doesNotContainKey(MigrationSettings.FLAG);
-            assertEachPartitionWritesAt(cluster, 1);
-            assertThat(cluster.admin()
-                            .describeTopics(List.of("orders"))
-                            .allTopicNames()
-                            .get()
-                            .values())
-                    .flatMap(topic -> topic.partitions())
-                    .allMatch(partition -> partition.isr().size() == 2);
-        } finally {
-            crashes.shutdownNow();
-        }
+        assertBothBrokersWorkInZooKeeperMode();
+    }
+
+    private void assertBothBrokersWorkInZooKeeperMode() throws Exception {
+        assertThat(crashing).isNotDone();
+        assertThat(cluster.properties(last)).doesNotContainKey(MigrationSettings.FLAG);
+        assertEachPartitionWritesAt(cluster, 1);
+        assertThat(cluster.admin()
+                        .describeTopics(List.of("orders"))
+                        .allTopicNames()
+                        .get()
+                        .values())
+                .flatMap(topic -> topic.partitions())
+                .allMatch(partition -> partition.isr().size() == 2);
     }
 
     private void crashIfMigrating(TestCluster cluster, int broker) {
