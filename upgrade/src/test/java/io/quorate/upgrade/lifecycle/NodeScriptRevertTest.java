@@ -66,6 +66,22 @@ class NodeScriptRevertTest {
         assertThat(root.resolve("current").toRealPath()).hasFileName("kafka_2.13-4.3.0-patched");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"bin", "libs"})
+    void aDowngradeDoesNotPreferWhatIsLeftOfADeletedRelease(String deleted) throws IOException {
+        unpack("kafka_2.13-4.3.1", NEW, "a=sample");
+        runFrom("kafka_2.13-4.3.0", "CONFIG");
+        stop();
+        lifecycle.install(FENCE, 1, NEW);
+        Files.move(root.resolve("kafka_2.13-4.3.0").resolve(deleted), root.resolve("deleted"));
+        Path unpackedAgain = unpack("releases/kafka_2.13-4.3.0", OLD, "a=sample");
+
+        lifecycle.install(FENCE, 1, OLD);
+
+        assertThat(root.resolve("current").toRealPath()).isEqualTo(unpackedAgain.toRealPath());
+        assertThat(file).hasContent("a=running");
+    }
+
     @Test
     void aSecondUpgradeTakesTheReleaseThatWasUnpackedSinceTheFirst() throws IOException {
         unpack("kafka_2.13-4.3.1", NEW, "a=sample");
