@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -117,6 +118,28 @@ class DynamicDefaultsTest {
         simulation.start(plan).throwIfFailed();
         simulation.rollBack(plan).throwIfFailed();
         assertThat(cluster.dynamic).containsEntry(PIN, millis(720));
+    }
+
+    @Test
+    void aRollbackDoesNotSucceedWhileAnOfflineBrokerKeepsItsShorterPin() {
+        cluster.dynamic.clear();
+        cluster.nodes.keySet().forEach(node -> cluster.dynamic.put(node + "/log.retention.ms", millis(720)));
+        UpgradePlan plan = plan(hours(300));
+        simulation.start(plan).throwIfFailed();
+        // Broker 2 is down when the rollback begins, and exits again when the first pin is raised after the restarts.
+        SimulatedNode unstable = cluster.node(2);
+        unstable.running = false;
+        unstable.lostUntil =
+                Optional.of(cluster.nanos() + Duration.ofSeconds(20).toNanos());
+        cluster.beforeConfigWrite = () -> unstable.running = false;
+
+        assertThat(simulation.rollBack(plan).describe())
+                .contains("BLOCKED", "log.retention.ms of broker 2 from " + millis(300) + " to " + millis(720));
+
+        cluster.beforeConfigWrite = () -> {};
+        unstable.start(cluster.nanos());
+        simulation.rollBack(plan).throwIfFailed();
+        assertThat(cluster.dynamic.values()).containsOnly(millis(720));
     }
 
     @Test

@@ -180,6 +180,29 @@ record PinUpdates(RunContext context) {
     }
 
     /**
+     * Ends the run if a broker of the plan may still have a pin of its own that the run has shortened. {@link #rollBackShortenedPins} cannot
+     * see the pin of a broker that is offline, which would go on deleting records when it returns.
+     */
+    void requireBrokerPinsRolledBack() {
+        for (PinChange pin : PinChange.parse(journaledChanges())) {
+            for (int node : context.plan().brokerIds()) {
+                if (pin.isRaise() || !pin.scope().equals(String.valueOf(node)) || !wasAttempted(pin)) {
+                    continue;
+                }
+                Map<Integer, BrokerSettings> brokers = readBrokerSettings();
+                if (!brokers.containsKey(node)
+                        || distinctTimes(brokers, pin, PinChange::dynamicMillis).contains(pin.to())) {
+                    throw new RunStoppedException(
+                            Outcome.BLOCKED,
+                            "Could not confirm the change of " + pin.reversed().describe()
+                                    + ", because that broker was offline. The shorter time may still be in effect."
+                                    + " Repeat the call as soon as the broker is back.");
+                }
+            }
+        }
+    }
+
+    /**
      * Changes the dynamic value, and waits until the brokers report it. Writes nothing unless the pin still has its old time, so that a
      * value which somebody else has changed or removed is left alone. See {@link #blockOrWarnOfUnwrittenChange} for a change that cannot be made.
      */
