@@ -270,13 +270,9 @@ public final class GroupChanges {
                         topics -> ShareOffsets.delete(calls, groupId, topics),
                         // The group's type is not looked up again: if that failed, it would seem to have no offsets.
                         topics -> recheck(
-                                ShareOffsets.read(calls, List.of(groupId))
-                                        .only()
-                                        .observed("offsets of group " + groupId),
-                                (starts, topic) -> Recheck.appliedIf(starts.entrySet().stream()
-                                        .noneMatch(
-                                                start -> start.getKey().topic().equals(topic)
-                                                        && start.getValue().isPresent())))),
+                                ShareOffsets.findPartitionsWithOffsets(calls, groupId, Set.copyOf(topics)),
+                                (remaining, topic) ->
+                                        Recheck.appliedIf(!topicsOf(remaining).contains(topic)))),
                 topic -> "offsets of group " + groupId + " in topic " + topic);
     }
 
@@ -359,7 +355,7 @@ public final class GroupChanges {
     /**
      * {@return the result of {@link #deleteOffsets}: a success if every committed offset was deleted} Unlike that method, this one
      * deletes nothing and fails if a share group would also lose its offset in a partition that is not named. That check misses a
-     * partition whose share coordinator is unavailable, because Kafka's client leaves such a partition out of the group's offsets.
+     * partition whose share coordinator is unavailable, because Kafka then reports that the group has no offset there.
      *
      * @param groupId the group
      * @param partitions the partitions whose committed offsets are deleted
@@ -372,12 +368,10 @@ public final class GroupChanges {
             return OperationResult.ofFailures(deleteConsumerOffsets(groupId, partitions));
         }
         String subject = "offsets of share group " + groupId;
-        var starts = ShareOffsets.read(calls, List.of(groupId)).only().observed(subject);
-        Set<String> topics = topicsOf(partitions);
-        List<String> others = starts.orElse(Map.of()).entrySet().stream()
-                .filter(start -> start.getValue().isPresent())
-                .map(Map.Entry::getKey)
-                .filter(partition -> topics.contains(partition.topic()) && !partitions.contains(partition))
+        Observed<Set<TopicPartition>> withOffsets =
+                ShareOffsets.findPartitionsWithOffsets(calls, groupId, topicsOf(partitions));
+        List<String> others = withOffsets.orElse(Set.of()).stream()
+                .filter(partition -> !partitions.contains(partition))
                 .map(TopicPartition::toString)
                 .sorted()
                 .toList();
@@ -390,7 +384,7 @@ public final class GroupChanges {
             return OperationResult.ofFailures(List.of(new Gap(subject, Gap.Kind.FAILED, reason)));
         }
         return OperationResult.ofFailures(
-                starts.isComplete() ? deleteShareOffsets(groupId, partitions) : starts.gaps());
+                withOffsets.isComplete() ? deleteShareOffsets(groupId, partitions) : withOffsets.gaps());
     }
 
     /**

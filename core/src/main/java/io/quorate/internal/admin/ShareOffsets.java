@@ -1,12 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.admin;
 
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
 import io.quorate.internal.client.ClientFeature;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.AlterShareGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.DeleteShareGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsOptions;
@@ -29,16 +36,52 @@ public final class ShareOffsets {
     /** The start offset of a share group in one partition, and the lag that the brokers report for it. */
     public record Start(long offset, Optional<Integer> leaderEpoch, Optional<Long> lag) {}
 
-    /** Reads the start offsets of each group in all its partitions. The value is empty for a partition in which the group has not begun. */
+    /**
+     * Reads the start offsets of each group in all its partitions. The value is empty for a partition in which the group has not begun, and
+     * also if the partition's share coordinator is unavailable, because the broker hides that error. A partition with a start offset is
+     * missing if its leader cannot report the log end: the broker then fails to compute the lag, and Kafka's client drops the partition.
+     */
     public static Replies<String, Map<TopicPartition, Optional<Start>>> read(
             AdminCalls calls, Collection<String> groupIds) {
+        return read(calls, groupIds, Optional.empty());
+    }
+
+    /**
+     * Finds the partitions of these topics in which the group has a start offset, including those that {@link #read} misses because their
+     * leader is offline. It names every partition in the request, so that one without an offset is listed with an empty value.
+     */
+    public static Observed<Set<TopicPartition>> findPartitionsWithOffsets(
+            AdminCalls calls, String groupId, Set<String> topics) {
+        Observed<Map<String, Integer>> counts = calls.leaders(List.of()).partitionCounts(topics);
+        Optional<Gap> unknownCount = counts.gaps().stream()
+                .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
+                .findFirst();
+        if (unknownCount.isPresent()) {
+            return Observed.unavailable(unknownCount.get());
+        }
+        List<TopicPartition> all = new ArrayList<>();
+        counts.orElse(Map.of()).forEach((topic, count) -> IntStream.range(0, count)
+                .forEach(index -> all.add(new TopicPartition(topic, index))));
+        return read(calls, List.of(groupId), Optional.of(all))
+                .only()
+                .map(starts -> all.stream()
+                        .filter(partition -> !starts.containsKey(partition)
+                                || starts.get(partition).isPresent())
+                        .collect(Collectors.toSet()))
+                .observed("offsets of share group " + groupId);
+    }
+
+    private static Replies<String, Map<TopicPartition, Optional<Start>>> read(
+            AdminCalls calls, Collection<String> groupIds, Optional<List<TopicPartition>> partitions) {
         ClientFeature.SHARE_OFFSETS.require();
+        ListShareGroupOffsetsSpec spec = new ListShareGroupOffsetsSpec();
+        partitions.ifPresent(spec::topicPartitions);
         return calls.read(
                 groupIds,
                 new Call<String, Map<TopicPartition, Optional<Start>>>(
                                 "DescribeShareGroupOffsets", (batch, timeoutMs) -> {
                                     Map<String, ListShareGroupOffsetsSpec> specs = new HashMap<>();
-                                    batch.forEach(id -> specs.put(id, new ListShareGroupOffsetsSpec()));
+                                    batch.forEach(id -> specs.put(id, spec));
                                     return Call.converted(
                                             calls.admin()
                                                             .listShareGroupOffsets(

@@ -22,6 +22,7 @@ import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
@@ -31,10 +32,14 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Deletes the offsets of a share group whose coordinator moves: the request times out, and no broker lists the group afterwards. */
+/**
+ * Deletes the offsets of a share group whose coordinator moves: the request times out, and no broker lists the group afterwards. The group
+ * has a start offset in the first of the topic's two partitions. While that partition is offline, the coordinator reports an error for it.
+ */
 class ShareOffsetDeletionTest {
     private static final String GROUP = "group-0";
     private static final TopicPartition PARTITION = new TopicPartition("topic-00000", 0);
+    private static final TopicPartition WITHOUT_OFFSET = new TopicPartition("topic-00000", 1);
 
     private final WireCluster wire;
     private final Admin admin;
@@ -42,9 +47,10 @@ class ShareOffsetDeletionTest {
     private volatile boolean isListed = true;
     private volatile boolean hasOffsets = true;
     private volatile boolean deletionTakesEffect;
+    private volatile boolean isPartitionOffline;
 
     ShareOffsetDeletionTest() throws IOException {
-        wire = new WireCluster(1, 1);
+        wire = new WireCluster(1, 2);
         wire.answerWith((nodeId, request) -> answer(request));
         admin = Admin.create(Map.of("bootstrap.servers", wire.bootstrapServers()));
         changes = GroupChanges.builder(admin).callTimeout(Duration.ofSeconds(5)).build();
@@ -70,6 +76,26 @@ class ShareOffsetDeletionTest {
         assertThat(changes.deleteOffsets(GROUP, Set.of(PARTITION))).isEmpty();
     }
 
+    @Test
+    void anOffsetInAnOfflinePartitionIsNotReportedAsDeleted() {
+        isPartitionOffline = true;
+
+        assertThat(changes.deleteOffsets(GROUP, Set.of(PARTITION))).hasSize(1);
+    }
+
+    @Test
+    void anOffsetInAnOfflinePartitionIsNotDeletedUnlessItIsNamed() {
+        isPartitionOffline = true;
+        deletionTakesEffect = true;
+
+        assertThat(changes.deleteCommits(GROUP, Set.of(WITHOUT_OFFSET)).describe())
+                .contains("could skip records in partition " + PARTITION);
+        assertThat(hasOffsets).isTrue();
+
+        changes.deleteCommits(GROUP, Set.of(PARTITION)).requireSuccess();
+        assertThat(hasOffsets).isFalse();
+    }
+
     private Optional<ApiMessage> answer(ApiMessage request) {
         short notFound = Errors.GROUP_ID_NOT_FOUND.code();
         if (request instanceof ConsumerGroupDescribeRequestData) {
@@ -93,8 +119,11 @@ class ShareOffsetDeletionTest {
             // A share group has no committed offsets.
             return Optional.of(new OffsetFetchResponseData()
                     .setGroups(List.of(new OffsetFetchResponseData.OffsetFetchResponseGroup().setGroupId(GROUP))));
-        } else if (request instanceof DescribeShareGroupOffsetsRequestData) {
-            return Optional.of(startOffsets());
+        } else if (request instanceof DescribeShareGroupOffsetsRequestData asked) {
+            var topics = asked.groups().get(0).topics();
+            List<Integer> withOffsets = hasOffsets ? List.of(PARTITION.partition()) : List.of();
+            return Optional.of(
+                    startOffsets(topics == null ? withOffsets : topics.get(0).partitions()));
         } else if (request instanceof DeleteShareGroupOffsetsRequestData) {
             isListed = false;
             hasOffsets = !deletionTakesEffect;
@@ -103,16 +132,24 @@ class ShareOffsetDeletionTest {
         return Optional.empty();
     }
 
-    private DescribeShareGroupOffsetsResponseData startOffsets() {
+    private DescribeShareGroupOffsetsResponseData startOffsets(List<Integer> partitions) {
         var topic = new DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseTopic()
                 .setTopicName(PARTITION.topic())
                 .setTopicId(new Uuid(1, 4711))
-                .setPartitions(
-                        List.of(new DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition()
-                                .setStartOffset(5)));
+                .setPartitions(partitions.stream().map(this::startOffset).toList());
         return new DescribeShareGroupOffsetsResponseData()
                 .setGroups(List.of(new DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup()
                         .setGroupId(GROUP)
-                        .setTopics(hasOffsets ? List.of(topic) : List.of())));
+                        .setTopics(List.of(topic))));
+    }
+
+    private DescribeShareGroupOffsetsResponsePartition startOffset(int index) {
+        var partition = new DescribeShareGroupOffsetsResponsePartition().setPartitionIndex(index);
+        if (!hasOffsets || index != PARTITION.partition()) {
+            return partition.setStartOffset(-1);
+        }
+        return isPartitionOffline
+                ? partition.setErrorCode(Errors.LEADER_NOT_AVAILABLE.code())
+                : partition.setStartOffset(5);
     }
 }
