@@ -112,7 +112,7 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
         return Observed.of(ends, gaps);
     }
 
-    /** The commits in these partitions, by group. They can be read while a partition is offline. */
+    /** The commits in these partitions, by group. They can be read while a partition is offline, except those of share groups. */
     Observed<Map<String, Map<TopicPartition, Long>>> commits(Set<TopicPartition> partitions) {
         if (partitions.isEmpty()) {
             return Observed.present(Map.of());
