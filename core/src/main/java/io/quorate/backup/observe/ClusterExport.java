@@ -110,7 +110,7 @@ public final class ClusterExport {
                     access,
                     configs,
                     () -> ListedCommits.read(calls, state, listing.get()),
-                    groups -> withRecordTimes(state, groups));
+                    groups -> OfflineShareOffsets.addGaps(withRecordTimes(state, groups), state));
             return DeletedTopics.resolve(
                     backup, () -> calls.topics().listNames().observed("topics"));
         }
