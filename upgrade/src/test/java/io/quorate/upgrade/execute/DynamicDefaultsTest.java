@@ -143,6 +143,51 @@ class DynamicDefaultsTest {
     }
 
     @Test
+    void aRollbackDoesNotSucceedWhileOnlyAnOfflineBrokerUsesTheClustersShorterPin() {
+        List.of(1, 3).forEach(node -> cluster.dynamic.put(node + "/log.retention.ms", millis(720)));
+        UpgradePlan plan = plan(hours(300));
+        simulation.start(plan).throwIfFailed();
+        SimulatedNode unstable = cluster.node(2);
+        takeOfflineBriefly(unstable);
+        cluster.beforeConfigWrite = () -> unstable.running = false;
+
+        assertThat(simulation.rollBack(plan).describe())
+                .contains("BLOCKED", "Could not confirm the change of the dynamic log.retention.ms of the cluster");
+
+        cluster.beforeConfigWrite = () -> {};
+        unstable.start(cluster.nanos());
+        simulation.rollBack(plan).throwIfFailed();
+        assertThat(cluster.dynamic.values()).containsOnly(millis(720));
+    }
+
+    @Test
+    void aRestartDoesNotSucceedWhileThePinOfAnOfflineBrokerWasNotRaised() {
+        cluster.dynamic.clear();
+        cluster.nodes.keySet().forEach(node -> cluster.dynamic.put(node + "/log.retention.ms", millis(720)));
+        UpgradePlan plan = plan(hours(1000));
+        // Brokers 2 and 3 miss the raise before the restarts. Broker 3 also misses the one after them.
+        SimulatedNode unstable = cluster.node(3);
+        cluster.beforeConfigWrite = () -> {
+            takeOfflineBriefly(cluster.node(2));
+            takeOfflineBriefly(unstable);
+            cluster.beforeConfigWrite = () -> unstable.running = false;
+        };
+
+        assertThat(simulation.start(plan).describe())
+                .contains("BLOCKED", "Could not confirm the change of the dynamic log.retention.ms of broker 3");
+
+        cluster.beforeConfigWrite = () -> {};
+        unstable.start(cluster.nanos());
+        simulation.start(plan).throwIfFailed();
+        assertThat(cluster.dynamic.values()).containsOnly(millis(1000));
+    }
+
+    private void takeOfflineBriefly(SimulatedNode node) {
+        node.running = false;
+        node.lostUntil = Optional.of(cluster.nanos() + Duration.ofSeconds(20).toNanos());
+    }
+
+    @Test
     void theJournalKeepsAChangeThatANewPlanNoLongerSees() {
         cluster.beforeConfigWrite = () -> {
             throw new org.apache.kafka.common.errors.TimeoutException("lost");

@@ -105,6 +105,19 @@ record PinUpdates(RunContext context) {
         rules.describeIneffectiveTimes().forEach(text -> context.tracker().warn(text + "."));
         if (!request.overrides().containsKey(PreflightCheck.CONFIGS)) {
             requireRaisesInEffect(rules);
+            requireNoRaiseSkipped(rules.brokers());
+        }
+    }
+
+    /** Ends the run if a planned raise was never written, and the brokers that use the pin are offline and cannot show its time. */
+    private void requireNoRaiseSkipped(Map<Integer, BrokerSettings> brokers) {
+        for (PinChange pin : PinChange.parse(journaledChanges())) {
+            if (pin.isRaise()
+                    && plannedChanges().contains(pin)
+                    && !wasAttempted(pin)
+                    && mayBeHiddenByOutage(pin, brokers)) {
+                throw unconfirmedRaise(pin);
+            }
         }
     }
 
@@ -180,26 +193,37 @@ record PinUpdates(RunContext context) {
     }
 
     /**
-     * Ends the run if a broker of the plan may still have a pin of its own that the run has shortened. {@link #rollBackShortenedPins} cannot
-     * see the pin of a broker that is offline, which would go on deleting records when it returns.
+     * Ends the run if a broker of the plan may still use a pin that the run has shortened. {@link #rollBackShortenedPins} cannot see a pin
+     * that only offline brokers use, and they would go on deleting records when they return.
      */
-    void requireBrokerPinsRolledBack() {
+    void requirePinsRolledBack() {
         for (PinChange pin : PinChange.parse(journaledChanges())) {
-            for (int node : context.plan().brokerIds()) {
-                if (pin.isRaise() || !pin.scope().equals(String.valueOf(node)) || !wasAttempted(pin)) {
-                    continue;
-                }
-                Map<Integer, BrokerSettings> brokers = readBrokerSettings();
-                if (!brokers.containsKey(node)
-                        || distinctTimes(brokers, pin, PinChange::dynamicMillis).contains(pin.to())) {
-                    throw new RunStoppedException(
-                            Outcome.BLOCKED,
-                            "Could not confirm the change of " + pin.reversed().describe()
-                                    + ", because that broker was offline. The shorter time may still be in effect."
-                                    + " Repeat the call as soon as the broker is back.");
-                }
+            if (pin.isRaise() || !wasAttempted(pin)) {
+                continue;
+            }
+            Map<Integer, BrokerSettings> brokers = readBrokerSettings();
+            if (mayBeHiddenByOutage(pin, brokers)
+                    || distinctTimes(brokers, pin, PinChange::dynamicMillis).contains(pin.to())) {
+                throw unconfirmedRaise(pin.reversed());
             }
         }
+    }
+
+    /** Whether none of these brokers reports the pin, and a broker of the plan that could use it is not among them. */
+    private boolean mayBeHiddenByOutage(PinChange pin, Map<Integer, BrokerSettings> brokers) {
+        return distinctTimes(brokers, pin, PinChange::dynamicMillis).isEmpty()
+                && context.plan().brokerIds().stream()
+                        .filter(node -> !brokers.containsKey(node))
+                        .anyMatch(node -> pin.scope().equals(PinChange.CLUSTER)
+                                || pin.scope().equals(String.valueOf(node)));
+    }
+
+    private static RunStoppedException unconfirmedRaise(PinChange raise) {
+        return new RunStoppedException(
+                Outcome.BLOCKED,
+                "Could not confirm the change of " + raise.describe()
+                        + ", because a broker was offline. The shorter time may still be in effect."
+                        + " Repeat the call as soon as the broker is back.");
     }
 
     /**

@@ -266,7 +266,7 @@ public final class UpgradeRollback {
         }
         // Raises the pins that had to wait for the repair of a node. Otherwise this changes nothing more.
         pins.rollBackShortenedPins();
-        pins.requireBrokerPinsRolledBack();
+        pins.requirePinsRolledBack();
     }
 
     private void lowerFeatureLevel(RollbackStep.LowerFeature step) {
