@@ -379,7 +379,7 @@ public final class GroupChanges {
             String reason =
                     "not deleted, because Kafka deletes them only for whole topics, so the group could skip records in "
                             + Text.named("partition", others)
-                            + ". Reset the named partitions instead; or export the offsets"
+                            + ". Reset the named partitions instead; or, while every partition has a leader, export the offsets"
                             + " (OffsetsCsv), call deleteOffsets, and import those to keep before a consumer starts";
             return OperationResult.ofFailures(List.of(new Gap(subject, Gap.Kind.FAILED, reason)));
         }

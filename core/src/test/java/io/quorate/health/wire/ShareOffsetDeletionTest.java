@@ -89,7 +89,7 @@ class ShareOffsetDeletionTest {
         deletionTakesEffect = true;
 
         assertThat(changes.deleteCommits(GROUP, Set.of(WITHOUT_OFFSET)).describe())
-                .contains("could skip records in partition " + PARTITION);
+                .contains("could skip records in partition " + PARTITION, "while every partition has a leader, export");
         assertThat(hasOffsets).isTrue();
 
         changes.deleteCommits(GROUP, Set.of(PARTITION)).requireSuccess();
