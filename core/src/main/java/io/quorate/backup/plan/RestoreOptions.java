@@ -154,6 +154,9 @@ public final class RestoreOptions {
          * in the backup. By default, everything in the backup is restored, including resources that were deliberately deleted after the
          * backup was taken.
          *
+         * <p>The plan reports the gaps of a group only if the group is named, or if the backup has one of its offsets in a named topic. So
+         * if the backup is not {@linkplain io.quorate.backup.ClusterBackup#isComplete() complete}, look for other groups in its gaps.
+         *
          * @param topics the names of topics; empty for none
          * @param groups the ids of groups; empty for none
          * @return this builder
