@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class ShareGroupInAnOutageIT {
     private static final String GROUP = "workers";
+    private static final String UNAFFECTED_GROUP = "auditors";
     private static final TopicPartition ONLINE = new TopicPartition("jobs", 0);
     private static final TopicPartition OFFLINE = new TopicPartition("jobs", 1);
 
@@ -46,6 +47,9 @@ class ShareGroupInAnOutageIT {
             admin.alterShareGroupOffsets(GROUP, Map.of(ONLINE, 0L, OFFLINE, 0L))
                     .all()
                     .get();
+            admin.alterShareGroupOffsets(UNAFFECTED_GROUP, Map.of(ONLINE, 0L))
+                    .all()
+                    .get();
             Await.until(() -> assertThat(startOffsets(admin)).containsOnlyKeys(ONLINE, OFFLINE));
             assertThat(quorate.backup().isComplete()).isTrue();
 
@@ -57,7 +61,9 @@ class ShareGroupInAnOutageIT {
                             .describe())
                     .contains("could skip records in partition " + OFFLINE);
             ClusterBackup partial = quorate.backup();
-            assertThat(partial.isComplete()).isFalse();
+            assertThat(partial.groups().orElseThrow()).hasEntrySatisfying(UNAFFECTED_GROUP, group -> assertThat(
+                            group.offsets().isComplete())
+                    .isTrue());
             assertThat(partial.gaps())
                     .anySatisfy(gap -> assertThat(gap.describe()).contains("share group " + GROUP, OFFLINE.toString()));
 

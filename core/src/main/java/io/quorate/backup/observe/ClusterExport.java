@@ -110,7 +110,7 @@ public final class ClusterExport {
                     access,
                     configs,
                     () -> ListedCommits.read(calls, state, listing.get()),
-                    groups -> OfflineShareOffsets.addGaps(withRecordTimes(state, groups), state));
+                    groups -> new OfflineShareOffsets(calls, state).addGaps(withRecordTimes(state, groups)));
             return DeletedTopics.resolve(
                     backup, () -> calls.topics().listNames().observed("topics"));
         }

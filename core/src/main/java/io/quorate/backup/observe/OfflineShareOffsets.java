@@ -6,11 +6,15 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.ShareOffsets;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -18,14 +22,13 @@ import org.apache.kafka.common.TopicPartition;
  * and no error, for a partition that has no leader or whose share coordinator is unavailable. Without the gap, nothing would say that the
  * offset is missing, and a restored group would begin such a partition at its end by default.
  */
-final class OfflineShareOffsets {
+record OfflineShareOffsets(AdminCalls calls, ClusterState state) {
     /** The leaders of this topic's partitions are the share coordinators. */
     private static final String SHARE_GROUP_STATE = "__share_group_state";
 
-    private OfflineShareOffsets() {}
-
-    static Observed<Map<String, GroupBackup>> addGaps(Observed<Map<String, GroupBackup>> groups, ClusterState state) {
-        if (groups.orElse(Map.of()).values().stream().noneMatch(OfflineShareOffsets::isShareGroup)) {
+    /** Sends no request while every partition has a leader. */
+    Observed<Map<String, GroupBackup>> addGaps(Observed<Map<String, GroupBackup>> groups) {
+        if (groups.orElse(Map.of()).values().stream().noneMatch(OfflineShareOffsets::isReadableShareGroup)) {
             return groups;
         }
         List<TopicPartition> offline = state.topics().orElse(Map.of()).values().stream()
@@ -34,28 +37,45 @@ final class OfflineShareOffsets {
                         .filter(Partition::isOffline)
                         .map(partition -> topic.topicPartition(partition.index())))
                 .toList();
-        return offline.isEmpty()
-                ? groups
-                : groups.map(read -> {
-                    Map<String, GroupBackup> all = new TreeMap<>(read);
-                    all.replaceAll((id, group) -> isShareGroup(group) ? withGap(id, group, offline) : group);
-                    return all;
-                });
+        if (offline.isEmpty()) {
+            return groups;
+        }
+        return groups.map(read -> {
+            Map<String, GroupBackup> all = new TreeMap<>(read);
+            all.replaceAll((id, group) -> isReadableShareGroup(group) ? withGapIfAffected(id, group, offline) : group);
+            return all;
+        });
     }
 
-    private static boolean isShareGroup(GroupBackup group) {
-        return group.typeName().equalsIgnoreCase("Share");
+    private static boolean isReadableShareGroup(GroupBackup group) {
+        return group.typeName().equalsIgnoreCase("Share")
+                && group.offsets().value().isPresent();
     }
 
-    private static GroupBackup withGap(String id, GroupBackup group, List<TopicPartition> offline) {
+    private GroupBackup withGapIfAffected(String id, GroupBackup group, List<TopicPartition> offline) {
+        List<TopicPartition> causes = partitionsThatMayHideOffsets(id, offline);
+        if (causes.isEmpty()) {
+            return group;
+        }
         List<Gap> gaps = new ArrayList<>(group.offsets().gaps());
         gaps.add(new Gap(
                 "some offsets of share group " + id,
                 Gap.Kind.UNREACHABLE,
-                "Kafka may hide start offsets while there is no leader for " + Text.list(offline)));
-        return group.offsets()
+                "Kafka may hide start offsets while there is no leader for " + Text.list(causes)));
+        return new GroupBackup(
+                group.typeName(), group.phase(), Observed.of(group.offsets().orElseThrow(), gaps));
+    }
+
+    /** The offline partitions in which the group has a start offset, or all of them if Kafka cannot tell which those are. */
+    private List<TopicPartition> partitionsThatMayHideOffsets(String groupId, List<TopicPartition> offline) {
+        Set<String> topics = offline.stream().map(TopicPartition::topic).collect(Collectors.toSet());
+        if (topics.contains(SHARE_GROUP_STATE)) {
+            return offline;
+        }
+        return ShareOffsets.findPartitionsWithOffsets(calls, groupId, topics)
                 .value()
-                .map(offsets -> new GroupBackup(group.typeName(), group.phase(), Observed.of(offsets, gaps)))
-                .orElse(group);
+                .map(withOffsets ->
+                        offline.stream().filter(withOffsets::contains).toList())
+                .orElse(offline);
     }
 }
