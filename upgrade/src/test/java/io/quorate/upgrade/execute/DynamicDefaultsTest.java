@@ -160,11 +160,18 @@ class DynamicDefaultsTest {
         assertThat(cluster.dynamic.values()).containsOnly(millis(720));
     }
 
-    @Test
-    void aRestartDoesNotSucceedWhileThePinOfAnOfflineBrokerWasNotRaised() {
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "false, true"})
+    void aRestartDoesNotSucceedWhileThePinOfAnOfflineBrokerWasNotRaised(
+            boolean wasRaisedByEarlierRun, boolean overridesConfigs) {
         cluster.dynamic.clear();
         cluster.nodes.keySet().forEach(node -> cluster.dynamic.put(node + "/log.retention.ms", millis(720)));
-        UpgradePlan plan = plan(hours(1000));
+        if (wasRaisedByEarlierRun) {
+            simulation.start(plan(hours(1000))).throwIfFailed();
+            simulation.start(plan(hours(720))).throwIfFailed();
+        }
+        UpgradePlan plan =
+                plan(overridesConfigs ? hours(1000).override(PreflightCheck.CONFIGS, "a plugin's key") : hours(1000));
         // Brokers 2 and 3 miss the raise before the restarts. Broker 3 also misses the one after them.
         SimulatedNode unstable = cluster.node(3);
         cluster.beforeConfigWrite = () -> {

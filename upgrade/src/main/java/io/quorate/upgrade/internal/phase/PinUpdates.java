@@ -91,7 +91,7 @@ record PinUpdates(RunContext context) {
 
     /**
      * Warns of each retention or roll time that the request has set or removed without effect. Ends the run if a pin holds back a longer
-     * time, unless the request overrides the {@code CONFIGS} check.
+     * time, unless the request overrides the {@code CONFIGS} check. That override does not cover a planned raise that an outage hides.
      */
     void checkNewTimesInEffect() {
         UpgradeRequest request = context.plan().request();
@@ -105,17 +105,17 @@ record PinUpdates(RunContext context) {
         rules.describeIneffectiveTimes().forEach(text -> context.tracker().warn(text + "."));
         if (!request.overrides().containsKey(PreflightCheck.CONFIGS)) {
             requireRaisesInEffect(rules);
-            requireNoRaiseSkipped(rules.brokers());
         }
+        requireNoRaiseSkipped(rules.brokers());
     }
 
-    /** Ends the run if a planned raise was never written, and the brokers that use the pin are offline and cannot show its time. */
+    /**
+     * Ends the run if the brokers that use the pin of a planned raise are offline and cannot show its time. The journal cannot answer for
+     * them: an intent to write the raise may be that of a failed write, or of an earlier run whose raise has been undone.
+     */
     private void requireNoRaiseSkipped(Map<Integer, BrokerSettings> brokers) {
         for (PinChange pin : PinChange.parse(journaledChanges())) {
-            if (pin.isRaise()
-                    && plannedChanges().contains(pin)
-                    && !wasAttempted(pin)
-                    && mayBeHiddenByOutage(pin, brokers)) {
+            if (pin.isRaise() && plannedChanges().contains(pin) && mayBeHiddenByOutage(pin, brokers)) {
                 throw unconfirmedRaise(pin);
             }
         }
