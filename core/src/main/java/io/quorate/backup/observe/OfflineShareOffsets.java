@@ -21,6 +21,9 @@ import org.apache.kafka.common.TopicPartition;
  * Adds, for {@link ClusterExport}, a gap to each share group whose start offsets an outage may have hidden. Kafka reports no start offset,
  * and no error, for a partition that has no leader or whose share coordinator is unavailable. Without the gap, nothing would say that the
  * offset is missing, and a restored group would begin such a partition at its end by default.
+ *
+ * <p>Only a partition that had no leader when the export read the topics counts. So there is no gap for an offset that is hidden by a
+ * leader which fails after that, has not been fenced yet, or cannot report its log end yet.
  */
 record OfflineShareOffsets(AdminCalls calls, ClusterState state) {
     /** The leaders of this topic's partitions are the share coordinators. */
