@@ -189,6 +189,61 @@ class DynamicDefaultsTest {
         assertThat(cluster.dynamic.values()).containsOnly(millis(1000));
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "false, true", "true, true"})
+    void aRestartDoesNotSucceedAfterABrokerThatMissedItsRaiseHasReturned(
+            boolean overridesConfigs, boolean returnsAfterTheCall) {
+        cluster.dynamic.clear();
+        cluster.nodes.keySet().forEach(node -> cluster.dynamic.put(node + "/log.retention.ms", millis(720)));
+        UpgradeRequest.Builder request =
+                overridesConfigs ? hours(1000).override(PreflightCheck.CONFIGS, "a plugin's key") : hours(1000);
+        SimulatedNode unstable = cluster.node(3);
+        cluster.beforeConfigWrite = () -> {
+            takeOfflineBriefly(cluster.node(2));
+            takeOfflineBriefly(unstable);
+            cluster.beforeConfigWrite =
+                    returnsAfterTheCall ? () -> unstable.running = false : () -> takeOfflineBriefly(unstable);
+        };
+        cluster.staticSettingsNeedOnlineBroker = !returnsAfterTheCall;
+        UpgradePlan plan = plan(request);
+        if (returnsAfterTheCall) {
+            assertThat(simulation.start(plan).outcome()).isEqualTo(Outcome.BLOCKED);
+            cluster.beforeConfigWrite = () -> {};
+            unstable.start(cluster.nanos());
+            cluster.sleep(Duration.ofMinutes(5));
+            // The files already have the new time, so this plan no longer recognizes the pin.
+            plan = plan(request);
+        }
+
+        assertThat(simulation.start(plan).describe())
+                .contains("BLOCKED", "The run has not changed the dynamic log.retention.ms of broker 3");
+
+        cluster.dynamic.put("3/log.retention.ms", millis(1000));
+        simulation.start(plan).throwIfFailed();
+        assertThat(cluster.dynamic.values()).containsOnly(millis(1000));
+    }
+
+    @Test
+    void aRollbackDoesNotSucceedWhileAnOfflineBrokerKeepsAPlannedShorteningThatWasMadeByHand() {
+        cluster.dynamic.clear();
+        cluster.nodes.keySet().forEach(node -> cluster.dynamic.put(node + "/log.retention.ms", millis(720)));
+        UpgradePlan plan = plan(hours(300));
+        stopAfterOneNode(plan);
+        cluster.dynamic.replaceAll((pin, time) -> millis(300));
+        simulation.start(plan).throwIfFailed();
+        SimulatedNode unstable = cluster.node(2);
+        takeOfflineBriefly(unstable);
+        cluster.beforeConfigWrite = () -> unstable.running = false;
+
+        assertThat(simulation.rollBack(plan).describe())
+                .contains("BLOCKED", "Could not confirm the change of the dynamic log.retention.ms of broker 2");
+
+        cluster.beforeConfigWrite = () -> {};
+        unstable.start(cluster.nanos());
+        simulation.rollBack(plan).throwIfFailed();
+        assertThat(cluster.dynamic.values()).containsOnly(millis(720));
+    }
+
     private void takeOfflineBriefly(SimulatedNode node) {
         node.running = false;
         node.lostUntil = Optional.of(cluster.nanos() + Duration.ofSeconds(20).toNanos());

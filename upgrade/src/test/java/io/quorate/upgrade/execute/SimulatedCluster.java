@@ -48,6 +48,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.TimeoutException;
 
 /**
  * A cluster without processes. It changes only while time passes, and time passes only while somebody waits: what a run saw
@@ -120,6 +121,9 @@ final class SimulatedCluster implements PartialGateway, Time {
 
     /** Is told of each partition for which a run has asked for an election. */
     Consumer<SimulatedPartition> afterElection = partition -> {};
+
+    /** Whether reading an offline broker's static settings times out, so that a run waits for the broker before its last checks. */
+    boolean staticSettingsNeedOnlineBroker;
 
     boolean mayNotDescribeBrokers;
     int minIsr = 2;
@@ -324,6 +328,12 @@ final class SimulatedCluster implements PartialGateway, Time {
 
     @Override
     public Map<String, Optional<String>> staticSettings(int brokerId, Set<String> keys) {
+        if (staticSettingsNeedOnlineBroker) {
+            settle();
+            if (!node(brokerId).isOnline(now)) {
+                throw new TimeoutException("Broker " + brokerId + " is offline.");
+            }
+        }
         Map<String, Optional<String>> found = new TreeMap<>();
         keys.forEach(
                 key -> found.put(key, Optional.ofNullable(node(brokerId).loaded.get(key))));

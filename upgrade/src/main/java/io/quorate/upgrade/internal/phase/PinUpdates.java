@@ -91,7 +91,7 @@ record PinUpdates(RunContext context) {
 
     /**
      * Warns of each retention or roll time that the request has set or removed without effect. Ends the run if a pin holds back a longer
-     * time, unless the request overrides the {@code CONFIGS} check. That override does not cover a planned raise that an outage hides.
+     * time, unless the request overrides the {@code CONFIGS} check. That override does not cover a raise that the run has journaled.
      */
     void checkNewTimesInEffect() {
         UpgradeRequest request = context.plan().request();
@@ -103,20 +103,28 @@ record PinUpdates(RunContext context) {
         // One attempt is enough: ReadBack has just waited for these brokers, and has warned of those it may not read.
         PinRules rules = new PinRules(context.gateway().brokerSettings().orElse(Map.of()), context.plan()::change);
         rules.describeIneffectiveTimes().forEach(text -> context.tracker().warn(text + "."));
+        requireNoRaiseSkipped(rules);
         if (!request.overrides().containsKey(PreflightCheck.CONFIGS)) {
             requireRaisesInEffect(rules);
         }
-        requireNoRaiseSkipped(rules.brokers());
     }
 
     /**
-     * Ends the run if the brokers that use the pin of a planned raise are offline and cannot show its time. The journal cannot answer for
-     * them: an intent to write the raise may be that of a failed write, or of an earlier run whose raise has been undone.
+     * Ends the run if it has skipped a raise that the request still needs, which happens while the brokers that use the pin are offline.
+     * If they are offline now, the journal cannot answer for them: an intent to write the raise may be that of a failed write, or of an
+     * earlier run whose raise has been undone.
      */
-    private void requireNoRaiseSkipped(Map<Integer, BrokerSettings> brokers) {
+    private void requireNoRaiseSkipped(PinRules rules) {
         for (PinChange pin : PinChange.parse(journaledChanges())) {
-            if (pin.isRaise() && plannedChanges().contains(pin) && mayBeHiddenByOutage(pin, brokers)) {
+            if (!pin.isRaise()) {
+                continue;
+            }
+            if (plannedChanges().contains(pin) && mayBeHiddenByOutage(pin, rules.brokers())) {
                 throw unconfirmedRaise(pin);
+            }
+            if (distinctTimes(rules.brokers(), pin, PinChange::dynamicMillis).contains(pin.from())
+                    && rules.allows(pin)) {
+                throw new RunStoppedException(Outcome.BLOCKED, "The run has not changed " + describeWithRemedy(pin));
             }
         }
     }
@@ -167,8 +175,12 @@ record PinUpdates(RunContext context) {
 
     /** Returns the reason for ending a run whose plan lacks a necessary raise, with the call that makes the change by hand. */
     static String describeUnplannedRaise(PinChange pin) {
-        return "The plan does not change " + pin.describe() + ", so the new time in the files has no effect. Call "
-                + pin.describeCall() + ", then repeat the call.";
+        return "The plan does not change " + describeWithRemedy(pin);
+    }
+
+    private static String describeWithRemedy(PinChange raise) {
+        return raise.describe() + ", so the new time in the files has no effect. Call " + raise.describeCall()
+                + ", then repeat the call.";
     }
 
     /**
@@ -186,7 +198,7 @@ record PinUpdates(RunContext context) {
                         .warn("The rollback does not change " + pin.reversed().describe()
                                 + ", because that could delete records. It overrides the files, also after later restarts. "
                                 + pin.reversed().remedy() + ".");
-            } else if (plannedChanges().contains(pin) || wasAttempted(pin)) {
+            } else if (isPlannedOrWasAttempted(pin)) {
                 writeIfUnchanged(pin.reversed());
             }
         }
@@ -198,7 +210,7 @@ record PinUpdates(RunContext context) {
      */
     void requirePinsRolledBack() {
         for (PinChange pin : PinChange.parse(journaledChanges())) {
-            if (pin.isRaise() || !wasAttempted(pin)) {
+            if (pin.isRaise() || !isPlannedOrWasAttempted(pin)) {
                 continue;
             }
             Map<Integer, BrokerSettings> brokers = readBrokerSettings();
@@ -314,6 +326,11 @@ record PinUpdates(RunContext context) {
 
     private List<PinChange> plannedChanges() {
         return PinChange.parse(context.plan().pinChanges());
+    }
+
+    /** Whether a rollback answers for this change. A planned one counts even if the operator has made it by hand. */
+    private boolean isPlannedOrWasAttempted(PinChange pin) {
+        return plannedChanges().contains(pin) || wasAttempted(pin);
     }
 
     /** Whether this run or an earlier one has journaled the intent to write this change. */
