@@ -110,7 +110,7 @@ public final class ClusterExport {
                     access,
                     configs,
                     () -> ListedCommits.read(calls, state, listing.get()),
-                    groups -> new OfflineShareOffsets(calls, state).addGaps(withRecordTimes(state, groups)));
+                    groups -> withRecordTimes(state, new OfflineShareOffsets(calls, state).recheck(groups)));
             return DeletedTopics.resolve(
                     backup, () -> calls.topics().listNames().observed("topics"));
         }
@@ -127,8 +127,9 @@ public final class ClusterExport {
         return recordTimes.isZero()
                 ? groups
                 : new CommitEnricher(leaders, windows, recordTimes, topic -> Tiering.isTiered(state, topic))
-                        .addRangesAndTimes(groups, ids -> observeGroupsIntoBackup(state, ids::contains)
-                                .groups()
+                        .addRangesAndTimes(groups, ids -> new OfflineShareOffsets(calls, state)
+                                .recheck(observeGroupsIntoBackup(state, ids::contains)
+                                        .groups())
                                 .orElse(Map.of()));
     }
 

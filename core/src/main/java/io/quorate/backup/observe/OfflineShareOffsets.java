@@ -2,17 +2,21 @@
 package io.quorate.backup.observe;
 
 import io.quorate.backup.GroupBackup;
+import io.quorate.backup.OffsetBackup;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
+import io.quorate.group.CommittedOffset;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ShareOffsets;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -33,9 +37,14 @@ record OfflineShareOffsets(AdminCalls calls, ClusterState state) {
     /** The leaders of this topic's partitions are the share coordinators. */
     private static final String SHARE_GROUP_STATE = "__share_group_state";
 
-    /** Sends no request if every partition has a leader, and each group has an offset in all partitions of its topics. */
-    Observed<Map<String, GroupBackup>> addGaps(Observed<Map<String, GroupBackup>> groups) {
-        if (groups.orElse(Map.of()).values().stream().noneMatch(OfflineShareOffsets::isReadableShareGroup)) {
+    /**
+     * Asks once more, for all share groups together, about each partition whose start offset may be hidden. An offset that Kafka reports
+     * now is saved. Sends no request if every partition has a leader, and each group has an offset in all partitions of its topics.
+     */
+    Observed<Map<String, GroupBackup>> recheck(Observed<Map<String, GroupBackup>> groups) {
+        Map<String, GroupBackup> shareGroups = new TreeMap<>(groups.orElse(Map.of()));
+        shareGroups.values().removeIf(group -> !isReadableShareGroup(group));
+        if (shareGroups.isEmpty()) {
             return groups;
         }
         List<TopicPartition> offline = state.topics().orElse(Map.of()).values().stream()
@@ -44,11 +53,24 @@ record OfflineShareOffsets(AdminCalls calls, ClusterState state) {
                         .filter(Partition::isOffline)
                         .map(partition -> topic.topicPartition(partition.index())))
                 .toList();
-        return groups.map(read -> {
-            Map<String, GroupBackup> all = new TreeMap<>(read);
-            all.replaceAll((id, group) -> isReadableShareGroup(group) ? withGapIfAffected(id, group, offline) : group);
-            return all;
-        });
+        Map<String, GroupBackup> all = new TreeMap<>(groups.orElse(Map.of()));
+        if (topicsOf(offline).contains(SHARE_GROUP_STATE)) {
+            // Asking would not help, because Kafka reports an unavailable share coordinator as a missing offset.
+            shareGroups.forEach((id, group) -> all.put(id, withAnswer(id, group, offline, Map.of())));
+            return Observed.of(all, groups.gaps());
+        }
+        Map<String, List<TopicPartition>> unsaved = new TreeMap<>();
+        shareGroups.forEach((id, group) -> unsaved.put(id, unsavedPartitions(group, offline)));
+        unsaved.values().removeIf(List::isEmpty);
+        if (unsaved.isEmpty()) {
+            return groups;
+        }
+        var answers = ShareOffsets.readPartitions(calls, unsaved)
+                .observed(id -> "offsets of share group " + id)
+                .orElse(Map.of());
+        unsaved.forEach((id, asked) -> all.computeIfPresent(
+                id, (sameId, group) -> withAnswer(id, group, asked, answers.getOrDefault(id, Map.of()))));
+        return Observed.of(all, groups.gaps());
     }
 
     private static boolean isReadableShareGroup(GroupBackup group) {
@@ -56,46 +78,43 @@ record OfflineShareOffsets(AdminCalls calls, ClusterState state) {
                 && group.offsets().value().isPresent();
     }
 
-    private GroupBackup withGapIfAffected(String id, GroupBackup group, List<TopicPartition> offline) {
-        List<TopicPartition> causes = partitionsThatMayHideOffsets(
-                id, group.offsets().orElse(Map.of()).keySet(), offline);
-        if (causes.isEmpty()) {
-            return group;
-        }
-        List<Gap> gaps = new ArrayList<>(group.offsets().gaps());
-        gaps.add(new Gap(
-                "some offsets of share group " + id,
-                Gap.Kind.UNREACHABLE,
-                "Kafka may hide start offsets while it can reach no leader for " + Text.list(causes)));
-        return new GroupBackup(
-                group.typeName(), group.phase(), Observed.of(group.offsets().orElse(Map.of()), gaps));
-    }
-
-    /**
-     * Among the offline partitions and those of the group's topics, returns the ones whose start offset is not saved although the group has
-     * one. A partition also counts if Kafka cannot tell whether the group has one.
-     */
-    private List<TopicPartition> partitionsThatMayHideOffsets(
-            String groupId, Set<TopicPartition> saved, List<TopicPartition> offline) {
-        if (topicsOf(offline).contains(SHARE_GROUP_STATE)) {
-            return offline;
-        }
+    /** Among the offline partitions and those of the group's topics, returns the ones for which the backup has no offset of the group. */
+    private List<TopicPartition> unsavedPartitions(GroupBackup group, List<TopicPartition> offline) {
+        Set<TopicPartition> saved = group.offsets().orElse(Map.of()).keySet();
         Stream<TopicPartition> ofOwnTopics = topicsOf(saved).stream()
                 .flatMap(name -> state.topic(name).stream())
                 .flatMap(
                         topic -> topic.partitions().stream().map(partition -> topic.topicPartition(partition.index())));
-        List<TopicPartition> unsaved = Stream.concat(offline.stream(), ofOwnTopics)
+        return Stream.concat(offline.stream(), ofOwnTopics)
                 .filter(partition -> !saved.contains(partition))
                 .distinct()
                 .toList();
-        if (unsaved.isEmpty()) {
-            return unsaved;
+    }
+
+    /** Returns the group with the offsets that the answer has for the doubtful partitions, and with a gap if it omits any of them. */
+    private static GroupBackup withAnswer(
+            String groupId,
+            GroupBackup group,
+            List<TopicPartition> doubtful,
+            Map<TopicPartition, Optional<ShareOffsets.Start>> answer) {
+        Map<TopicPartition, OffsetBackup> offsets =
+                new HashMap<>(group.offsets().orElse(Map.of()));
+        for (TopicPartition partition : doubtful) {
+            answer.getOrDefault(partition, Optional.empty())
+                    .map(start -> new CommittedOffset(start.offset(), start.leaderEpoch(), ""))
+                    .ifPresent(commit -> offsets.put(partition, OffsetBackup.of(commit)));
         }
-        return ShareOffsets.findPartitionsWithOffsets(calls, groupId, topicsOf(unsaved))
-                .value()
-                .map(withOffsets ->
-                        unsaved.stream().filter(withOffsets::contains).toList())
-                .orElse(unsaved);
+        List<TopicPartition> unanswered = doubtful.stream()
+                .filter(partition -> !answer.containsKey(partition))
+                .toList();
+        List<Gap> gaps = new ArrayList<>(group.offsets().gaps());
+        if (!unanswered.isEmpty()) {
+            gaps.add(new Gap(
+                    "some offsets of share group " + groupId,
+                    Gap.Kind.UNREACHABLE,
+                    "Kafka may hide start offsets while it can reach no leader for " + Text.list(unanswered)));
+        }
+        return new GroupBackup(group.typeName(), group.phase(), Observed.of(offsets, gaps));
     }
 
     private static Set<String> topicsOf(Collection<TopicPartition> partitions) {

@@ -43,7 +43,16 @@ public final class ShareOffsets {
      */
     public static Replies<String, Map<TopicPartition, Optional<Start>>> read(
             AdminCalls calls, Collection<String> groupIds) {
-        return read(calls, groupIds, Optional.empty());
+        return read(calls, groupIds, Map.of());
+    }
+
+    /**
+     * Reads the start offsets of each group in the named partitions. Kafka answers for each of them, so a partition that is missing from
+     * the result had an error, as when the group has an offset there and the leader cannot report the log end.
+     */
+    public static Replies<String, Map<TopicPartition, Optional<Start>>> readPartitions(
+            AdminCalls calls, Map<String, List<TopicPartition>> partitionsByGroup) {
+        return read(calls, partitionsByGroup.keySet(), partitionsByGroup);
     }
 
     /**
@@ -62,7 +71,7 @@ public final class ShareOffsets {
         List<TopicPartition> all = new ArrayList<>();
         counts.orElse(Map.of()).forEach((topic, count) -> IntStream.range(0, count)
                 .forEach(index -> all.add(new TopicPartition(topic, index))));
-        return read(calls, List.of(groupId), Optional.of(all))
+        return readPartitions(calls, Map.of(groupId, all))
                 .only()
                 .map(starts -> all.stream()
                         .filter(partition -> !starts.containsKey(partition)
@@ -72,16 +81,19 @@ public final class ShareOffsets {
     }
 
     private static Replies<String, Map<TopicPartition, Optional<Start>>> read(
-            AdminCalls calls, Collection<String> groupIds, Optional<List<TopicPartition>> partitions) {
+            AdminCalls calls, Collection<String> groupIds, Map<String, List<TopicPartition>> namedPartitions) {
         ClientFeature.SHARE_OFFSETS.require();
-        ListShareGroupOffsetsSpec spec = new ListShareGroupOffsetsSpec();
-        partitions.ifPresent(spec::topicPartitions);
         return calls.read(
                 groupIds,
                 new Call<String, Map<TopicPartition, Optional<Start>>>(
                                 "DescribeShareGroupOffsets", (batch, timeoutMs) -> {
                                     Map<String, ListShareGroupOffsetsSpec> specs = new HashMap<>();
-                                    batch.forEach(id -> specs.put(id, spec));
+                                    for (String id : batch) {
+                                        ListShareGroupOffsetsSpec spec = new ListShareGroupOffsetsSpec();
+                                        Optional.ofNullable(namedPartitions.get(id))
+                                                .ifPresent(spec::topicPartitions);
+                                        specs.put(id, spec);
+                                    }
                                     return Call.converted(
                                             calls.admin()
                                                             .listShareGroupOffsets(

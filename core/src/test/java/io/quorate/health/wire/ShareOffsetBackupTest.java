@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -41,7 +44,11 @@ class ShareOffsetBackupTest {
     private static final TopicPartition FIRST = new TopicPartition("topic-00000", 0);
     private static final TopicPartition SECOND = new TopicPartition("topic-00000", 1);
 
+    private final AtomicInteger rechecks = new AtomicInteger();
+    private volatile List<String> groupIds = List.of(GROUP);
     private volatile boolean deniesLogOffsets;
+    /** The start offset in the second partition when it is asked for by name. If empty, the answer is the same as the first time. */
+    private volatile OptionalLong offsetInRecheck = OptionalLong.empty();
 
     @Test
     void anOffsetThatIsHiddenByALeaderWhichIsNotFencedYetIsAGap() throws IOException {
@@ -78,6 +85,28 @@ class ShareOffsetBackupTest {
         assertThat(group.offsets().gaps()).isEmpty();
     }
 
+    @Test
+    void anOffsetThatAppearsDuringTheBackupIsSaved() throws IOException {
+        offsetInRecheck = OptionalLong.of(7);
+
+        GroupBackup group = backUp(second -> second.setStartOffset(-1));
+
+        assertThat(group.offsets().gaps()).isEmpty();
+        assertThat(group.offsets().orElse(Map.of())).hasEntrySatisfying(SECOND, saved -> {
+            assertThat(saved.commit().offset()).isEqualTo(7);
+            assertThat(saved.log()).isPresent();
+        });
+    }
+
+    @Test
+    void theGroupsOfACoordinatorAreRecheckedInOneRequest() throws IOException {
+        groupIds = IntStream.range(0, 30).mapToObj(index -> "group-" + index).toList();
+
+        backUp(second -> second.setStartOffset(-1));
+
+        assertThat(rechecks.get()).as("requests to the three coordinators").isBetween(1, 3);
+    }
+
     private GroupBackup backUp(UnaryOperator<DescribeShareGroupOffsetsResponsePartition> reportSecond)
             throws IOException {
         var second = reportSecond.apply(new DescribeShareGroupOffsetsResponsePartition().setPartitionIndex(1));
@@ -95,27 +124,23 @@ class ShareOffsetBackupTest {
 
     private Optional<ApiMessage> answer(ApiMessage request, DescribeShareGroupOffsetsResponsePartition second) {
         if (request instanceof ListGroupsRequestData) {
-            var group = new ListGroupsResponseData.ListedGroup()
-                    .setGroupId(GROUP)
-                    .setGroupType("share")
-                    .setProtocolType("share")
-                    .setGroupState("Empty");
-            return Optional.of(new ListGroupsResponseData().setGroups(List.of(group)));
-        } else if (request instanceof ShareGroupDescribeRequestData) {
-            var group = new ShareGroupDescribeResponseData.DescribedGroup()
-                    .setGroupId(GROUP)
-                    .setGroupState("Empty");
-            return Optional.of(new ShareGroupDescribeResponseData().setGroups(List.of(group)));
-        } else if (request instanceof DescribeShareGroupOffsetsRequestData) {
-            var first = new DescribeShareGroupOffsetsResponsePartition().setStartOffset(5);
-            var topic = new DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseTopic()
-                    .setTopicName(FIRST.topic())
-                    .setTopicId(new Uuid(1, 4711))
-                    .setPartitions(List.of(first, second));
-            var group = new DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup()
-                    .setGroupId(GROUP)
-                    .setTopics(List.of(topic));
-            return Optional.of(new DescribeShareGroupOffsetsResponseData().setGroups(List.of(group)));
+            return Optional.of(new ListGroupsResponseData()
+                    .setGroups(groupIds.stream()
+                            .map(id -> new ListGroupsResponseData.ListedGroup()
+                                    .setGroupId(id)
+                                    .setGroupType("share")
+                                    .setProtocolType("share")
+                                    .setGroupState("Empty"))
+                            .toList()));
+        } else if (request instanceof ShareGroupDescribeRequestData describe) {
+            return Optional.of(new ShareGroupDescribeResponseData()
+                    .setGroups(describe.groupIds().stream()
+                            .map(id -> new ShareGroupDescribeResponseData.DescribedGroup()
+                                    .setGroupId(id)
+                                    .setGroupState("Empty"))
+                            .toList()));
+        } else if (request instanceof DescribeShareGroupOffsetsRequestData describe) {
+            return Optional.of(describeOffsets(describe, second));
         } else if (request instanceof ListOffsetsRequestData && deniesLogOffsets) {
             return Optional.of(new ListOffsetsResponseData()
                     .setTopics(List.of(ListOffsetsResponse.singletonListOffsetsTopicResponse(
@@ -124,5 +149,27 @@ class ShareOffsetBackupTest {
             return Optional.of(new DescribeUserScramCredentialsResponseData());
         }
         return Optional.empty();
+    }
+
+    private ApiMessage describeOffsets(
+            DescribeShareGroupOffsetsRequestData request, DescribeShareGroupOffsetsResponsePartition second) {
+        boolean isRecheck = request.groups().get(0).topics() != null;
+        if (isRecheck) {
+            rechecks.incrementAndGet();
+        }
+        var topic = new DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseTopic()
+                .setTopicName(FIRST.topic())
+                .setTopicId(new Uuid(1, 4711))
+                .setPartitions(List.of(
+                        new DescribeShareGroupOffsetsResponsePartition().setStartOffset(5),
+                        isRecheck && offsetInRecheck.isPresent()
+                                ? second.duplicate().setStartOffset(offsetInRecheck.getAsLong())
+                                : second));
+        return new DescribeShareGroupOffsetsResponseData()
+                .setGroups(request.groups().stream()
+                        .map(group -> new DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup()
+                                .setGroupId(group.groupId())
+                                .setTopics(List.of(topic)))
+                        .toList());
     }
 }
