@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.observe;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.backup.GroupBackup;
 import io.quorate.backup.OffsetBackup;
 import io.quorate.cluster.ClusterState;
@@ -56,7 +58,7 @@ record OfflineShareOffsets(AdminCalls calls, ClusterState state) {
         Map<String, GroupBackup> all = new TreeMap<>(groups.orElse(Map.of()));
         if (topicsOf(offline).contains(SHARE_GROUP_STATE)) {
             // Asking would not help, because Kafka reports an unavailable share coordinator as a missing offset.
-            shareGroups.forEach((id, group) -> all.put(id, withAnswer(id, group, offline, Map.of())));
+            shareGroups.forEach((id, group) -> all.put(id, withAnswer(id, group, offline, Observed.present(Map.of()))));
             return Observed.of(all, groups.gaps());
         }
         Map<String, List<TopicPartition>> unsaved = new TreeMap<>();
@@ -65,11 +67,14 @@ record OfflineShareOffsets(AdminCalls calls, ClusterState state) {
         if (unsaved.isEmpty()) {
             return groups;
         }
-        var answers = ShareOffsets.readPartitions(calls, unsaved)
-                .observed(id -> "offsets of share group " + id)
-                .orElse(Map.of());
-        unsaved.forEach((id, asked) -> all.computeIfPresent(
-                id, (sameId, group) -> withAnswer(id, group, asked, answers.getOrDefault(id, Map.of()))));
+        ShareOffsets.readPartitions(calls, unsaved)
+                .forEach((id, reply) -> all.put(
+                        id,
+                        withAnswer(
+                                id,
+                                requireNonNull(all.get(id)),
+                                requireNonNull(unsaved.get(id)),
+                                reply.observed(gapSubject(id)))));
         return Observed.of(all, groups.gaps());
     }
 
@@ -91,30 +96,36 @@ record OfflineShareOffsets(AdminCalls calls, ClusterState state) {
                 .toList();
     }
 
-    /** Returns the group with the offsets that the answer has for the doubtful partitions, and with a gap if it omits any of them. */
+    /** Adds the answer's offsets in the doubtful partitions to the group, and a gap if the answer is an error or omits any of them. */
     private static GroupBackup withAnswer(
             String groupId,
             GroupBackup group,
             List<TopicPartition> doubtful,
-            Map<TopicPartition, Optional<ShareOffsets.Start>> answer) {
+            Observed<Map<TopicPartition, Optional<ShareOffsets.Start>>> answer) {
+        Map<TopicPartition, Optional<ShareOffsets.Start>> starts = answer.orElse(Map.of());
         Map<TopicPartition, OffsetBackup> offsets =
                 new HashMap<>(group.offsets().orElse(Map.of()));
         for (TopicPartition partition : doubtful) {
-            answer.getOrDefault(partition, Optional.empty())
+            starts.getOrDefault(partition, Optional.empty())
                     .map(start -> new CommittedOffset(start.offset(), start.leaderEpoch(), ""))
                     .ifPresent(commit -> offsets.put(partition, OffsetBackup.of(commit)));
         }
         List<TopicPartition> unanswered = doubtful.stream()
-                .filter(partition -> !answer.containsKey(partition))
+                .filter(partition -> !starts.containsKey(partition))
                 .toList();
         List<Gap> gaps = new ArrayList<>(group.offsets().gaps());
-        if (!unanswered.isEmpty()) {
+        gaps.addAll(answer.gaps());
+        if (answer.isComplete() && !unanswered.isEmpty()) {
             gaps.add(new Gap(
-                    "some offsets of share group " + groupId,
+                    gapSubject(groupId),
                     Gap.Kind.UNREACHABLE,
                     "Kafka may hide start offsets while it can reach no leader for " + Text.list(unanswered)));
         }
         return new GroupBackup(group.typeName(), group.phase(), Observed.of(offsets, gaps));
+    }
+
+    private static String gapSubject(String groupId) {
+        return "some offsets of share group " + groupId;
     }
 
     private static Set<String> topicsOf(Collection<TopicPartition> partitions) {

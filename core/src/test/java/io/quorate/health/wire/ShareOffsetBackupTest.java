@@ -47,6 +47,7 @@ class ShareOffsetBackupTest {
     private final AtomicInteger rechecks = new AtomicInteger();
     private volatile List<String> groupIds = List.of(GROUP);
     private volatile boolean deniesLogOffsets;
+    private volatile Errors errorInRecheck = Errors.NONE;
     /** The start offset in the second partition when it is asked for by name. If empty, the answer is the same as the first time. */
     private volatile OptionalLong offsetInRecheck = OptionalLong.empty();
 
@@ -105,6 +106,16 @@ class ShareOffsetBackupTest {
         backUp(second -> second.setStartOffset(-1));
 
         assertThat(rechecks.get()).as("requests to the three coordinators").isBetween(1, 3);
+    }
+
+    @Test
+    void aFailedRecheckIsAGapWithItsOwnCause() throws IOException {
+        errorInRecheck = Errors.GROUP_AUTHORIZATION_FAILED;
+
+        GroupBackup group = backUp(second -> second.setStartOffset(-1));
+
+        assertThat(group.offsets().orElse(Map.of())).containsOnlyKeys(FIRST);
+        assertThat(group.offsets().gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.DENIED);
     }
 
     private GroupBackup backUp(UnaryOperator<DescribeShareGroupOffsetsResponsePartition> reportSecond)
@@ -169,6 +180,7 @@ class ShareOffsetBackupTest {
                 .setGroups(request.groups().stream()
                         .map(group -> new DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup()
                                 .setGroupId(group.groupId())
+                                .setErrorCode((isRecheck ? errorInRecheck : Errors.NONE).code())
                                 .setTopics(List.of(topic)))
                         .toList());
     }
