@@ -244,6 +244,74 @@ class DynamicDefaultsTest {
         assertThat(cluster.dynamic.values()).containsOnly(millis(720));
     }
 
+    @ParameterizedTest
+    @CsvSource({"2000", "900"})
+    void aCorrectedTimeDoesNotPassAMissedRaise(int correctedHours) {
+        cluster.dynamic.clear();
+        cluster.nodes.keySet().forEach(node -> cluster.dynamic.put(node + "/log.retention.ms", millis(720)));
+        cluster.staticSettingsNeedOnlineBroker = true;
+        cluster.beforeConfigWrite = () -> {
+            takeOfflineBriefly(cluster.node(2));
+            takeOfflineBriefly(cluster.node(3));
+            cluster.beforeConfigWrite = () -> takeOfflineBriefly(cluster.node(3));
+        };
+        assertThat(simulation.start(plan(hours(1000))).outcome()).isEqualTo(Outcome.BLOCKED);
+        cluster.beforeConfigWrite = () -> {};
+
+        UpgradePlan corrected = plan(hours(correctedHours).override(PreflightCheck.CONFIGS, "a plugin's key"));
+
+        assertThat(simulation.start(corrected).describe())
+                .contains("BLOCKED", "of broker 3 from " + millis(720) + " to " + millis(correctedHours));
+    }
+
+    @Test
+    void anOverrideStillCoversARaiseThatTheOperatorHasUndoneAfterTheRun() {
+        UpgradeRequest.Builder request = hours(1000).override(PreflightCheck.CONFIGS, "the shorter time is intended");
+        simulation.start(plan(request)).throwIfFailed();
+        cluster.dynamic.put(PIN, millis(720));
+
+        simulation.start(plan(request)).throwIfFailed();
+
+        assertThat(cluster.dynamic).containsEntry(PIN, millis(720));
+    }
+
+    @Test
+    void aRollbackWithANewPlanDoesNotSucceedBehindAShorteningThatWasMadeByHand() {
+        UpgradePlan plan = plan(hours(300));
+        stopAfterOneNode(plan);
+        cluster.dynamic.put(PIN, millis(300));
+        simulation.start(plan).throwIfFailed();
+        UpgradePlan newPlan = plan(hours(300));
+
+        assertThat(simulation.rollBack(newPlan).describe())
+                .contains("BLOCKED", "of the cluster from " + millis(300) + " to " + millis(720));
+
+        cluster.dynamic.put(PIN, millis(720));
+        assertThat(simulation.rollBack(newPlan).outcome()).isEqualTo(Outcome.ROLLED_BACK);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"280, 300", "500, 500"})
+    void theRollbackOfACorrectedPlanDoesNotSucceedBehindTheFirstPlansShortening(int correctedHours, int hoursLeft) {
+        cluster.dynamic.clear();
+        cluster.nodes.keySet().forEach(node -> cluster.dynamic.put(node + "/log.retention.ms", millis(720)));
+        // The first plan shortens only the pin of broker 1.
+        cluster.beforeConfigWrite = () -> cluster.beforeConfigWrite = () -> {
+            throw new org.apache.kafka.common.errors.TimeoutException("lost");
+        };
+        assertThat(simulation.start(plan(hours(300))).outcome()).isEqualTo(Outcome.BLOCKED);
+        cluster.beforeConfigWrite = () -> {};
+        UpgradePlan corrected = plan(hours(correctedHours));
+        simulation.start(corrected).throwIfFailed();
+
+        assertThat(simulation.rollBack(corrected).describe())
+                .contains("BLOCKED", "of broker 1 from " + millis(hoursLeft) + " to " + millis(720));
+
+        cluster.dynamic.put("1/log.retention.ms", millis(720));
+        assertThat(simulation.rollBack(corrected).outcome()).isEqualTo(Outcome.ROLLED_BACK);
+        assertThat(cluster.dynamic.values()).containsOnly(millis(720));
+    }
+
     private void takeOfflineBriefly(SimulatedNode node) {
         node.running = false;
         node.lostUntil = Optional.of(cluster.nanos() + Duration.ofSeconds(20).toNanos());

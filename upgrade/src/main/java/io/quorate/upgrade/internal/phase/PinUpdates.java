@@ -91,7 +91,7 @@ record PinUpdates(RunContext context) {
 
     /**
      * Warns of each retention or roll time that the request has set or removed without effect. Ends the run if a pin holds back a longer
-     * time, unless the request overrides the {@code CONFIGS} check. That override does not cover a raise that the run has journaled.
+     * time, unless the request overrides the {@code CONFIGS} check. That override does not cover a raise that the run has skipped.
      */
     void checkNewTimesInEffect() {
         UpgradeRequest request = context.plan().request();
@@ -111,20 +111,25 @@ record PinUpdates(RunContext context) {
 
     /**
      * Ends the run if it has skipped a raise that the request still needs, which happens while the brokers that use the pin are offline.
-     * If they are offline now, the journal cannot answer for them: an intent to write the raise may be that of a failed write, or of an
-     * earlier run whose raise has been undone.
+     * For a planned raise, only the brokers can tell: an intent to write it may be that of a failed write, or of an earlier run whose raise
+     * has been undone. A raise that was attempted and is no longer planned does not count, because the operator may have undone it on
+     * purpose.
      */
     private void requireNoRaiseSkipped(PinRules rules) {
         for (PinChange pin : PinChange.parse(journaledChanges())) {
-            if (!pin.isRaise()) {
+            if (!pin.isRaise() || (wasAttempted(pin) && !plannedChanges().contains(pin))) {
                 continue;
             }
-            if (plannedChanges().contains(pin) && mayBeHiddenByOutage(pin, rules.brokers())) {
+            if (mayBeHiddenByOutage(pin, rules.brokers())) {
                 throw unconfirmedRaise(pin);
             }
-            if (distinctTimes(rules.brokers(), pin, PinChange::dynamicMillis).contains(pin.from())
-                    && rules.allows(pin)) {
-                throw new RunStoppedException(Outcome.BLOCKED, "The run has not changed " + describeWithRemedy(pin));
+            // A corrected plan may state another time than the journaled one.
+            Optional<PinChange> neededRaise =
+                    rules.changeToStatedTime(pin.scope(), pin.key(), pin.from()).filter(PinChange::isRaise);
+            if (neededRaise.isPresent()
+                    && distinctTimes(rules.brokers(), pin, PinChange::dynamicMillis)
+                            .contains(pin.from())) {
+                throw missingRaise(neededRaise.get());
             }
         }
     }
@@ -179,7 +184,7 @@ record PinUpdates(RunContext context) {
     }
 
     private static String describeWithRemedy(PinChange raise) {
-        return raise.describe() + ", so the new time in the files has no effect. Call " + raise.describeCall()
+        return raise.describe() + ", so the time in the files has no effect. Call " + raise.describeCall()
                 + ", then repeat the call.";
     }
 
@@ -210,13 +215,39 @@ record PinUpdates(RunContext context) {
      */
     void requirePinsRolledBack() {
         for (PinChange pin : PinChange.parse(journaledChanges())) {
-            if (pin.isRaise() || !isPlannedOrWasAttempted(pin)) {
-                continue;
-            }
             Map<Integer, BrokerSettings> brokers = readBrokerSettings();
-            if (mayBeHiddenByOutage(pin, brokers)
-                    || distinctTimes(brokers, pin, PinChange::dynamicMillis).contains(pin.to())) {
+            if (!pin.isRaise()
+                    && isPlannedOrWasAttempted(pin)
+                    && (mayBeHiddenByOutage(pin, brokers)
+                            || distinctTimes(brokers, pin, PinChange::dynamicMillis)
+                                    .contains(pin.to()))) {
                 throw unconfirmedRaise(pin.reversed());
+            }
+            requireRestoredTimeInEffect(pin, brokers);
+        }
+    }
+
+    /**
+     * Ends the run if the rollback has restored a longer time in the files of all brokers that use a pin, and one of the pin's journaled
+     * times overrides it. That happens if a corrected plan has replaced the journaled change, and with it the original time, or if the
+     * plan was made after the operator had shortened the pin by hand.
+     */
+    private void requireRestoredTimeInEffect(PinChange pin, Map<Integer, BrokerSettings> brokers) {
+        Map<Integer, BrokerSettings> settingsOfRequest = new TreeMap<>(brokers);
+        settingsOfRequest.replaceAll(
+                (node, broker) -> Changes.settingsAfter(context.plan().change(node), broker));
+        Set<Long> requestedTimes = distinctTimes(settingsOfRequest, pin, PinChange::millisInFile);
+        // Compare unsigned, so that -1 (unlimited) is the longest time.
+        Optional<Long> restoredTime = distinctTimes(brokers, pin, PinChange::millisInFile).stream()
+                .min(Long::compareUnsigned)
+                .filter(restored ->
+                        requestedTimes.stream().allMatch(requested -> Long.compareUnsigned(requested, restored) < 0));
+        for (long time : distinctTimes(brokers, pin, PinChange::dynamicMillis)) {
+            if (restoredTime.isPresent() && (time == pin.from() || time == pin.to())) {
+                PinChange change = new PinChange(pin.scope(), pin.key(), time, restoredTime.get());
+                if (change.isRaise()) {
+                    throw missingRaise(change);
+                }
             }
         }
     }
@@ -228,6 +259,10 @@ record PinUpdates(RunContext context) {
                         .filter(node -> !brokers.containsKey(node))
                         .anyMatch(node -> pin.scope().equals(PinChange.CLUSTER)
                                 || pin.scope().equals(String.valueOf(node)));
+    }
+
+    private static RunStoppedException missingRaise(PinChange raise) {
+        return new RunStoppedException(Outcome.BLOCKED, "The run has not changed " + describeWithRemedy(raise));
     }
 
     private static RunStoppedException unconfirmedRaise(PinChange raise) {
