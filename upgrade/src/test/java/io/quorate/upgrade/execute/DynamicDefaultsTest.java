@@ -276,7 +276,7 @@ class DynamicDefaultsTest {
     }
 
     @Test
-    void aRollbackWithANewPlanDoesNotSucceedBehindAShorteningThatWasMadeByHand() {
+    void aRollbackWithANewPlanWarnsOfAShorteningThatWasMadeByHand() {
         UpgradePlan plan = plan(hours(300));
         stopAfterOneNode(plan);
         cluster.dynamic.put(PIN, millis(300));
@@ -284,15 +284,12 @@ class DynamicDefaultsTest {
         UpgradePlan newPlan = plan(hours(300));
 
         assertThat(simulation.rollBack(newPlan).describe())
-                .contains("BLOCKED", "of the cluster from " + millis(300) + " to " + millis(720));
-
-        cluster.dynamic.put(PIN, millis(720));
-        assertThat(simulation.rollBack(newPlan).outcome()).isEqualTo(Outcome.ROLLED_BACK);
+                .contains("ROLLED_BACK", shorterTimeWarning("the cluster", 300));
     }
 
     @ParameterizedTest
     @CsvSource({"280, 300", "500, 500"})
-    void theRollbackOfACorrectedPlanDoesNotSucceedBehindTheFirstPlansShortening(int correctedHours, int hoursLeft) {
+    void theRollbackOfACorrectedPlanWarnsOfWhatIsLeftOfTheFirstPlansShortening(int correctedHours, int hoursLeft) {
         cluster.dynamic.clear();
         cluster.nodes.keySet().forEach(node -> cluster.dynamic.put(node + "/log.retention.ms", millis(720)));
         // The first plan shortens only the pin of broker 1.
@@ -305,11 +302,23 @@ class DynamicDefaultsTest {
         simulation.start(corrected).throwIfFailed();
 
         assertThat(simulation.rollBack(corrected).describe())
-                .contains("BLOCKED", "of broker 1 from " + millis(hoursLeft) + " to " + millis(720));
+                .contains("ROLLED_BACK", shorterTimeWarning("broker 1", hoursLeft));
+    }
 
-        cluster.dynamic.put("1/log.retention.ms", millis(720));
+    @Test
+    void aRollbackReturnsToADynamicTimeThatWasShorterThanTheFilesBeforeTheRun() {
+        cluster.dynamic.put(PIN, millis(300));
+        stopAfterOneNode(plan(hours(300)));
+        UpgradePlan corrected = plan(hours(280));
+        simulation.start(corrected).throwIfFailed();
+
         assertThat(simulation.rollBack(corrected).outcome()).isEqualTo(Outcome.ROLLED_BACK);
-        assertThat(cluster.dynamic.values()).containsOnly(millis(720));
+        assertThat(cluster.dynamic).containsEntry(PIN, millis(300));
+    }
+
+    private static String shorterTimeWarning(String scope, int hoursLeft) {
+        return "The rollback has not changed the dynamic log.retention.ms of " + scope + " from " + millis(hoursLeft)
+                + " to " + millis(720) + ", so this shorter time overrides the files.";
     }
 
     private void takeOfflineBriefly(SimulatedNode node) {

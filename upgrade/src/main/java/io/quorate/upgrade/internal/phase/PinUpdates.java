@@ -91,7 +91,7 @@ record PinUpdates(RunContext context) {
 
     /**
      * Warns of each retention or roll time that the request has set or removed without effect. Ends the run if a pin holds back a longer
-     * time, unless the request overrides the {@code CONFIGS} check. That override does not cover a raise that the run has skipped.
+     * time, unless the request overrides the {@code CONFIGS} check. {@link #requireNoRaiseSkipped} applies despite that override.
      */
     void checkNewTimesInEffect() {
         UpgradeRequest request = context.plan().request();
@@ -112,15 +112,15 @@ record PinUpdates(RunContext context) {
     /**
      * Ends the run if it has skipped a raise that the request still needs, which happens while the brokers that use the pin are offline.
      * For a planned raise, only the brokers can tell: an intent to write it may be that of a failed write, or of an earlier run whose raise
-     * has been undone. A raise that was attempted and is no longer planned does not count, because the operator may have undone it on
-     * purpose.
+     * has been undone. A raise that any run has attempted and that is no longer planned does not count, because the operator may have
+     * undone it on purpose.
      */
     private void requireNoRaiseSkipped(PinRules rules) {
         for (PinChange pin : PinChange.parse(journaledChanges())) {
             if (!pin.isRaise() || (wasAttempted(pin) && !plannedChanges().contains(pin))) {
                 continue;
             }
-            if (mayBeHiddenByOutage(pin, rules.brokers())) {
+            if (plannedChanges().contains(pin) && mayBeHiddenByOutage(pin, rules.brokers())) {
                 throw unconfirmedRaise(pin);
             }
             // A corrected plan may state another time than the journaled one.
@@ -129,7 +129,8 @@ record PinUpdates(RunContext context) {
             if (neededRaise.isPresent()
                     && distinctTimes(rules.brokers(), pin, PinChange::dynamicMillis)
                             .contains(pin.from())) {
-                throw missingRaise(neededRaise.get());
+                throw new RunStoppedException(
+                        Outcome.BLOCKED, "The run has not changed " + describeWithRemedy(neededRaise.get()));
             }
         }
     }
@@ -223,33 +224,28 @@ record PinUpdates(RunContext context) {
                                     .contains(pin.to()))) {
                 throw unconfirmedRaise(pin.reversed());
             }
-            requireRestoredTimeInEffect(pin, brokers);
+            warnIfShorterThanFiles(pin, brokers);
         }
     }
 
     /**
-     * Ends the run if the rollback has restored a longer time in the files of all brokers that use a pin, and one of the pin's journaled
-     * times overrides it. That happens if a corrected plan has replaced the journaled change, and with it the original time, or if the
-     * plan was made after the operator had shortened the pin by hand.
+     * Warns if one of a pin's journaled times is left after the rollback, and is shorter than the files of all brokers that use it. That
+     * happens if a corrected plan has replaced the journaled change, and with it the original time, or if the plan was made after a
+     * shortening by hand. It does not end the run, because the journal cannot show whether the operator wants the shorter time.
      */
-    private void requireRestoredTimeInEffect(PinChange pin, Map<Integer, BrokerSettings> brokers) {
-        Map<Integer, BrokerSettings> settingsOfRequest = new TreeMap<>(brokers);
-        settingsOfRequest.replaceAll(
-                (node, broker) -> Changes.settingsAfter(context.plan().change(node), broker));
-        Set<Long> requestedTimes = distinctTimes(settingsOfRequest, pin, PinChange::millisInFile);
+    private void warnIfShorterThanFiles(PinChange pin, Map<Integer, BrokerSettings> brokers) {
         // Compare unsigned, so that -1 (unlimited) is the longest time.
-        Optional<Long> restoredTime = distinctTimes(brokers, pin, PinChange::millisInFile).stream()
-                .min(Long::compareUnsigned)
-                .filter(restored ->
-                        requestedTimes.stream().allMatch(requested -> Long.compareUnsigned(requested, restored) < 0));
-        for (long time : distinctTimes(brokers, pin, PinChange::dynamicMillis)) {
-            if (restoredTime.isPresent() && (time == pin.from() || time == pin.to())) {
-                PinChange change = new PinChange(pin.scope(), pin.key(), time, restoredTime.get());
-                if (change.isRaise()) {
-                    throw missingRaise(change);
-                }
-            }
-        }
+        Optional<Long> timeInFiles =
+                distinctTimes(brokers, pin, PinChange::millisInFile).stream().min(Long::compareUnsigned);
+        distinctTimes(brokers, pin, PinChange::dynamicMillis).stream()
+                .filter(time -> time == pin.from() || time == pin.to())
+                .flatMap(time ->
+                        timeInFiles.map(inFiles -> new PinChange(pin.scope(), pin.key(), time, inFiles)).stream())
+                .filter(PinChange::isRaise)
+                .forEach(raise -> context.tracker()
+                        .warn("The rollback has not changed " + raise.describe()
+                                + ", so this shorter time overrides the files. If that is intended, do nothing. "
+                                + raise.remedy() + "."));
     }
 
     /** Whether none of these brokers reports the pin, and a broker of the plan that could use it is not among them. */
@@ -259,10 +255,6 @@ record PinUpdates(RunContext context) {
                         .filter(node -> !brokers.containsKey(node))
                         .anyMatch(node -> pin.scope().equals(PinChange.CLUSTER)
                                 || pin.scope().equals(String.valueOf(node)));
-    }
-
-    private static RunStoppedException missingRaise(PinChange raise) {
-        return new RunStoppedException(Outcome.BLOCKED, "The run has not changed " + describeWithRemedy(raise));
     }
 
     private static RunStoppedException unconfirmedRaise(PinChange raise) {
