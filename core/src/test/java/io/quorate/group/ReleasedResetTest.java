@@ -20,4 +20,14 @@ class ReleasedResetTest {
         assertThat(plan.facts()).containsEntry("offset in orders-0", "3 -> 0");
         assertThat(plan.toJson()).contains("\"followsLogStart\": true", "\"namesPartitions\": false");
     }
+
+    @Test
+    void aTicketKeepsItsLeaderEpochsAndPartitionCounts() throws IOException {
+        String ticket = ReleasedFile.of("6597e731/ticket-reset.json").text();
+
+        ResetPlan plan = StoredPlanJson.readApplicablePlan(ticket, StoredReset.KIND, StoredReset::read);
+
+        plan.requireSameAs(ticket);
+        ReleasedFile.assertWhole(ticket, plan.toJson());
+    }
 }

@@ -21,4 +21,26 @@ class ReleasedPurgeTest {
         assertThatThrownBy(() -> plan.requireSameAs(ticket.replace("\"logEnd\": 10", "\"logEnd\": 11")))
                 .hasMessageContaining("cuts");
     }
+
+    @Test
+    void aTicketKeepsItsLeaderEpochs() throws IOException {
+        String ticket = ReleasedFile.of("6597e731/ticket-records.json").text();
+
+        RecordDeletionPlan plan = StoredPlanJson.readApplicablePlan(
+                ticket, RecordDeletionPlan.KIND, stored -> RecordDeletionPlan.read(stored, false));
+
+        plan.requireSameAs(ticket);
+        ReleasedFile.assertWhole(ticket, plan.toJson());
+    }
+
+    @Test
+    void theTicketToDeleteATopicKeepsItsReadersAndHighestTimestamps() throws IOException {
+        String ticket = ReleasedFile.of("6597e731/ticket-topic.json").text();
+
+        TopicDeletionPlan plan =
+                StoredPlanJson.readApplicablePlan(ticket, TopicDeletionPlan.KIND, TopicDeletionPlan::new);
+
+        plan.requireSameAs(ticket);
+        ReleasedFile.assertWhole(ticket, plan.toJson());
+    }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The script of a released version stays on hosts when the library is updated. A sleeping process stands for the broker. */
 @ParameterizedClass
-@ValueSource(strings = {"76c3d39", "2319528", "c83581d", "bb4c173", "a4920b2"})
+@ValueSource(strings = {"76c3d39", "2319528", "c83581d", "bb4c173", "a4920b2", "6597e731"})
 @EnabledOnOs(OS.LINUX)
 class ReleasedScriptIT {
     private static final Fence FENCE = new Fence("run", 2);
