@@ -5,14 +5,17 @@ import io.quorate.cluster.Gap;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.result.OperationResult;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The result of copying records, including the offsets to resume from. Immutable. */
 public final class CopyResult implements OperationResult {
     private final String topic;
     private final ReadResult<?, ?> read;
+    private final SortedMap<Integer, Long> heldBack;
     private final long copied;
     private final long unknown;
     private final List<Gap> failures;
@@ -24,6 +27,7 @@ public final class CopyResult implements OperationResult {
     CopyResult(
             String topic,
             ReadResult<?, ?> read,
+            SortedMap<Integer, Long> heldBack,
             long copied,
             long unknown,
             List<Gap> failures,
@@ -33,6 +37,7 @@ public final class CopyResult implements OperationResult {
             boolean mayExceedRetention) {
         this.topic = topic;
         this.read = read;
+        this.heldBack = Collections.unmodifiableSortedMap(new TreeMap<>(heldBack));
         this.copied = copied;
         this.unknown = unknown;
         this.failures = List.copyOf(failures);
@@ -76,19 +81,24 @@ public final class CopyResult implements OperationResult {
      * {@code fromOffsets} needs one for every selected partition.
      *
      * @return the first unprocessed offset of each source partition. An offset is processed if its record was copied, was filtered out by
-     *     the query (also by {@link RecordQuery#until}), or was skipped and reported in {@link #gaps()}
+     *     the query, or was skipped and reported in {@link #gaps()}. A record that is too new for {@link RecordQuery#until} is not processed
      */
     public SortedMap<Integer, Long> nextOffsets() {
         return read.nextOffsets();
     }
 
-    /** {@return the number of offsets that were not copied because an open transaction blocked them, by source partition} */
+    /**
+     * {@return how much is left for a later copy, by source partition} This counts the offsets that an open transaction blocked, and the
+     * selected records behind one that is too new for {@link RecordQuery#until}. They are also reported in {@link #gaps()}, unless the query
+     * has {@link RecordQuery#allowHeldBack()}, or the copy ended earlier, at its limit or at a failure.
+     */
     public SortedMap<Integer, Long> heldBack() {
-        return read.heldBack();
+        return heldBack;
     }
 
     /**
-     * {@return the problems that occurred while copying} The list contains the read failures and the first 100 distinct write failures.
+     * {@return the problems that occurred while copying} The list contains the read failures and the first 100 distinct write failures,
+     * and names the partitions with {@linkplain #heldBack() held-back records}.
      *
      * <p>A compacted target topic keeps only the last record that is written for each key. If the copy cannot tell which source record of a
      * key is the newest, the target may therefore keep an older value. This happens, for example, if a key occurs in several source

@@ -46,6 +46,7 @@ final class Copying<K, V> {
 
     private final Reading<K, V> reading;
     private final Decoding<K, V> decoding;
+    private final HeldBackRecords<K, V> heldBack;
     private final TargetTopics targets;
     private final Function<ConsumerRecord<byte[], byte[]>, ProducerRecord<byte[], byte[]>> mapping;
     private final List<Gap> doubts = new ArrayList<>();
@@ -80,6 +81,7 @@ final class Copying<K, V> {
             Function<ConsumerRecord<byte[], byte[]>, ProducerRecord<byte[], byte[]>> mapping) {
         this.reading = new Reading<>(cluster, query);
         this.decoding = query.decoding();
+        this.heldBack = new HeldBackRecords<>(reading, decoding);
         this.targets = new TargetTopics(reading.cluster);
         this.mapping = mapping;
     }
@@ -118,7 +120,13 @@ final class Copying<K, V> {
         try (writing) {
             prepareComparison();
             try {
-                source.accept(new Streaming<>(reading, (raw, decoded) -> send(writing, raw)));
+                Streaming<K, V> streaming = new Streaming<>(
+                        reading, heldBack::countIfBehindNewerRecord, (raw, decoded) -> send(writing, raw));
+                source.accept(streaming);
+                if (heldBack.awaitTransactionsAndExtendSpans()) {
+                    streaming.readToEnd();
+                }
+                failures.addAll(heldBack.gaps());
             } catch (OperationInterruptedException e) {
                 throw e;
             } catch (RuntimeException e) {
@@ -170,6 +178,7 @@ final class Copying<K, V> {
         return new CopyResult(
                 reading.selection.topic,
                 read,
+                heldBack.counts(),
                 copied.get(),
                 unknownOutcomes.get(),
                 failures,
@@ -188,6 +197,7 @@ final class Copying<K, V> {
                         ? ""
                         : "\nLeft out " + Text.count(superseded, "record")
                                 + " with a newer value in another partition.")
+                + ReadResult.lines(heldBack.notes())
                 + ReadResult.lines(retentionNotes)
                 + (maySplitKeys
                         ? "\nNote: some keys of the source are not where Java's default partitioner puts them. If their producers"
@@ -285,6 +295,7 @@ final class Copying<K, V> {
     private ReadResult<K, V> readResult() {
         SortedMap<Integer, Long> next = reading.nextOffsets();
         progress.forEach((partition, one) -> one.firstFailed().ifPresent(offset -> next.put(partition, offset)));
+        reading.firstOffsetPastEndTime.forEach((partition, offset) -> next.merge(partition, offset, Math::min));
         firstLost.forEach((partition, offset) -> next.merge(partition, offset, Math::min));
         return new ReadResult<>(reading, List.of(), next);
     }

@@ -184,8 +184,12 @@ public final class RecordQuery<K, V> {
      * add {@link #untilOffsets} to read less. {@link Records#follow} refuses an end time without end offsets. A record without a timestamp
      * is reported as a gap.
      *
-     * <p>This is a filter: a query that resumes at the result's {@code nextOffsets()} never sees the newer records that were left out. For
-     * a recurring job, pass the result of {@code TopicOperations.offsetsAt} to {@link #untilOffsets} instead.
+     * <p>A copy stops each partition at its first newer record, so a copy that resumes at {@link CopyResult#nextOffsets()} neither skips nor
+     * repeats a record. If older records wait behind that one, the copy is a success only with {@link #allowHeldBack()}. To copy all older
+     * records and pass over the newer ones, use a {@link #filter} on the timestamp instead.
+     *
+     * <p>For a read, this is a filter: a read that resumes at {@link ReadResult#nextOffsets()} never sees the newer records that were left
+     * out. For a recurring read, pass the result of {@code TopicOperations.offsetsAt} to {@link #untilOffsets} instead.
      *
      * @param time the first timestamp that is not selected
      * @return the new query
@@ -252,6 +256,18 @@ public final class RecordQuery<K, V> {
      */
     public RecordQuery<K, V> allowPartial() {
         return with(next -> next.allowPartial = true);
+    }
+
+    /**
+     * Lets a copy succeed although it leaves records for a later copy: those behind an open transaction, and those behind a record that is
+     * too new for {@link #until}. Use it for a recurring copy that resumes at {@link CopyResult#nextOffsets()}. The copy then does not wait
+     * for open transactions, and {@link CopyResult#heldBack()} says how much is left. Any other gap still makes the copy fail. Reads are not
+     * affected.
+     *
+     * @return the new query
+     */
+    public RecordQuery<K, V> allowHeldBack() {
+        return with(next -> next.allowHeldBack = true);
     }
 
     Selection selection() {

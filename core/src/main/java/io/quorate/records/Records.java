@@ -227,6 +227,10 @@ public final class Records {
      * a topic to itself. The copy stops at the first record that cannot be written. If the thread is interrupted, the exception's message
      * contains the offsets at which to continue. The source is not changed: a second call copies the records again.
      *
+     * <p>If an open transaction holds back records before those end offsets, the copy waits for it for 5 s, or for the call timeout if that
+     * is shorter. If records are still held back then, the result is not a success; see {@link RecordQuery#allowHeldBack()}. With
+     * {@link RecordQuery#until}, each partition ends at its first newer record.
+     *
      * <p>The copy waits for the outcome of a record that may be too large for the target, so that no later record passes it. Without
      * {@code DESCRIBE_CONFIGS} on the target, it can only guess which those are. After other failures, records that were in flight may
      * still be written; see {@link CopyResult#copiedAfterFailure()}.

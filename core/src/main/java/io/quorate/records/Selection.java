@@ -54,6 +54,7 @@ final class Selection {
 
     IsolationLevel isolation = IsolationLevel.READ_COMMITTED;
     boolean allowPartial;
+    boolean allowHeldBack;
 
     Selection(String topic) {
         if (requireNonNull(topic, "topic").isBlank()) {
@@ -76,6 +77,7 @@ final class Selection {
         copy.scanLimit = scanLimit;
         copy.isolation = isolation;
         copy.allowPartial = allowPartial;
+        copy.allowHeldBack = allowHeldBack;
         return copy;
     }
 
@@ -158,7 +160,7 @@ final class Selection {
     List<?> values() {
         return List.of(
                 Arrays.asList(fromBeginning, fromOffset, startPartitions, group, untilOffset, fromTime, untilTime),
-                Arrays.asList(topic, partitions, limit, scanLimit, isolation, allowPartial));
+                Arrays.asList(topic, partitions, limit, scanLimit, isolation, allowPartial, allowHeldBack));
     }
 
     record Offsets(Map<Integer, Long> byPartition, @Nullable Long forAll) {

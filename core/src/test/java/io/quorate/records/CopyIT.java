@@ -327,24 +327,123 @@ class CopyIT {
     }
 
     @Test
-    void anEndTimeSaysWhatContinuingWouldSkipAndHowToGetIt() {
-        List.of("ship.DLT", "ship").forEach(topic -> create(topic, 1, Map.of()));
-        send(IntStream.range(0, 9)
-                .mapToObj(number -> new ProducerRecord<>("ship.DLT", 0, NOW - 2 + number % 3, "k" + number, "v"))
+    void anEndTimeStopsEachPartitionOfACopyAtItsFirstNewerRecordButFiltersARead() {
+        create("ship.DLT", 2, Map.of());
+        List.of("ship", "ship-old", "ship-some").forEach(topic -> create(topic, 1, Map.of()));
+        // The third record of each partition is too new. Only in partition 0 do older ones follow it.
+        send(IntStream.range(0, 12)
+                .mapToObj(
+                        number -> new ProducerRecord<>("ship.DLT", number / 9, NOW - 2 + number % 3, "k" + number, "v"))
                 .toList());
-        var dead = RecordQuery.bytes("ship.DLT");
-        Instant time = Instant.ofEpochMilli(NOW);
+        var dead = RecordQuery.text("ship.DLT");
+        var old = dead.until(Instant.ofEpochMilli(NOW));
 
-        CopyResult old = records.copy(dead.until(time), "ship");
-        CopyResult rest = records.copy(dead.from(time).untilOffsets(old.nextOffsets()), "ship");
+        CopyResult stopped = records.copy(old, "ship-old");
+        CopyResult accepted = records.copy(old.allowHeldBack(), "ship");
 
-        assertThat(old.isSuccess()).isTrue();
-        assertThat(old.nextOffsets()).isEqualTo(Map.of(0, 9L));
-        assertThat(List.of(old.describe(), records.first(dead.until(time), 9).describe()))
-                .allSatisfy(text -> assertThat(text).contains("until(time) left out", "offset 2 of ship.DLT-0"));
-        assertThat(List.of(rest.describe(), records.first(dead.until(time), 1).describe()))
-                .noneMatch(text -> text.contains("until"));
-        assertThat(stored("ship")).extracting(ConsumerRecord::key).hasSize(9).doesNotHaveDuplicates();
+        assertThat(stopped.isSuccess()).isFalse();
+        assertThat(stopped.describe()).contains("a filter on the timestamp", "allowHeldBack()");
+        assertThat(accepted.isSuccess()).isTrue();
+        assertThat(List.of(stopped, accepted)).allSatisfy(copy -> {
+            assertThat(copy.nextOffsets()).isEqualTo(Map.of(0, 2L, 1, 2L));
+            assertThat(copy.heldBack()).isEqualTo(Map.of(0, 4L));
+            assertThat(copy.describe())
+                    .contains("Offset 2 of ship.DLT-0", "4 older records")
+                    .doesNotContain("left out");
+        });
+
+        records.copy(dead.fromOffsets(accepted.nextOffsets()).until(Instant.ofEpochMilli(NOW + 1)), "ship")
+                .throwIfFailed();
+        assertThat(stored("ship")).extracting(ConsumerRecord::key).hasSize(12).doesNotHaveDuplicates();
+
+        records.copy(dead.fromOffsets(stopped.nextOffsets()).filter(one -> one.timestamp() < NOW), "ship-old")
+                .throwIfFailed();
+        assertThat(stored("ship-old"))
+                .extracting(ConsumerRecord::key)
+                .containsExactlyInAnyOrder("k0", "k1", "k3", "k4", "k6", "k7", "k9", "k10");
+
+        // None of these queries selects a record that waits.
+        assertThat(List.of(old.partitions(Set.of(1)), old.untilOffset(3), old.filter(one -> "k0".equals(one.key()))))
+                .allSatisfy(query ->
+                        assertThat(records.copy(query, "ship-some").gaps()).isEmpty());
+
+        ReadResult<String, String> read = records.first(old, 12);
+        assertThat(read.count()).isEqualTo(8);
+        assertThat(read.describe()).contains("until(time) left out", "offset 2 of ship.DLT-0");
+        assertThat(records.first(old, 1).describe()).doesNotContain("until");
+    }
+
+    @Test
+    void aCopyThatATransactionHoldsBackIsASuccessOnlyIfTheQueryAcceptsThat() {
+        List.of("held", "held-copy", "held-other").forEach(topic -> create(topic, 1, Map.of()));
+        var held = RecordQuery.text("held");
+        try (var open = sendAroundOpenTransaction("held")) {
+            CopyResult blocked = records.copy(held, "held-copy");
+
+            assertThat(blocked.isSuccess()).isFalse();
+            assertThat(blocked.heldBack()).isEqualTo(Map.of(0, 2L));
+            assertThat(blocked.describe())
+                    .contains("incomplete", "open transaction", "allowHeldBack()", "fromOffsets {0=1}");
+
+            CopyResult accepted = records.copy(held.allowHeldBack(), "held-other");
+            assertThat(accepted.isSuccess()).isTrue();
+            assertThat(accepted.heldBack()).isEqualTo(Map.of(0, 2L));
+            assertThat(records.copy(held.allowHeldBack().fromOffset(99), "held-other")
+                            .isSuccess())
+                    .isFalse();
+
+            // Each of these copies ends before the transaction, or selects nothing that it blocks.
+            assertThat(List.of(
+                            held.untilOffset(1),
+                            held.limit(1),
+                            held.until(Instant.ofEpochMilli(NOW)),
+                            held.from(Instant.ofEpochMilli(NOW + 2)),
+                            held.includeUncommitted()))
+                    .allSatisfy(query ->
+                            assertThat(records.copy(query, "held-other").gaps()).isEmpty());
+            assertThat(records.copy(held.until(Instant.ofEpochMilli(NOW + 1)).allowHeldBack(), "held-other")
+                            .heldBack())
+                    .isEqualTo(Map.of(0, 1L));
+
+            open.abortTransaction();
+            records.copy(held.fromOffsets(blocked.nextOffsets()), "held-copy").throwIfFailed();
+        }
+        assertThat(stored("held-copy")).extracting(ConsumerRecord::key).containsExactly("before", "behind");
+    }
+
+    @Test
+    void aCopyTakesATransactionThatEndsMeanwhileButNoLaterRecord() {
+        List.of("brief", "brief-copy").forEach(topic -> create(topic, 1, Map.of()));
+        try (var open = sendAroundOpenTransaction("brief")) {
+            CopyResult copy = records.copy(
+                    RecordQuery.text("brief").filter(one -> {
+                        if (one.offset() == 0) {
+                            open.commitTransaction();
+                            open.beginTransaction();
+                            Live.get(open.send(new ProducerRecord<>("brief", "later", "v")));
+                        }
+                        return true;
+                    }),
+                    "brief-copy");
+
+            assertThat(copy.gaps()).isEmpty();
+            assertThat(copy.heldBack()).isEmpty();
+            assertThat(copy.nextOffsets()).isEqualTo(Map.of(0, 3L));
+            open.abortTransaction();
+        }
+        assertThat(stored("brief-copy")).extracting(ConsumerRecord::key).containsExactly("before", "open", "behind");
+    }
+
+    /** Sends three records with rising timestamps. The transaction of the second, whose timestamp is {@code NOW}, stays open. */
+    private static KafkaProducer<String, String> sendAroundOpenTransaction(String topic) {
+        send(List.of(new ProducerRecord<>(topic, 0, NOW - 1, "before", "v")));
+        KafkaProducer<String, String> open = new RawKafka(KAFKA.cluster())
+                .producer(Map.of("transactional.id", topic, "transaction.timeout.ms", 600_000));
+        open.initTransactions();
+        open.beginTransaction();
+        Live.get(open.send(new ProducerRecord<>(topic, 0, NOW, "open", "v")));
+        send(List.of(new ProducerRecord<>(topic, 0, NOW + 1, "behind", "v")));
+        return open;
     }
 
     @Test

@@ -82,7 +82,9 @@ class CopyRecipesIT {
             producer.beginTransaction();
             producer.send(new ProducerRecord<>("open", "k", new byte[1])).get();
 
-            assertThatThrownBy(() -> reduce("open", directory)).rootCause().hasMessageContaining("open transactions");
+            assertThatThrownBy(() -> reduce("open", directory))
+                    .rootCause()
+                    .hasMessageContaining("behind an open transaction");
             assertThat(reduce("ended", directory)).contains("Copied 1 record");
             producer.abortTransaction();
         }
@@ -93,7 +95,7 @@ class CopyRecipesIT {
         create("ship.DLT", 2);
         create("ship", 1);
         Guide guide = Guide.of("records");
-        String recipe = guide.block("java", "offsetsAt").replace("orders", "ship");
+        String recipe = guide.block("java", "allowHeldBack").replace("orders", "ship");
         try (Quorate quorate = Quorate.connect(KAFKA.cluster().clientConfig())) {
             Map<String, Object> variables = Map.of(
                     "Quorate quorate",
