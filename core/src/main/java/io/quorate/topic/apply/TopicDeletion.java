@@ -82,6 +82,7 @@ public final class TopicDeletion {
      *
      * <p>The deletion is also refused if any of the following has happened since planning:
      * <ul>
+     *   <li>Partitions were added to the topic.
      *   <li>A group has started to read the topic, even if it has no members and only commits offsets.
      *   <li>A group's lag has grown by more than the number of new records, for example because its offsets were reset.
      *   <li>Records were written to the topic. However, new records do not block the deletion if the topic's newest record was less than a

@@ -25,7 +25,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /** A plan to delete a topic, with the data that would be lost and any blocking problems. Nothing has been changed yet. Immutable. */
@@ -128,6 +130,9 @@ public final class TopicDeletionPlan implements Plan {
      */
     List<String> outdatedBy(TopicDeletionPlan now) {
         List<String> problems = new ArrayList<>(DeletionRules.reasonsOutdated(records, now.records));
+        if (lacksPartitionOf(now)) {
+            problems.add("partitions were added after the plan was made; plan again");
+        }
         Stream.concat(
                         now.activeGroups.stream().filter(group -> !activeGroups.contains(group)),
                         now.readersMissingFrom(readers))
@@ -139,6 +144,15 @@ public final class TopicDeletionPlan implements Plan {
             problems.add("records were written after the plan was made; stop the producers, and plan again");
         }
         return problems;
+    }
+
+    /** Returns whether a new plan has a partition that this one did not know. One whose log could not be read has a gap, but no cut. */
+    private boolean lacksPartitionOf(TopicDeletionPlan now) {
+        Set<TopicPartition> planned = records.offsets().keySet();
+        Set<String> unread = groups().gaps().stream().map(Gap::subject).collect(Collectors.toSet());
+        return now.records.cuts().stream()
+                .map(Cut::partition)
+                .anyMatch(partition -> !planned.contains(partition) && !unread.contains("log of " + partition));
     }
 
     /** {@return the size of the topic, its last write, a line for each group, and what could not be read} */

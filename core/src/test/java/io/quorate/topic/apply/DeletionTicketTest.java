@@ -4,6 +4,7 @@ package io.quorate.topic.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.planning.StoredPlanJson;
 import java.time.Instant;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +55,28 @@ class DeletionTicketTest {
     @CsvSource({"10,10,false", "10,9,false", "-1,-1,false", "10,11,true", "10,-1,true"})
     void theHighestTimestampRevealsAWriteThatMovesNoOffset(long planned, long now, boolean written) {
         assertThat(restore(idle(planned).toJson()).outdatedBy(idle(now))).hasSize(written ? 1 : 0);
+    }
+
+    @Test
+    void anAddedPartitionVoidsTheTicketButOneThatWasOfflineDoesNot() {
+        Gap offline = new Gap("log of orders-1", Gap.Kind.UNREACHABLE, "no leader");
+
+        assertThat(restore(withEmptyPartitions(1).toJson()).outdatedBy(withEmptyPartitions(2)))
+                .containsExactly("partitions were added after the plan was made; plan again");
+        assertThat(restore(withEmptyPartitions(1, offline).toJson()).outdatedBy(withEmptyPartitions(2)))
+                .isEmpty();
+        assertThat(restore(withEmptyPartitions(1, offline).toJson()).outdatedBy(withEmptyPartitions(3)))
+                .hasSize(1);
+    }
+
+    private static TopicDeletionPlan withEmptyPartitions(int count, Gap... gaps) {
+        List<RecordDeletionPlan.Cut> cuts = IntStream.range(0, count)
+                .mapToObj(index -> new RecordDeletionPlan.Cut(new TopicPartition("orders", index), 0, 0, 0))
+                .toList();
+        var records = new RecordDeletionPlan(
+                "cluster", Map.of(), cuts, Observed.of(List.of(), List.of(gaps)), List.of(), false);
+        return new TopicDeletionPlan(
+                "orders", records, List.of(), List.of(), List.of(), Optional.empty(), Instant.EPOCH);
     }
 
     private static TopicDeletionPlan restore(String ticket) {

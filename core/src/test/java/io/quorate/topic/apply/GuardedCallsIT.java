@@ -35,6 +35,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DeleteRecordsResult;
 import org.apache.kafka.clients.admin.DeletedRecords;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -113,6 +114,22 @@ class GuardedCallsIT {
             deletion.apply(plan, consent("used")).requireSuccess();
         }
         Live.until(this::topics, names -> !names.contains("used"));
+    }
+
+    @Test
+    void theTicketToDeleteATopicDoesNotSurviveAddedPartitions() {
+        create("widened", Map.of());
+        String ticket = deletion.plan("widened").toJson();
+
+        Live.get(cluster.admin()
+                .createPartitions(Map.of("widened", NewPartitions.increaseTo(5)))
+                .all());
+        TopicDeletionPlan again = Live.until(
+                () -> deletion.plan("widened"), plan -> plan.describe().contains("in 5 partitions"));
+
+        assertFails(deletion.apply(deletion.restorePlan(ticket), consent("widened")), "partitions were added");
+        assertThat(topics()).contains("widened");
+        deletion.apply(again, consent("widened")).requireSuccess();
     }
 
     @Test
