@@ -253,15 +253,7 @@ class LimitedAccessIT {
 
     @Test
     void theCommandsTakeTheAcknowledgement(@TempDir Path directory) throws Exception {
-        Path config = directory.resolve("client.properties");
-        Properties properties = new Properties();
-        KAFKA.cluster()
-                .principal("topics")
-                .forEach((key, value) -> properties.setProperty(
-                        key, value instanceof Password secret ? secret.value() : value.toString()));
-        try (var out = Files.newOutputStream(config)) {
-            properties.store(out, null);
-        }
+        Path config = store(KAFKA.cluster().principal("topics"), directory.resolve("client.properties"));
         for (String command : List.of("backup", "export-topics")) {
             List<String> arguments = new ArrayList<>(List.of(
                     command,
@@ -277,6 +269,40 @@ class LimitedAccessIT {
                     .contains("(topics: ")
                     .doesNotContain("cannot verify");
         }
+    }
+
+    @Test
+    void aPartialResultGoesBesideACompleteFile(@TempDir Path directory) throws Exception {
+        String all = "--command-config=" + store(KAFKA.cluster().clientConfig(), directory.resolve("all"));
+        String some = "--command-config=" + store(KAFKA.cluster().principal("topics"), directory.resolve("some"));
+        String servers = "--bootstrap-servers=" + KAFKA.cluster().bootstrapServers();
+        for (String command : List.of("backup", "export-topics")) {
+            Path file = directory.resolve(command);
+            Path beside = directory.resolve(command + ".partial");
+            Examples.call(command, "--out=" + file, servers, some);
+            Examples.call(command, "--out=" + file, servers, some);
+            assertThat(beside).doesNotExist();
+            Examples.Ended complete = Examples.call(command, "--out=" + file, servers, all);
+            assertThat(complete.exitCode()).as(complete.out()).isZero();
+            String saved = Files.readString(file);
+
+            Examples.Ended partial = Examples.call(command, "--out=" + file, servers, some);
+
+            assertThat(partial.exitCode()).isEqualTo(1);
+            assertThat(partial.out()).contains(beside.toString());
+            assertThat(file).hasContent(saved);
+            assertThat(beside).isNotEmptyFile();
+        }
+    }
+
+    private static Path store(Map<String, Object> config, Path file) throws Exception {
+        Properties properties = new Properties();
+        config.forEach((key, value) ->
+                properties.setProperty(key, value instanceof Password secret ? secret.value() : value.toString()));
+        try (var out = Files.newOutputStream(file)) {
+            properties.store(out, null);
+        }
+        return file;
     }
 
     @Test

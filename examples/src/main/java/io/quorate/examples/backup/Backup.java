@@ -2,10 +2,13 @@
 package io.quorate.examples.backup;
 
 import io.quorate.Quorate;
+import io.quorate.backup.BackupException;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.cluster.Gap;
 import io.quorate.examples.connection.Connection;
+import io.quorate.examples.connection.PartialOutput;
 import io.quorate.examples.connection.VisibilityOption;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -42,7 +45,7 @@ public final class Backup implements Callable<Integer> {
             names = "--out",
             required = true,
             paramLabel = "FILE",
-            description = "the output file; overwritten if it exists")
+            description = "the output file; a partial backup goes to FILE.partial if FILE is a complete one")
     private @Nullable Path out;
 
     /** Made by picocli. */
@@ -50,10 +53,15 @@ public final class Backup implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Path file = Objects.requireNonNull(out);
+        Path requested = Objects.requireNonNull(out);
         try (Quorate quorate = connection.connect(visibility.connector())) {
             ClusterBackup backup = quorate.backup();
+            boolean staysUnchanged = !backup.isComplete() && isCompleteBackup(requested);
+            Path file = staysUnchanged ? PartialOutput.prepareBeside(requested) : requested;
             backup.writeTo(file);
+            if (staysUnchanged) {
+                System.out.println("Left " + requested + " unchanged, because the new backup is partial.");
+            }
             System.out.printf(
                     "Saved cluster %s to %s (topics: %d, groups: %d).%n",
                     backup.clusterId(),
@@ -64,6 +72,15 @@ public final class Backup implements Callable<Integer> {
                 System.out.println("Not saved: " + gap.describe());
             }
             return backup.isComplete() ? 0 : 1;
+        }
+    }
+
+    private static boolean isCompleteBackup(Path file) {
+        try {
+            return Files.isRegularFile(file) && ClusterBackup.readFrom(file).isComplete();
+        } catch (BackupException e) {
+            // If the file may be a backup, writeTo keeps it.
+            return false;
         }
     }
 }

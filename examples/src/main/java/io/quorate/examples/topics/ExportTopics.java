@@ -6,7 +6,9 @@ import io.quorate.access.ExistingAccess;
 import io.quorate.access.apply.AccessReconciler;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.examples.connection.Connection;
+import io.quorate.examples.connection.PartialOutput;
 import io.quorate.examples.connection.VisibilityOption;
+import io.quorate.internal.file.TextFile;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.topic.ExistingTopics;
 import io.quorate.topic.yaml.ClusterPolicyFile;
@@ -40,9 +42,11 @@ import picocli.CommandLine.Option;
             "2:bad arguments"
         })
 public final class ExportTopics implements Callable<Integer> {
+    private static final String PARTIAL_MARK = "# PARTIAL EXPORT";
+
     /** Without the reasons, whose text can differ between two exports of the same state. */
-    private static final String PARTIAL = """
-            # PARTIAL EXPORT: the cluster may have topics, configs, ACLs, quotas or users that are not in this file.
+    private static final String PARTIAL = PARTIAL_MARK + """
+            : the cluster may have topics, configs, ACLs, quotas or users that are not in this file.
             # export-topics printed what it left out, and why, on standard error.
             """;
 
@@ -55,7 +59,8 @@ public final class ExportTopics implements Callable<Integer> {
     @Option(
             names = "--out",
             paramLabel = "FILE.yaml",
-            description = "the output file; overwritten if it exists (default: standard output)")
+            description =
+                    "the output file; a partial export goes to FILE.yaml.partial if this file is complete (default: standard output)")
     private @Nullable Path out;
 
     @Option(
@@ -94,17 +99,35 @@ public final class ExportTopics implements Callable<Integer> {
         if (out == null) {
             System.out.print(text);
         } else {
+            Path file = out;
             try {
-                Files.writeString(out, text);
+                if (!isComplete && mayBeComplete(out)) {
+                    file = PartialOutput.prepareBeside(out);
+                    System.err.println("Left " + out + " unchanged, because the new export is partial.");
+                }
+                Files.writeString(file, text);
             } catch (IOException e) {
-                throw new UncheckedIOException("Could not write " + out, e);
+                throw new UncheckedIOException("Could not write " + file, e);
             }
-            System.out.println(
-                    "Wrote " + out + " (topics: " + topics.policies().policies().size() + ", principals: "
-                            + access.policy().grants().size() + ")");
+            System.out.println("Wrote " + file + " (topics: "
+                    + topics.policies().policies().size() + ", principals: "
+                    + access.policy().grants().size() + ")");
         }
         topics.leftOut().forEach(System.err::println);
         access.leftOut().forEach(System.err::println);
         return isComplete ? 0 : 1;
+    }
+
+    /** Returns whether the file has any content other than a partial export, such as a complete one or policies written by hand. */
+    private static boolean mayBeComplete(Path file) {
+        if (!Files.isRegularFile(file)) {
+            return false;
+        }
+        try {
+            String text = TextFile.read(file);
+            return !text.isBlank() && !text.startsWith(PARTIAL_MARK);
+        } catch (IOException e) {
+            return true;
+        }
     }
 }
