@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * try (Quorate quorate = Quorate.connect("kafka-1:9092")) {
  *     System.out.println(quorate.health().describe());   // is it healthy, and if not, what to do
  *     // Topics, offsets and access rules. The name is dated, so that an empty backup replaces no good one.
- *     quorate.backup().writeTo(Path.of("cluster-" + System.currentTimeMillis() + ".json"));
+ *     quorate.backup().writeTo(Path.of("cluster.json"));
  *     quorate.topics().require(policies, Mode.CREATE_MISSING, Duration.ofMinutes(1));
  * }
  * }</pre>

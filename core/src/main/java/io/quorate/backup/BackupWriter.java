@@ -9,12 +9,7 @@ import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import io.quorate.internal.jar.RequiredJar;
 import java.io.IOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,33 +25,15 @@ final class BackupWriter {
 
     private BackupWriter() {}
 
-    static void write(ClusterBackup backup, Path file) {
-        Path target = file.toAbsolutePath();
-        try {
-            Path temporary = Files.createTempFile(target.getParent(), target.getFileName() + ".", ".tmp");
-            try {
-                writeDocument(backup, temporary);
-                Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            } finally {
-                Files.deleteIfExists(temporary);
-            }
-        } catch (IOException e) {
-            throw BackupException.notWritten(file, e);
-        }
-    }
-
-    private static void writeDocument(ClusterBackup backup, Path temporary) throws IOException {
-        try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-            JsonFactory factory = RequiredJar.JACKSON.call(() -> JsonFactory.builder()
-                    .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
-                    .build());
-            try (JsonGenerator json = factory.createGenerator(Channels.newOutputStream(channel), JsonEncoding.UTF8)) {
-                json.setPrettyPrinter(new DefaultPrettyPrinter().withObjectIndenter(LINES));
-                document(backup, json);
-                json.writeRaw('\n');
-            }
-            // Flush before the rename, or a crash could leave an empty file under the backup's name.
-            channel.force(true);
+    /** Writes the document, and leaves the stream open. */
+    static void write(ClusterBackup backup, OutputStream out) throws IOException {
+        JsonFactory factory = RequiredJar.JACKSON.call(() -> JsonFactory.builder()
+                .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
+                .build());
+        try (JsonGenerator json = factory.createGenerator(out, JsonEncoding.UTF8)) {
+            json.setPrettyPrinter(new DefaultPrettyPrinter().withObjectIndenter(LINES));
+            document(backup, json);
+            json.writeRaw('\n');
         }
     }
 

@@ -140,7 +140,7 @@ final class JavadocSamples {
         // ClusterTopology end
 
         // ClusterBackup begin
-        Path file = Path.of("cluster-" + System.currentTimeMillis() + ".json");
+        Path file = Path.of("cluster.json");
         quorate.backup().writeTo(file);
         ClusterBackup saved = ClusterBackup.readFrom(file);
         // ClusterBackup end

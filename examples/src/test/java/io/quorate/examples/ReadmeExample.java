@@ -44,8 +44,7 @@ final class ReadmeExample {
 
         try (Quorate quorate = Quorate.connect("kafka-1:9092,kafka-2:9092")) {
             System.out.println(quorate.health().describe()); // healthy, or what is wrong and what to do
-            // Topics, offsets and access rules. The name is dated, so that an empty backup replaces no good one.
-            quorate.backup().writeTo(Path.of("cluster-" + System.currentTimeMillis() + ".json"));
+            quorate.backup().writeTo(Path.of("cluster.json")); // topics, offsets and access rules
             quorate.topics().require(policies, Mode.CREATE_MISSING, Duration.ofMinutes(1));
         }
         // README entry end

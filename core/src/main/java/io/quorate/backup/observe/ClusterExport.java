@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * Reads a cluster's metadata into a {@link ClusterBackup}. It changes nothing in the cluster.
  *
  * <pre>{@code
- * ClusterExport.using(admin).observe().writeTo(Path.of("cluster-" + System.currentTimeMillis() + ".json"));
+ * ClusterExport.using(admin).observe().writeTo(Path.of("cluster.json"));
  * }</pre>
  *
  * <p>Data that the principal may not describe is reported as denied, not as empty. Kafka silently omits unauthorized topics and groups from

@@ -95,7 +95,7 @@ public final class JournalFile implements AutoCloseable {
     }
 
     /** Forces the directory's entries to the disk. Otherwise a power failure can lose the name of a new or renamed file. */
-    private static void forceDirectory(Path directory) {
+    static void forceDirectory(Path directory) {
         try (FileChannel opened = FileChannel.open(directory, StandardOpenOption.READ)) {
             opened.force(true);
         } catch (IOException e) {
