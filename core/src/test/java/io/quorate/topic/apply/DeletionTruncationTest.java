@@ -8,6 +8,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.records.TruncationSearch;
 import io.quorate.topic.apply.RecordDeletionPlan.Cut;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,7 +47,10 @@ class DeletionTruncationTest {
         var search = new TruncationSearch(times -> Map.of(
                 ORDERS,
                 Observed.present(IntStream.range(0, log.size())
-                        .filter(offset -> log.get(offset) >= Objects.requireNonNull(times.get(ORDERS)))
+                        .filter(offset -> log.get(offset)
+                                >= (times.containsValue(TruncationSearch.HIGHEST_TIMESTAMP)
+                                        ? Collections.max(log)
+                                        : Objects.requireNonNull(times.get(ORDERS))))
                         .mapToObj(offset -> new ListOffsetsResultInfo(
                                 offset, log.get(offset), Optional.of(offset < firstNew ? 0 : 1)))
                         .findFirst()

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Searches a log with the offsets 100 to 119, whose first segment the cleaner has emptied. A record's timestamp is ten times its offset. */
+class TruncationSearchTest {
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final long LAST_OFFSET = 119;
+    private static final long LOG_START = 50;
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "a truncation, 1005, 105, 110, true, was truncated",
+        "a truncation that the empty segment hides, 1150, 105, 110, true, could not be checked",
+        "a truncation when the empty segment hides every record, 5000, 105, 110, true, could not be checked",
+        "a truncation on a broker without highest timestamps, 1100, 105, 110, false, could not be checked",
+        "traffic after a clean failover, 1005, 110, 110, true,",
+        "a clean failover when the empty segment hides every record, 5000, 120, 120, true,",
+        "a cut among hidden records before an old one, 1100, 115, 105, true,",
+        "a cut at the log start, 5000, 105, 50, true,"
+    })
+    void anEmptySegmentHidesNoTruncation(String story, ArgumentsAccessor row) {
+        long segmentTime = row.getLong(1);
+        long firstNew = row.getLong(2);
+        boolean hasHighestTimestamps = row.getBoolean(4);
+        var search = new TruncationSearch(times -> {
+            long time = times.getOrDefault(ORDERS, 0L);
+            return Map.of(
+                    ORDERS,
+                    time == TruncationSearch.HIGHEST_TIMESTAMP && !hasHighestTimestamps
+                            ? Observed.unavailable(new Gap("lookup", Gap.Kind.UNSUPPORTED, "too old"))
+                            : Observed.present(lookUp(time, segmentTime, firstNew)));
+        });
+
+        var objections = search.objections(Map.of(ORDERS, row.getLong(3)), Map.of(ORDERS, 0), Map.of(ORDERS, 1));
+
+        if (row.get(5) == null) {
+            assertThat(objections).as(story).isEmpty();
+        } else {
+            assertThat(objections.get(ORDERS)).as(story).contains(row.getString(5));
+        }
+    }
+
+    private static ListOffsetsResultInfo lookUp(long time, long segmentTime, long firstNew) {
+        if (time == TruncationSearch.LOG_START) {
+            return new ListOffsetsResultInfo(LOG_START, -1, Optional.of(0));
+        }
+        boolean highest = time == TruncationSearch.HIGHEST_TIMESTAMP;
+        if (!highest && (time <= segmentTime || time > LAST_OFFSET * 10)) {
+            return new ListOffsetsResultInfo(-1, -1, Optional.empty());
+        }
+        long offset = highest ? LAST_OFFSET : Math.max(100, (time + 9) / 10);
+        return new ListOffsetsResultInfo(offset, offset * 10, Optional.of(offset < firstNew ? 0 : 1));
+    }
+}
