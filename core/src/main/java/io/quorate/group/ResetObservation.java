@@ -18,13 +18,24 @@ import org.apache.kafka.common.TopicPartition;
  * @param leftOut the other partitions of the topics that are reset; while planning, empty if the request selects topics or partitions
  *     itself
  * @param atTime the first offset that is not older than the target's time, or -1 if all are older; empty unless the target is a time
+ * @param wholeCommits the commits with their leader epochs and metadata; empty while planning
  */
 record ResetObservation(
         Observed<Optional<Standing>> group,
         Observed<Map<TopicPartition, Long>> commits,
         Map<TopicPartition, Observed<Range>> logs,
         Set<TopicPartition> leftOut,
-        Map<TopicPartition, Observed<Long>> atTime) {
+        Map<TopicPartition, Observed<Long>> atTime,
+        Map<TopicPartition, CommittedOffset> wholeCommits) {
+    ResetObservation(
+            Observed<Optional<Standing>> group,
+            Observed<Map<TopicPartition, Long>> commits,
+            Map<TopicPartition, Observed<Range>> logs,
+            Set<TopicPartition> leftOut,
+            Map<TopicPartition, Observed<Long>> atTime) {
+        this(group, commits, logs, leftOut, atTime, Map.of());
+    }
+
     ResetObservation(
             Observed<Optional<Standing>> group,
             Observed<Map<TopicPartition, Long>> commits,

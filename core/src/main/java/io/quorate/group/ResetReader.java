@@ -147,7 +147,10 @@ final class ResetReader {
                 leaders,
                 partitions(plans).stream().map(TopicPartition::topic).collect(Collectors.toSet()),
                 topic -> OptionalInt.empty());
-        var shared = ranges(leaders, partitionsToCheck(plans, counts));
+        Set<TopicPartition> all = partitionsToCheck(plans, counts);
+        LogRanges ends = LogRanges.ask(leaders, all);
+        var shared = ranges(ends, all);
+        Map<TopicPartition, Integer> leaderEpochs = ends.leaderEpochs();
         Set<String> ids = plans.stream().map(plan -> plan.request().groupId()).collect(Collectors.toSet());
         Observed<Map<String, ListedGroup>> listed =
                 ids.isEmpty() ? Observed.present(Map.of()) : new GroupListings(calls).find(ids);
@@ -170,8 +173,21 @@ final class ResetReader {
                     offsets(positions),
                     logs,
                     counts.otherPartitionsOfSameTopics(partitions(List.of(plan))),
-                    Map.of());
+                    Map.of(),
+                    wholeCommits(positions.orElse(Map.of()), leaderEpochs));
         });
+    }
+
+    /** Drops a leader epoch that the partition has not reached, as after a copy from another cluster, because it is not of this log. */
+    private static Map<TopicPartition, CommittedOffset> wholeCommits(
+            Map<TopicPartition, GroupCommits.Commit> positions, Map<TopicPartition, Integer> leaderEpochs) {
+        Map<TopicPartition, CommittedOffset> commits = new HashMap<>();
+        positions.forEach((partition, position) -> position.commit().ifPresent(commit -> {
+            int current = leaderEpochs.getOrDefault(partition, Integer.MAX_VALUE);
+            Optional<Integer> epoch = commit.leaderEpoch().filter(committed -> committed <= current);
+            commits.put(partition, new CommittedOffset(commit.offset(), epoch, commit.metadata()));
+        }));
+        return commits;
     }
 
     /**

@@ -103,15 +103,16 @@ final class ResetRun {
 
     List<ResetResult> apply(List<ResetPlan> plans) {
         List<ResetResult> results = new ArrayList<>();
+        ResetTruncation truncation = new ResetTruncation(calls);
         while (results.size() < plans.size()) {
             results.addAll(applyWithSharedRead(
-                    plans.subList(results.size(), Math.min(plans.size(), results.size() + SHARING_PLANS))));
+                    plans.subList(results.size(), Math.min(plans.size(), results.size() + SHARING_PLANS)), truncation));
         }
         return results;
     }
 
     /** Reads the topics and logs once for these plans, and applies the plans in order until that read is too old; at least the first. */
-    private List<ResetResult> applyWithSharedRead(List<ResetPlan> plans) {
+    private List<ResetResult> applyWithSharedRead(List<ResetPlan> plans, ResetTruncation truncation) {
         Predicate<ResetPlan> hasOrigin =
                 plan -> plan.problems().isEmpty() && plan.request().origin().isPresent();
         var origins = ResetOrigin.read(calls, plans.stream().filter(hasOrigin).toList());
@@ -121,15 +122,14 @@ final class ResetRun {
         List<ResetPlan> applicable =
                 plans.stream().filter(plan -> refusals.apply(plan).isEmpty()).toList();
         ResetReader.Rereading rereading = resets.readAgain(applicable);
-        var truncations = ResetTruncation.prepareSearch(calls, applicable, rereading.unreachableLogs());
+        // The search comes first, so that each group's members and commits are read right before its write.
+        var truncations = truncation.check(applicable, rereading.unreachableLogs());
         long since = time.nanos();
         List<ResetResult> results = new ArrayList<>();
         for (ResetPlan plan : plans) {
             List<ResetProblem> problems = refusals.apply(plan);
             if (problems.isEmpty()) {
-                // The search comes first, so that the group's members and commits are read right before its write.
-                List<ResetProblem> truncated = truncations.apply(plan);
-                results.add(apply(plan, rereading.observations().apply(plan), truncated));
+                results.add(apply(plan, rereading.observations().apply(plan), truncations.apply(plan)));
             } else {
                 results.add(new ResetResult(plan, List.of(), problems));
             }
@@ -149,18 +149,26 @@ final class ResetRun {
             problems = truncations;
         }
         return problems.isEmpty() && !current.changes().isEmpty()
-                ? write(ResetNotes.withNoteOnNewPartitions(current, now), now.isShare())
+                ? write(ResetNotes.withNoteOnNewPartitions(current, now), now)
                 : new ResetResult(current, List.of(), problems);
     }
 
-    private ResetResult write(ResetPlan plan, boolean share) {
+    /** A commit whose offset stays keeps its metadata, and its leader epoch, without which a consumer cannot notice a truncation. */
+    private static OffsetAndMetadata commitFor(OffsetChange change, ResetObservation observed) {
+        CommittedOffset current = observed.wholeCommits().get(change.partition());
+        return current != null && current.offset() == change.to()
+                ? new OffsetAndMetadata(current.offset(), current.leaderEpoch(), current.metadata())
+                : new OffsetAndMetadata(change.to());
+    }
+
+    private ResetResult write(ResetPlan plan, ResetObservation observed) {
         String group = plan.request().groupId();
         Map<OffsetChange, KafkaException> failures = AdminCalls.writeAndRecheck(
                 plan.changes(),
                 changes -> AdminCalls.failuresByStep(
                         changes,
                         OffsetChange::partition,
-                        share
+                        observed.isShare()
                                 ? ShareOffsets.write(
                                         calls,
                                         group,
@@ -172,7 +180,7 @@ final class ResetRun {
                                                 changes.stream()
                                                         .collect(Collectors.toMap(
                                                                 OffsetChange::partition,
-                                                                change -> new OffsetAndMetadata(change.to()))))),
+                                                                change -> commitFor(change, observed))))),
                 // If the outcome of the write is unknown, read the commits to find it out. -1 means no commit.
                 changes -> GroupChanges.recheck(resets.readCommits(group), (commits, change) -> {
                     long now = commits.getOrDefault(change.partition(), -1L);

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -29,11 +30,15 @@ import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Applies a stored reset after its partition has lost or changed its leader. The timestamp of each record equals its offset. */
 class ResetAfterFailoverTest {
@@ -46,6 +51,9 @@ class ResetAfterFailoverTest {
     private final GroupChanges changes;
     private final List<Long> commits = new CopyOnWriteArrayList<>();
     private final AtomicInteger lookupsByTime = new AtomicInteger();
+    private final List<Map.Entry<Integer, String>> epochsAndMetadata = new CopyOnWriteArrayList<>();
+    private volatile Optional<OffsetFetchResponseData.OffsetFetchResponsePartitions> existingCommit = Optional.empty();
+    private volatile long logStart;
     private volatile int leader = 1;
     private volatile int leaderEpoch = 1;
     private volatile long firstOffsetOfLeaderEpoch;
@@ -149,8 +157,69 @@ class ResetAfterFailoverTest {
         assertThat(lookupsByTime).hasValue(0);
     }
 
+    @Test
+    void manyPlansWithDifferentTargetsShareOneSearch() {
+        List<ResetPlan> plans = LongStream.range(TARGET - 60, TARGET + 60)
+                .mapToObj(target -> storedPlan(request(new ResetTarget.Offset(target))))
+                .toList();
+        electLeaderWithLogEnd(TARGET);
+
+        assertThat(changes.applyAll(plans).describe()).contains("was truncated");
+
+        assertThat(commits)
+                .containsExactlyElementsOf(
+                        LongStream.rangeClosed(TARGET - 60, TARGET).boxed().toList());
+        assertThat(lookupsByTime).hasValueLessThanOrEqualTo(64);
+    }
+
+    @Test
+    void aResetToEarliestIsVoidIfNewRecordsPrecedeTheOldLogStart() {
+        logStart = TARGET;
+        ResetPlan plan = storedPlan(request(new ResetTarget.Earliest()));
+        logStart = 0;
+        electLeaderWithLogEnd(TARGET - 8);
+
+        assertThat(changes.apply(plan).describe()).contains("was truncated");
+        changes.apply(storedPlan(request(new ResetTarget.Earliest()))).throwIfFailed();
+
+        assertThat(commits).containsExactly(0L);
+    }
+
+    @Test
+    void aCleanFailoverDoesNotAffectAResetToEarliest() {
+        logStart = TARGET;
+        ResetPlan plan = storedPlan(request(new ResetTarget.Earliest()));
+        electLeaderWithLogEnd(TARGET);
+
+        changes.apply(plan).throwIfFailed();
+
+        assertThat(commits).containsExactly(TARGET);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "the offset stays, 600, 1, 1, kept",
+        "the offset moves, 599, 1, -1, ''",
+        "the epoch is from another log, 600, 7, -1, kept"
+    })
+    void onlyACommitThatStaysKeepsItsEpochAndMetadata(
+            String story, long offset, int epoch, int writtenEpoch, String metadata) {
+        existingCommit = Optional.of(new OffsetFetchResponseData.OffsetFetchResponsePartitions()
+                .setCommittedOffset(offset)
+                .setCommittedLeaderEpoch(epoch)
+                .setMetadata("kept"));
+
+        changes.apply(storedPlan(request())).throwIfFailed();
+
+        assertThat(epochsAndMetadata).as(story).containsExactly(Map.entry(writtenEpoch, metadata));
+    }
+
+    private static ResetRequest.Builder request(ResetTarget target) {
+        return ResetRequest.builder("group-0", target).partitions(Set.of(PARTITION));
+    }
+
     private static ResetRequest.Builder request() {
-        return ResetRequest.builder("group-0", new ResetTarget.Offset(TARGET)).partitions(Set.of(PARTITION));
+        return request(new ResetTarget.Offset(TARGET));
     }
 
     private ResetPlan storedPlan(ResetRequest.Builder request) {
@@ -190,8 +259,17 @@ class ResetAfterFailoverTest {
                     .setTopics(List.of(new ListOffsetsResponseData.ListOffsetsTopicResponse()
                             .setName(PARTITION.topic())
                             .setPartitions(List.of(lookUp(timestamp))))));
+        } else if (request instanceof OffsetFetchRequestData) {
+            return existingCommit.map(commit -> new OffsetFetchResponseData()
+                    .setGroups(List.of(new OffsetFetchResponseData.OffsetFetchResponseGroup()
+                            .setGroupId("group-0")
+                            .setTopics(List.of(new OffsetFetchResponseData.OffsetFetchResponseTopics()
+                                    .setName(PARTITION.topic())
+                                    .setPartitions(List.of(commit)))))));
         } else if (request instanceof OffsetCommitRequestData asked) {
-            commits.add(asked.topics().get(0).partitions().get(0).committedOffset());
+            var commit = asked.topics().get(0).partitions().get(0);
+            commits.add(commit.committedOffset());
+            epochsAndMetadata.add(Map.entry(commit.committedLeaderEpoch(), commit.committedMetadata()));
             return Optional.of(new OffsetCommitResponseData()
                     .setTopics(List.of(new OffsetCommitResponseData.OffsetCommitResponseTopic()
                             .setName(PARTITION.topic())
@@ -200,7 +278,7 @@ class ResetAfterFailoverTest {
         return Optional.empty();
     }
 
-    /** The timestamp -2 asks for the log start, and -1 for the log end. */
+    /** The timestamp -2 asks for the log start, -1 for the log end, and -3 for the highest timestamp. */
     private ListOffsetsResponseData.ListOffsetsPartitionResponse lookUp(long timestamp) {
         var found = new ListOffsetsResponseData.ListOffsetsPartitionResponse();
         if (timestamp >= 0) {
@@ -210,7 +288,7 @@ class ResetAfterFailoverTest {
             }
         }
         if (timestamp == -2) {
-            return found.setOffset(0);
+            return found.setOffset(logStart);
         } else if (!knowsLogEnd) {
             return found.setErrorCode(Errors.OFFSET_NOT_AVAILABLE.code());
         } else if (timestamp == -1) {
@@ -218,10 +296,11 @@ class ResetAfterFailoverTest {
             afterReportingLogEnd.run();
             return found;
         }
-        return timestamp >= LOG_END
+        long offset = timestamp == -3 ? LOG_END - 1 : Math.max(logStart, timestamp);
+        return offset >= LOG_END
                 ? found
-                : found.setOffset(timestamp)
-                        .setTimestamp(timestamp)
-                        .setLeaderEpoch(timestamp < firstOffsetOfLeaderEpoch ? 1 : leaderEpoch);
+                : found.setOffset(offset)
+                        .setTimestamp(offset)
+                        .setLeaderEpoch(offset < firstOffsetOfLeaderEpoch ? 1 : leaderEpoch);
     }
 }
