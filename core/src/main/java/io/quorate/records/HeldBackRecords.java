@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -24,7 +25,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * The records that a copy's query selects, but that {@link Copying} cannot take yet: those behind an open transaction, and those behind a
  * record that is too new for the query's end time. A copy never passes either, so that one offset per partition says what has been copied.
- * Not thread-safe.
+ * Records can also be held back by a new leader whose high watermark has not caught up, but these cannot be counted. Not thread-safe.
  */
 final class HeldBackRecords<K, V> {
     /** Long enough for a transaction that is about to end. One that lasts until a checkpoint or its timeout is reported instead. */
@@ -184,22 +185,28 @@ final class HeldBackRecords<K, V> {
         }
         if (!reading.heldBack.isEmpty()) {
             gaps.add(gap(
-                    reading.heldBack,
+                    reading.heldBack.keySet(),
                     "they are behind an open transaction. Continue once it has been committed or aborted. "
                             + HOW_TO_ACCEPT));
         }
         if (!behindNewerRecord.isEmpty()) {
             gaps.add(gap(
-                    behindNewerRecord,
+                    behindNewerRecord.keySet(),
                     "they are behind a newer record, at which until(time) stops a copy. To copy them now and pass over the newer"
                             + " records, continue with a filter on the timestamp in place of until(time). "
+                            + HOW_TO_ACCEPT));
+        }
+        if (!reading.endNotConfirmed.isEmpty()) {
+            gaps.add(gap(
+                    reading.endNotConfirmed,
+                    "a new leader cannot tell its log end yet, so acknowledged records may follow. Continue once enough replicas are in sync. "
                             + HOW_TO_ACCEPT));
         }
         return gaps;
     }
 
-    private Gap gap(SortedMap<Integer, Long> byPartition, String cause) {
-        List<String> partitions = byPartition.keySet().stream()
+    private Gap gap(Set<Integer> numbers, String cause) {
+        List<String> partitions = numbers.stream()
                 .map(number -> reading.selection.topic + "-" + number)
                 .toList();
         return new Gap("held-back records of " + Text.list(partitions), Gap.Kind.FAILED, cause);

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -60,6 +61,9 @@ final class Reading<K, V> {
     final Map<TopicPartition, Gap> awaited = new HashMap<>();
     /** By partition, the first offset that the end time left out. */
     final SortedMap<Integer, Long> firstOffsetPastEndTime = new TreeMap<>();
+
+    /** The partitions whose span may end too early, because their leader cannot tell its log end. */
+    final Set<Integer> endNotConfirmed = new TreeSet<>();
 
     long count;
     long unreadable;
@@ -151,6 +155,7 @@ final class Reading<K, V> {
                     .flatMap(Observed::value)
                     .ifPresent(found -> span.next = Math.max(span.next, found < 0 ? end : Math.min(found, end)));
             if (withUnknownEnd.contains(partition) && highWatermark < until) {
+                endNotConfirmed.add(partition.partition());
                 notes.add("The leader of " + partition + " cannot tell its log end and serves offsets before "
                         + highWatermark + ". More may become readable when enough replicas are in sync.");
             }

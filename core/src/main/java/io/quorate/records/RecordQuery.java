@@ -259,8 +259,9 @@ public final class RecordQuery<K, V> {
     }
 
     /**
-     * Lets a copy succeed although it leaves records for a later copy: those behind an open transaction, and those behind a record that is
-     * too new for {@link #until}. Use it for a recurring copy that resumes at {@link CopyResult#nextOffsets()}. The copy then does not wait
+     * Lets a copy succeed although it leaves records for a later copy: those behind an open transaction, those behind a record that is
+     * too new for {@link #until}, and those that a newly elected leader does not serve yet.
+     * Use it for a recurring copy that resumes at {@link CopyResult#nextOffsets()}. The copy then does not wait
      * for open transactions, and {@link CopyResult#heldBack()} says how much is left. Any other gap still makes the copy fail. Reads are not
      * affected.
      *

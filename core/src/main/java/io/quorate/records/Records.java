@@ -52,7 +52,8 @@ import org.jspecify.annotations.Nullable;
  * batch's offsets.
  *
  * <p>A newly elected leader cannot report its log end offset until its high watermark has caught up. In that case, the read ends at the
- * last record that a consumer can fetch, and {@link ReadResult#describe()} says so. Reads fetch 4 MB from each broker at a time, unless
+ * last record that a consumer can fetch, and {@link ReadResult#describe()} says so. A copy is then a success only with
+ * {@link RecordQuery#allowHeldBack()}. Reads fetch 4 MB from each broker at a time, unless
  * {@code fetch.max.bytes} is set.
  *
  * <p>Before Kafka 2.8, writing also needs {@code IDEMPOTENT_WRITE} on the cluster. Quorate refuses to send a record without a key to a

@@ -300,6 +300,8 @@ class ReadingInAnOutageIT {
         Live.get(admin.createTopics(List.of(topic)).all());
         kafka.create("later", Map.of(), 1, 2);
         kafka.fill("endless", 0, 0, 100);
+        kafka.create("endless-copy", Map.of(), 1);
+        CopyResult incomplete;
         cluster.stop(2);
         try {
             // The log of the next leader reaches beyond its high watermark.
@@ -319,8 +321,22 @@ class ReadingInAnOutageIT {
             try (Follower follower = new Follower(endless.fromOffset(99), 10)) {
                 assertThat(follower.gapsAfter("99")).isEmpty();
             }
+
+            incomplete = records.copy(endless, "endless-copy");
+            assertThat(incomplete.copied()).isEqualTo(100);
+            assertThat(incomplete.gaps()).singleElement().asString().contains("cannot tell its log end");
+            assertThat(List.of(
+                            endless.fromOffset(100).allowHeldBack(),
+                            endless.fromOffset(100).untilOffset(100)))
+                    .allSatisfy(query -> assertThat(
+                                    records.copy(query, "endless-copy").gaps())
+                            .isEmpty());
         } finally {
             cluster.start(2);
         }
+        RecordQuery<String, String> rest = RecordQuery.text("endless").fromOffsets(incomplete.nextOffsets());
+        Live.until(() -> records.first(rest.allowPartial(), 1).count(), count -> count == 1);
+        records.copy(rest, "endless-copy").throwIfFailed();
+        assertThat(all(RecordQuery.text("endless-copy"))).hasSize(101).endsWith("not committed");
     }
 }
