@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
+import io.quorate.cluster.Gap;
 import io.quorate.internal.text.Text;
 import java.util.List;
 import java.util.Optional;
@@ -10,9 +11,10 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Checks {@link CutoverRule#DRAINED} for one partition, for {@link LogRules}. The copy must end with the source's last record, and must
  * reach back to the oldest record that has neither expired nor been compacted away. It must not keep a key that the source has
- * deleted.
+ * deleted, or another latest value of a compacted key. The source must hold no records that the mirror cannot see yet.
  */
 final class DrainedPartition {
+    private static final String GIVE_CONSUMER = "Give the observer of each cluster a consumer";
     private static final String MIRROR_AGAIN =
             "Give the target the source's retention, delete the copy, and mirror only this topic again"
                     + " under a new source alias; if you want a shorter history, set requiredHistory";
@@ -35,7 +37,12 @@ final class DrainedPartition {
 
     /** Adds the partition's findings. Returns whether the record counts could be compared too, which the rule's summary mentions. */
     boolean judge() {
-        checkDeletedKeys();
+        checkSourceEnd();
+        // Unless both logs end alike, the mirror may be behind, or may have copied keys since the source was observed.
+        if (endsAlike()) {
+            checkDeletedKeys();
+            checkLatestValues();
+        }
         if (source.isEmpty() || !checkLastRecords()) {
             return false;
         }
@@ -77,6 +84,39 @@ final class DrainedPartition {
         return log.countable && isLongEnough();
     }
 
+    /** The finding cannot be accepted for one topic, or an acceptance of that topic's compaction would hide waiting records too. */
+    private void checkSourceEnd() {
+        Optional.ofNullable(cutover.source().unconfirmedEnds().get(partition))
+                .ifPresent(gap -> findings.addUnverified(
+                        partition.toString(),
+                        "the source may hold records from offset " + source.end()
+                                + " on, which the mirror may not have seen: " + gap.cause(),
+                        gap.kind() == Gap.Kind.NOT_ASKED
+                                ? GIVE_CONSUMER
+                                : "Keep the mirror running, and check again when the producers have stopped and the followers"
+                                        + " of this partition have caught up"));
+    }
+
+    private boolean endsAlike() {
+        return source.lastRecord()
+                .map(last ->
+                        target.lastRecord().filter(copy -> log.same(last, copy)).isPresent())
+                .orElse(true);
+    }
+
+    /** The finding is undecided, because another producer may have written these values to the target on purpose. */
+    private void checkLatestValues() {
+        List<RecordStamp> values = log.compacted ? log.differingLatestValues() : List.of();
+        if (!values.isEmpty()) {
+            reportUndecided(
+                    Text.count(values.size(), "key has", "keys have")
+                            + " another latest value at the target than at the source, the first at "
+                            + values.get(0).describe() + " of the copy; compaction will keep only the target's value",
+                    "Stop other producers at the target, and write the latest record of each such key to this partition of the source"
+                            + " again while the mirror runs; if the target's values are right, use acceptUnknown");
+        }
+    }
+
     /**
      * Reports keys that have a value only in the copy. That happens if the source's cleaner removes a tombstone before the mirror has read
      * it. The finding is undecided, because another producer may have written these keys to the target.
@@ -86,12 +126,7 @@ final class DrainedPartition {
         boolean onlyCompacted = cutover.sourceConfig(partition.topic(), "cleanup.policy")
                 .filter(policy -> Stream.of(policy.split(",", -1)).allMatch("compact"::equals))
                 .isPresent();
-        // Unless both logs end alike, the mirror may be behind, or may have copied keys since the source was observed.
-        boolean endsAlike = source.lastRecord()
-                .map(last ->
-                        target.lastRecord().filter(copy -> log.same(last, copy)).isPresent())
-                .orElse(true);
-        if (!onlyCompacted || !endsAlike || !bothLogsFullyRead()) {
+        if (!onlyCompacted || !bothLogsFullyRead()) {
             return;
         }
         boolean sourceHasRemovedRecords = log.source.all().size() < source.end();
@@ -121,7 +156,7 @@ final class DrainedPartition {
                     Gaps.describe((source.last().value().isEmpty() ? source : target)
                             .last()
                             .gaps()),
-                    "Give the observer of each cluster a consumer");
+                    GIVE_CONSUMER);
         }
         // Transaction markers and aborted records are not copied.
         if (log.source.isCompleteFrom(0) && log.source.next(0).isEmpty()) {

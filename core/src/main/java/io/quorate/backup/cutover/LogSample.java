@@ -77,6 +77,15 @@ final class LogSample {
         return List.copyOf(records.subMap(offset, readUntil(offset)).values());
     }
 
+    /** Returns the records after the last offset that was not read. A key's last record among them is its latest in the log. */
+    List<RecordStamp> tail() {
+        return ranges.keySet().stream()
+                .filter(this::isCompleteFrom)
+                .findFirst()
+                .map(this::from)
+                .orElse(List.of());
+    }
+
     Optional<RecordStamp> next(long offset) {
         return Optional.ofNullable(records.ceilingEntry(offset))
                 .map(Map.Entry::getValue)

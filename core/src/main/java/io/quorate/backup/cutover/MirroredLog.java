@@ -37,8 +37,9 @@ final class MirroredLog {
     final boolean restamped;
     /** Every offset is a record, as far as is known. */
     final boolean countable;
+    /** The target's cleaner keeps only the latest record of each key. */
+    final boolean compacted;
 
-    private final boolean compacted;
     private final Duration skew;
     private final Instant requiredSince;
     private final Instant tombstonesSince;
@@ -152,8 +153,7 @@ final class MirroredLog {
 
     /** Returns the copy's newest record of each key that has a value there, but in no sampled record of the source; in log order. */
     List<RecordStamp> valuesOnlyInCopy() {
-        Map<Integer, RecordStamp> newest = new HashMap<>();
-        target.all().forEach(copy -> newest.put(copy.keyChecksum(), copy));
+        Map<Integer, RecordStamp> newest = latestByKey(target.all());
         source.all().stream()
                 .filter(original -> !original.isTombstone())
                 .forEach(original -> newest.remove(original.keyChecksum()));
@@ -161,6 +161,25 @@ final class MirroredLog {
                 .filter(copy -> copy.keyChecksum() != 0 && !copy.isTombstone())
                 .sorted(Comparator.comparingLong(RecordStamp::offset))
                 .toList();
+    }
+
+    /** Returns the copy's latest record of each key whose latest record was read in both logs, and differs; in log order. */
+    List<RecordStamp> differingLatestValues() {
+        Map<Integer, RecordStamp> latestOriginals = latestByKey(source.tail());
+        return latestByKey(target.tail()).values().stream()
+                .filter(copy -> copy.keyChecksum() != 0
+                        && latestOriginals
+                                        .getOrDefault(copy.keyChecksum(), copy)
+                                        .checksum()
+                                != copy.checksum())
+                .sorted(Comparator.comparingLong(RecordStamp::offset))
+                .toList();
+    }
+
+    private static Map<Integer, RecordStamp> latestByKey(List<RecordStamp> records) {
+        Map<Integer, RecordStamp> latest = new HashMap<>();
+        records.forEach(record -> latest.put(record.keyChecksum(), record));
+        return latest;
     }
 
     /** Older than the source's retention, or than the history that the caller requires. */

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
@@ -25,6 +26,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 public final class SeenCluster {
     private final ClusterState state;
     private final SeenLogs logs;
+    private final Map<TopicPartition, Gap> unconfirmedEnds;
     private final Observed<Map<String, ConsumerGroup>> groups;
     private final Observed<Map<String, Observed<GroupDescription>>> members;
     private final Observed<Map<RecordPosition, Optional<RecordStamp>>> records;
@@ -35,6 +37,7 @@ public final class SeenCluster {
     private SeenCluster(Builder builder) {
         this.state = builder.state;
         this.logs = builder.logs;
+        this.unconfirmedEnds = Map.copyOf(builder.unconfirmedEnds);
         this.groups = builder.groups.map(Map::copyOf);
         this.members = builder.members.map(Map::copyOf);
         this.records = builder.records.map(Map::copyOf);
@@ -62,6 +65,14 @@ public final class SeenCluster {
     /** {@return the partition logs, whose end offsets were sampled twice to detect whether the logs are still growing} */
     public SeenLogs logs() {
         return logs;
+    }
+
+    /**
+     * {@return the partitions whose leaders may hold records beyond the sampled end offsets, each with the reason} Records that were written
+     * with {@code acks=1} or {@code acks=0} wait above the high watermark until the followers have them.
+     */
+    public Map<TopicPartition, Gap> unconfirmedEnds() {
+        return unconfirmedEnds;
     }
 
     /** {@return the consumer groups with their committed offsets, by group id} */
@@ -101,6 +112,7 @@ public final class SeenCluster {
     public Builder toBuilder() {
         return new Builder(state)
                 .logs(logs)
+                .unconfirmedEnds(unconfirmedEnds)
                 .groups(groups)
                 .members(members)
                 .records(records)
@@ -118,6 +130,7 @@ public final class SeenCluster {
     public static final class Builder {
         private final ClusterState state;
         private SeenLogs logs = new SeenLogs(Duration.ZERO, notAsked("logs"));
+        private Map<TopicPartition, Gap> unconfirmedEnds = Map.of();
         private Observed<Map<String, ConsumerGroup>> groups = notAsked("consumer groups");
         private Observed<Map<String, Observed<GroupDescription>>> members = notAsked("members of groups");
         private Observed<Map<RecordPosition, Optional<RecordStamp>>> records = notAsked("records at commits");
@@ -141,6 +154,17 @@ public final class SeenCluster {
          */
         public Builder logs(SeenLogs seen) {
             this.logs = seen;
+            return this;
+        }
+
+        /**
+         * Sets the partitions whose leaders may hold records beyond the end offsets of the {@linkplain #logs logs}. Default: none.
+         *
+         * @param reasons the reason by partition
+         * @return this builder
+         */
+        public Builder unconfirmedEnds(Map<TopicPartition, Gap> reasons) {
+            this.unconfirmedEnds = Map.copyOf(reasons);
             return this;
         }
 

@@ -7,14 +7,39 @@ import static io.quorate.backup.cutover.Move.logs;
 import static io.quorate.backup.cutover.Move.notRead;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 class LogRulesTest {
+    @Test
+    void recordsThatMayWaitAtTheSourceAreUnknownEvenIfTheTopicIsAccepted() {
+        var waiting = Map.of(ORDERS, new Gap("end", Gap.Kind.UNREACHABLE, "no confirmation"));
+        var accepting = Move.builder().acceptUnknown(CutoverRule.DRAINED, "orders", "compared by key");
+
+        CutoverReport report =
+                new Move().source(side -> side.unconfirmedEnds(waiting)).check(accepting);
+
+        assertThat(report.item(CutoverRule.DRAINED).describe())
+                .startsWith("UNKNOWN")
+                .contains("orders-0", "from offset 200", "no confirmation", "check again");
+    }
+
+    @Test
+    void anUnconfirmedEndOfTheTargetOrOfATopicThatStaysDoesNotMatter() {
+        Gap gap = new Gap("end", Gap.Kind.UNREACHABLE, "no confirmation");
+        Move move = new Move()
+                .source(side -> side.unconfirmedEnds(Map.of(new TopicPartition("other", 0), gap)))
+                .target(side -> side.unconfirmedEnds(Map.of(ORDERS, gap)));
+
+        assertThat(move.check().isGreen()).isTrue();
+    }
+
     private static final SeenLog SOURCE = new SeenLog(100, 200, 200, last(199, 199));
 
     @Test

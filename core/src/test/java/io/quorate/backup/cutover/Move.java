@@ -110,6 +110,7 @@ final class Move {
     private static SeenCluster withState(SeenCluster side, UnaryOperator<ClusterState.Builder> change) {
         return SeenCluster.builder(change.apply(side.state().toBuilder()).build())
                 .logs(side.logs())
+                .unconfirmedEnds(side.unconfirmedEnds())
                 .groups(side.groups())
                 .members(side.members())
                 .records(side.records())

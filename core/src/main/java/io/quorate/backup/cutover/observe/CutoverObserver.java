@@ -4,6 +4,7 @@ package io.quorate.backup.cutover.observe;
 import io.quorate.backup.cutover.CutoverCheck;
 import io.quorate.backup.cutover.RecordPosition;
 import io.quorate.backup.cutover.SeenCluster;
+import io.quorate.backup.cutover.SeenLog;
 import io.quorate.backup.cutover.SeenLogs;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
@@ -20,6 +21,7 @@ import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.time.Time;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,15 +35,12 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.errors.InvalidGroupIdException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads one cluster for a {@link CutoverCheck}, which decides whether clients can switch from a source cluster to its mirror. The observer
  * reads topics and configs, two samples of all log end offsets, groups (including their committed offsets and members), ACLs, quotas, and
- * samples of the records. It changes nothing in the cluster, unless {@linkplain Builder#consumer its consumer} commits offsets.
+ * samples of the records. It changes nothing in the cluster, and refuses {@linkplain Builder#consumer a consumer} whose group is in use.
  *
  * <p>Reading records requires a consumer; {@link Builder#sampleSize} sets how many it fetches. Only the timestamp and a
  * checksum of each record are kept, not its contents. Reading quotas needs Kafka 2.6 or later.
@@ -49,8 +48,6 @@ import org.slf4j.LoggerFactory;
  * <p>This class is not thread-safe, because the consumer is not. The caller owns the {@code Admin} and the consumer and closes them.
  */
 public final class CutoverObserver {
-    private static final Logger LOGGER = LoggerFactory.getLogger(CutoverObserver.class);
-
     /** The protocols of classic consumer groups. The protocol is empty for a group that only commits offsets and has no members. */
     private static final Set<String> CONSUMER_PROTOCOLS = Set.of("consumer", "");
 
@@ -63,6 +60,7 @@ public final class CutoverObserver {
     private final int sampleSize;
     private final Time time;
     private final boolean assumeVisible;
+    private final boolean consumerDoesNotCommit;
 
     private CutoverObserver(Builder builder) {
         this.calls = new AdminCalls(builder.admin, builder.callTimeout);
@@ -74,6 +72,7 @@ public final class CutoverObserver {
         this.sampleSize = builder.sampleSize;
         this.time = builder.time;
         this.assumeVisible = builder.assumeVisible;
+        this.consumerDoesNotCommit = builder.consumerDoesNotCommit;
     }
 
     /**
@@ -89,15 +88,15 @@ public final class CutoverObserver {
      * Reads the cluster once. Blocks for at least the interval between the two end offset samples.
      *
      * <p>There is no limit on the total time, because the {@linkplain Builder#callTimeout call timeout} applies to each call and to each
-     * read of records. Up to 100 partitions share a read. A partition takes part in up to seven reads, and in up to two more for each
+     * read of records. Up to 100 partitions share a read. A partition takes part in up to eight reads, and in up to two more for each
      * distinct offset that groups have committed in it. Many partitions or groups can therefore take many timeouts if brokers are slow.
      *
      * @return the snapshot
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
+     * @throws IllegalArgumentException if the group of {@linkplain Builder#consumer the consumer} is in use; no record has then been read
      * @throws OperationInterruptedException if the thread is interrupted
      */
     public SeenCluster observe() {
-        Optional.ofNullable(consumer).flatMap(CutoverObserver::groupWarning).ifPresent(LOGGER::warn);
         ClusterObserver.Builder observer = ClusterObserver.builder(calls.admin())
                 .callTimeout(callTimeout)
                 .time(time)
@@ -106,7 +105,8 @@ public final class CutoverObserver {
         ClusterState state = (assumeVisible ? observer.assumeAllTopicsVisible() : observer)
                 .build()
                 .observe();
-        LogReader logs = new LogReader(calls, partitions(state));
+        Set<TopicPartition> partitions = partitions(state);
+        LogReader logs = new LogReader(calls, partitions);
         Observed<Map<TopicPartition, Long>> before = logs.ends();
         long firstSampleNanos = time.nanos();
 
@@ -129,28 +129,39 @@ public final class CutoverObserver {
                 .acls(acls.get())
                 .quotas(quotas.get());
 
-        Duration between = Duration.ofNanos(time.nanos() - firstSampleNanos);
-        RecordReader records = new RecordReader(consumer, time, callTimeout);
-        SeenLogs seenLogs = new SeenLogs(between, logs.readLogsWithSecondEnds(before, starts, records));
-        List<RecordPosition> commits = commits(seenGroups);
-        var read = seenLogs.partitions().orElse(Map.of());
-        return seen.logs(seenLogs)
-                .records(records.readNextRecords(commits, read))
-                .samples(records.readSamples(commits, read, sampleSize))
-                .build();
+        Optional<ConsumerGroupGuard> guard = Optional.ofNullable(consumerDoesNotCommit ? null : consumer)
+                .flatMap(reader -> ConsumerGroupGuard.check(calls, callTimeout, state.clusterId(), reader));
+        try {
+            Duration between = Duration.ofNanos(time.nanos() - firstSampleNanos);
+            RecordReader records = new RecordReader(consumer, time, callTimeout);
+            SeenLogs seenLogs = new SeenLogs(between, logs.readLogsWithSecondEnds(before, starts, records));
+            List<RecordPosition> commits = commits(seenGroups);
+            var read = seenLogs.partitions().orElse(Map.of());
+            return seen.logs(seenLogs)
+                    .unconfirmedEnds(records.findUnconfirmedEnds(endsToConfirm(state, read)))
+                    .records(records.readNextRecords(commits, read))
+                    .samples(records.readSamples(commits, read, sampleSize))
+                    .build();
+        } finally {
+            guard.ifPresent(used -> used.rememberCommits(partitions));
+        }
     }
 
-    /** Returns a warning if the consumer has a group. It is no refusal, because a consumer does not reveal whether it commits. */
-    static Optional<String> groupWarning(Consumer<byte[], byte[]> consumer) {
-        try {
-            return Optional.ofNullable(consumer.groupMetadata())
-                    .map(group -> "The consumer of the cutover observer has group.id=" + group.groupId()
-                            + ". Unless it has enable.auto.commit=false, it can commit the positions of the sampled records,"
-                            + " so that this group skips or repeats records. Create the consumer without group.id and"
-                            + " enable.auto.commit. If an application uses the group, check its committed offsets.");
-        } catch (InvalidGroupIdException | UnsupportedOperationException withoutGroup) {
-            return Optional.empty();
-        }
+    /**
+     * Returns the end offsets above which records may wait unnoticed. An end that has moved fails the check anyway, and the high watermark
+     * of a single replica waits for no follower.
+     */
+    private static Map<TopicPartition, Long> endsToConfirm(ClusterState state, Map<TopicPartition, SeenLog> logs) {
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        logs.forEach((partition, log) -> {
+            boolean hasFollowers = state.topic(partition.topic())
+                    .filter(topic -> topic.replicationFactor(partition.partition()) > 1)
+                    .isPresent();
+            if (log.firstEnd() == log.end() && hasFollowers) {
+                ends.put(partition, log.end());
+            }
+        });
+        return ends;
     }
 
     /**
@@ -207,6 +218,7 @@ public final class CutoverObserver {
         private int sampleSize = 200_000;
         private Time time = Time.system();
         private boolean assumeVisible;
+        private boolean consumerDoesNotCommit;
 
         private Builder(Admin admin) {
             this.admin = Objects.requireNonNull(admin, "admin");
@@ -217,14 +229,26 @@ public final class CutoverObserver {
          * Use the same {@code isolation.level} as MirrorMaker, and a low {@code max.partition.fetch.bytes}.
          * Without a consumer, no timestamps are read, and the {@link CutoverCheck} rules that need them are reported as unknown.
          *
-         * <p>Do not give the consumer a {@code group.id}: auto-commit can then store the observer's positions, which overwrites the
-         * offsets of that group. The observer logs a warning if the consumer has one.
+         * <p>The consumer needs no {@code group.id}. With one, auto-commit can store the observer's positions, so
+         * {@link CutoverObserver#observe} refuses the consumer if its group has members, or committed offsets that no observer in this
+         * process made. If the group is unused or cannot be read, it logs a warning. See {@link #assumeConsumerDoesNotCommit}.
          *
          * @param records a consumer for the cluster. It must not be used concurrently, and the caller closes it
          * @return this builder
          */
         public Builder consumer(Consumer<byte[], byte[]> records) {
             this.consumer = Objects.requireNonNull(records, "records");
+            return this;
+        }
+
+        /**
+         * Accepts a consumer whose group is in use, because it has {@code enable.auto.commit=false}. A consumer does not reveal that
+         * setting, and the observer itself never commits.
+         *
+         * @return this builder
+         */
+        public Builder assumeConsumerDoesNotCommit() {
+            this.consumerDoesNotCommit = true;
             return this;
         }
 

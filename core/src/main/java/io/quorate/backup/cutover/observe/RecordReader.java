@@ -22,7 +22,10 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Fetches records for {@link CutoverObserver}: the last of each log, the next at each committed offset, and samples. */
+/**
+ * Fetches records for {@link CutoverObserver}: the last of each log, the next at each committed offset, and samples. It also
+ * confirms where logs end.
+ */
 final class RecordReader {
     /**
      * How many offsets before the log end each attempt to find the last record starts. One is not always enough, because a log may end with
@@ -108,6 +111,19 @@ final class RecordReader {
         return readRuns(List.copyOf(starts), readable, length);
     }
 
+    /** Returns the partitions whose leaders did not confirm that their logs end at the given offsets, each with the reason. */
+    Map<TopicPartition, Gap> findUnconfirmedEnds(Map<TopicPartition, Long> ends) {
+        Map<TopicPartition, Gap> unconfirmed = new HashMap<>();
+        for (Map<TopicPartition, Long> chunk : chunks(ends)) {
+            if (consumer == null) {
+                chunk.keySet().forEach(partition -> unconfirmed.put(partition, withoutConsumer(partition)));
+            } else {
+                unconfirmed.putAll(new LogEndProbe(consumer, time, chunk).run(timeout));
+            }
+        }
+        return unconfirmed;
+    }
+
     private Observed<Map<RecordPosition, List<RecordStamp>>> readRuns(
             List<RecordPosition> positions, Map<TopicPartition, SeenLog> logs, int length) {
         Map<RecordPosition, List<RecordStamp>> found = new HashMap<>();
@@ -143,21 +159,31 @@ final class RecordReader {
 
     private Map<TopicPartition, Observed<List<RecordStamp>>> scan(Map<TopicPartition, Range> ranges, int limit) {
         Map<TopicPartition, Observed<List<RecordStamp>>> found = new HashMap<>();
-        List<TopicPartition> inOrder =
-                ranges.keySet().stream().sorted(ByPartition.ORDER).toList();
-        for (int from = 0; from < inOrder.size(); from += PARTITIONS_PER_SCAN) {
-            List<TopicPartition> chunk = inOrder.subList(from, Math.min(from + PARTITIONS_PER_SCAN, inOrder.size()));
-            Map<TopicPartition, Range> part = new HashMap<>(ranges);
-            part.keySet().retainAll(chunk);
+        for (Map<TopicPartition, Range> chunk : chunks(ranges)) {
             if (consumer == null) {
-                chunk.forEach(partition -> found.put(
-                        partition,
-                        Observed.unavailable(new Gap(
-                                "records of " + partition, Gap.Kind.NOT_ASKED, "the observer has no consumer"))));
+                chunk.keySet()
+                        .forEach(partition -> found.put(partition, Observed.unavailable(withoutConsumer(partition))));
             } else {
-                found.putAll(new RecordScan(consumer, time, limit).run(part, timeout));
+                found.putAll(new RecordScan(consumer, time, limit).run(chunk, timeout));
             }
         }
         return found;
+    }
+
+    private static Gap withoutConsumer(TopicPartition partition) {
+        return new Gap("records of " + partition, Gap.Kind.NOT_ASKED, "the observer has no consumer");
+    }
+
+    private static <T> List<Map<TopicPartition, T>> chunks(Map<TopicPartition, T> all) {
+        List<TopicPartition> inOrder =
+                all.keySet().stream().sorted(ByPartition.ORDER).toList();
+        List<Map<TopicPartition, T>> chunks = new ArrayList<>();
+        for (int from = 0; from < inOrder.size(); from += PARTITIONS_PER_SCAN) {
+            Map<TopicPartition, T> chunk = new HashMap<>();
+            inOrder.subList(from, Math.min(from + PARTITIONS_PER_SCAN, inOrder.size()))
+                    .forEach(partition -> chunk.put(partition, Objects.requireNonNull(all.get(partition))));
+            chunks.add(chunk);
+        }
+        return chunks;
     }
 }

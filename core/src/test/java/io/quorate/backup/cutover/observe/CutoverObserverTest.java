@@ -12,7 +12,9 @@ class CutoverObserverTest {
     @Test
     void aConsumerWithAGroupGetsAWarningThatNamesIt() {
         try (var consumer = new MockConsumer<byte[], byte[]>("none")) {
-            assertThat(CutoverObserver.groupWarning(consumer).orElseThrow())
+            assertThat(ConsumerGroupGuard.groupId(consumer)
+                            .map(ConsumerGroupGuard::warning)
+                            .orElseThrow())
                     .contains("group.id=" + consumer.groupMetadata().groupId(), "without group.id");
         }
     }
@@ -25,7 +27,8 @@ class CutoverObserverTest {
                 throw new InvalidGroupIdException("no group.id");
             }
         }) {
-            assertThat(CutoverObserver.groupWarning(consumer)).isEmpty();
+            assertThat(ConsumerGroupGuard.groupId(consumer).map(ConsumerGroupGuard::warning))
+                    .isEmpty();
         }
     }
 }
