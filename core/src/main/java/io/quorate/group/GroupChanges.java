@@ -99,6 +99,8 @@ public final class GroupChanges {
      * can acknowledge records out of order, and Kafka reports only how many are acknowledged, not which. The plan therefore estimates the
      * position: a share group with start offset 100 that has acknowledged 5 later records counts as being at offset 105.
      *
+     * <p>A share group's plan is refused if an outage hides its start offset in a partition that the request covers.
+     *
      * <p>If the principal has {@code DESCRIBE} on the cluster, this method checks whether a DENY ACL hides any topics from the principal.
      * The group's offsets in hidden topics are not reset, and the plan includes a note about those topics. Planning can be slower if any
      * DENY ACL covers {@code DESCRIBE} on a topic, or if the cluster sets {@code allow.everyone.if.no.acl.found}. The check is skipped if
@@ -146,7 +148,7 @@ public final class GroupChanges {
      * <p>Nothing is written either if an unclean election has truncated a log, and newer records have taken offsets before the target.
      * The check uses lookups by time, so it misses those records if none has a higher timestamp than the records that survived.
      * With {@link ResetRequest.Builder#allowUncheckedOffsets}, it leaves out a partition whose log cannot be read now, or could not be
-     * read when the plan was made.
+     * read when the plan was made. A commit whose offset stays keeps its leader epoch and its metadata.
      *
      * @param plan the plan
      * @return the offsets that were committed, and the reasons why the other offsets were not
@@ -186,7 +188,8 @@ public final class GroupChanges {
 
     /**
      * Applies plans in order. A refused plan does not stop the others. Each group's members and committed offsets are checked right before
-     * its write. The ids of the topics and the ranges of their logs are shared by the plans, and read again every 10 s.
+     * its write. The ids of the topics and the ranges of their logs are shared by the plans, and read again every 10 s. After a
+     * change of leader, they also share the search for a truncation.
      *
      * @param plans the plans
      * @return a success if every plan was applied in full

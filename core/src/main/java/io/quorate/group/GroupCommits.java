@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.GroupCalls;
+import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.ShareOffsets;
 import io.quorate.internal.client.ClientFeature;
 import java.util.ArrayList;
@@ -35,8 +37,13 @@ final class GroupCommits {
      * @param commit the next offset to read. For a share group this is its start offset, which is empty if it has not begun the partition
      * @param lag the lag that the brokers report, for share groups only; it excludes acknowledged records after the start offset
      * @param pending whether the commit is below the log start, and an unfinished transaction may replace it
+     * @param hiddenBy the outage because of which a share group may have a start offset here, although Kafka reports none
      */
-    record Commit(Optional<CommittedOffset> commit, OptionalLong lag, boolean pending) {
+    record Commit(Optional<CommittedOffset> commit, OptionalLong lag, boolean pending, Optional<Gap> hiddenBy) {
+        Commit(Optional<CommittedOffset> commit, OptionalLong lag, boolean pending) {
+            this(commit, lag, pending, Optional.empty());
+        }
+
         Commit(Optional<CommittedOffset> commit, OptionalLong lag) {
             this(commit, lag, false);
         }
@@ -61,6 +68,14 @@ final class GroupCommits {
                 .forEach((id, reply) ->
                         asked.put(id, reply.map(GroupCommits::ofShare).observedLater(subject(id))));
         return asked;
+    }
+
+    /** Waits for the offsets of all groups, and adds to each share group what an outage may hide. */
+    Map<String, Observed<Map<TopicPartition, Commit>>> read(Map<String, ListedGroup> groups, LeaderCalls leaders) {
+        Map<String, Observed<Map<TopicPartition, Commit>>> commits = new HashMap<>();
+        ask(groups).forEach((id, reply) -> commits.put(id, reply.get()));
+        new ShareGroupOutages(calls, leaders).addHiddenOffsets(groups, commits);
+        return commits;
     }
 
     /** Leaves out the partitions that have a pending transactional commit. Not for share groups. */
@@ -106,14 +121,14 @@ final class GroupCommits {
 
     private static Map<TopicPartition, Commit> ofShare(Map<TopicPartition, Optional<ShareOffsets.Start>> starts) {
         Map<TopicPartition, Commit> commits = new HashMap<>();
-        starts.forEach((partition, start) -> {
-            Optional<Long> lag = start.flatMap(ShareOffsets.Start::lag);
-            commits.put(
-                    partition,
-                    new Commit(
-                            start.map(found -> new CommittedOffset(found.offset(), found.leaderEpoch(), "")),
-                            lag.isPresent() ? OptionalLong.of(lag.get()) : OptionalLong.empty()));
-        });
+        starts.forEach((partition, start) -> commits.put(partition, ofShareStart(start)));
         return commits;
+    }
+
+    static Commit ofShareStart(Optional<ShareOffsets.Start> start) {
+        Optional<Long> lag = start.flatMap(ShareOffsets.Start::lag);
+        return new Commit(
+                start.map(found -> new CommittedOffset(found.offset(), found.leaderEpoch(), "")),
+                lag.isPresent() ? OptionalLong.of(lag.get()) : OptionalLong.empty());
     }
 }

@@ -12,7 +12,9 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What {@link GroupReader} has read of a group before it reads the log offsets: its listing, members and committed offsets.
@@ -83,7 +85,10 @@ record GroupObservation(
                         .orElse(OptionalInt.empty()),
                 commits.value()
                         // Without the description, partitions that are assigned and have no commit are missing.
-                        .map(offsets -> Observed.of(lagByPartition(offsets, ends, counts), description.gaps()))
+                        .map(offsets -> Observed.of(
+                                lagByPartition(offsets, ends, counts),
+                                Stream.concat(description.gaps().stream(), commits.gaps().stream())
+                                        .toList()))
                         .orElseGet(() -> Observed.unavailable(commits.gaps().get(0))),
                 description.value().map(GroupObservation::assignedTopics));
     }
@@ -106,7 +111,7 @@ record GroupObservation(
             progress.put(
                     partition,
                     found == null || found.commit().isEmpty()
-                            ? new GroupPartition(Optional.empty(), new PartitionLag.NoCommit())
+                            ? new GroupPartition(Optional.empty(), lagWithoutCommit(found))
                             : new GroupPartition(
                                     found.commit(),
                                     found.pending()
@@ -118,6 +123,12 @@ record GroupObservation(
                                                     found.lag())));
         }
         return progress;
+    }
+
+    private static PartitionLag lagWithoutCommit(GroupCommits.@Nullable Commit found) {
+        return found != null && found.hiddenBy().isPresent()
+                ? new PartitionLag.EndUnknown(found.hiddenBy().get())
+                : new PartitionLag.NoCommit();
     }
 
     /**

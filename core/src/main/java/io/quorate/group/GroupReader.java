@@ -88,11 +88,10 @@ final class GroupReader {
             Map<String, ListedGroup> listed, List<Gap> listingGaps, LeaderCalls leaders) {
         Map<String, Supplier<Observed<GroupDescription>>> descriptions =
                 new DescribedGroups(calls).ask(listed.values());
-        Map<String, Supplier<Observed<Map<TopicPartition, GroupCommits.Commit>>>> commits =
-                new GroupCommits(calls).ask(listed);
+        var commits = new GroupCommits(calls).read(listed, leaders);
         List<GroupObservation> observed = new ArrayList<>();
-        listed.forEach((id, listing) -> observed.add(
-                GroupObservation.of(listing, awaitReply(descriptions.get(id), id), awaitReply(commits.get(id), id))));
+        listed.forEach((id, listing) -> observed.add(GroupObservation.of(
+                listing, awaitReply(descriptions.get(id), id), commits.getOrDefault(id, unanswered(id)))));
         // If the caller selected topics, this drops the partitions of groups that read none of them.
         observed.replaceAll(selection);
 
@@ -126,7 +125,7 @@ final class GroupReader {
         List<GroupObservation> suspects = observed.stream()
                 .filter(group -> isBelowLogStart(Objects.requireNonNull(groups.get(group.id()))))
                 .toList();
-        for (GroupObservation group : rereadChangedCommits(suspects, ends)) {
+        for (GroupObservation group : rereadChangedCommits(suspects, ends, leaders)) {
             IsolationLevel isolation = isolation(group.id());
             LogRanges later =
                     Objects.requireNonNull(ends.get(isolation)).withLaterEnds(leaders, group.partitions(), isolation);
@@ -145,14 +144,15 @@ final class GroupReader {
 
     /** Reads the commits again, and returns the groups whose answer differs. */
     private List<GroupObservation> rereadChangedCommits(
-            List<GroupObservation> groups, Map<IsolationLevel, LogRanges> ends) {
+            List<GroupObservation> groups, Map<IsolationLevel, LogRanges> ends, LeaderCalls leaders) {
         if (groups.isEmpty()) {
             return List.of();
         }
         var commits = SettledCommits.read(
                 calls,
                 groups.stream().collect(Collectors.toMap(GroupObservation::id, GroupObservation::listed)),
-                id -> Objects.requireNonNull(ends.get(isolation(id))));
+                id -> Objects.requireNonNull(ends.get(isolation(id))),
+                leaders);
         List<GroupObservation> changed = new ArrayList<>();
         for (GroupObservation group : groups) {
             var later = commits.getOrDefault(group.id(), group.commits());
@@ -168,9 +168,11 @@ final class GroupReader {
     }
 
     private static <T> Observed<T> awaitReply(@Nullable Supplier<Observed<T>> asked, String groupId) {
-        return asked == null
-                ? Observed.unavailable(
-                        new Gap("group " + groupId, Gap.Kind.NOT_ASKED, "missing from the client's response"))
-                : asked.get();
+        return asked == null ? unanswered(groupId) : asked.get();
+    }
+
+    private static <T> Observed<T> unanswered(String groupId) {
+        return Observed.unavailable(
+                new Gap("group " + groupId, Gap.Kind.NOT_ASKED, "missing from the client's response"));
     }
 }

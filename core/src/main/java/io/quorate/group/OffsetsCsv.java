@@ -105,7 +105,7 @@ public final class OffsetsCsv {
         if (ResetNotes.mayMissCommits(plan) && !(plan.request().target() instanceof ResetTarget.Offsets)) {
             throw new IllegalArgumentException(
                     "Cannot export offsets that may be incomplete. Name the topics in the request, or grant DESCRIBE"
-                            + " on all topics: " + plan.describe());
+                            + " on all topics if some are hidden: " + plan.describe());
         }
         return plan.changes().stream()
                 .map(change -> prefix + change.partition().topic() + ","

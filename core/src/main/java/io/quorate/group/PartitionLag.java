@@ -44,7 +44,7 @@ public sealed interface PartitionLag {
     /**
      * The lag is unknown, because the log start offset or the log end offset could not be read. The lag is also unknown if the committed
      * offset is below the log start offset while a transactional offset commit is pending. The pending commit may replace the committed
-     * offset.
+     * offset. For a share group, the lag is also unknown if an outage may hide its start offset.
      *
      * @param gap the cause, for example that the partition has no leader or that the topic was deleted
      */

@@ -16,6 +16,7 @@ import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.time.Time;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -55,6 +56,7 @@ final class ResetReader {
         Observed<Map<String, ListedGroup>> listed = new GroupListings(calls).find(ids);
         var positions = readPositions(listed, ids);
         LeaderCalls leaders = calls.leaders(List.of());
+        new ShareGroupOutages(calls, leaders).addHiddenOffsets(listed.orElse(Map.of()), positions);
         Map<String, Set<TopicPartition>> toReset = new HashMap<>();
         requests.forEach(request -> toReset.put(
                 request.groupId(),
@@ -86,17 +88,42 @@ final class ResetReader {
                     .gaps()
                     .forEach(gap -> logs.putIfAbsent(new TopicPartition(topic, 0), Observed.unavailable(gap))));
             addAcknowledgedCounts(entryFor(positions, request), logs);
+            Set<TopicPartition> leftOut =
+                    new HashSet<>(partitionsLeftOut(leaders, request, entryFor(toReset, request)));
+            leftOut.removeAll(addHiddenShareOffsets(request, entryFor(positions, request), logs));
+            List<Gap> missing = new ArrayList<>(hidden);
+            missing.addAll(entryFor(positions, request).gaps());
             var ofTarget = atTime.getOrDefault(request.target(), Map.of());
             Map<TopicPartition, Observed<Long>> times = entryFor(toReset, request).stream()
                     .filter(ofTarget::containsKey)
                     .collect(Collectors.toMap(one -> one, ofTarget::get));
             return new ResetObservation(
                     standing(request.groupId(), listed, described, commits.gaps()),
-                    resetsAllCommits.test(request) ? Observed.of(commits.orElse(Map.of()), hidden) : commits,
+                    resetsAllCommits.test(request) ? Observed.of(commits.orElse(Map.of()), missing) : commits,
                     logs,
-                    partitionsLeftOut(leaders, request, entryFor(toReset, request)),
+                    leftOut,
                     times);
         });
+    }
+
+    /**
+     * Makes a partition unreadable in {@code logs} if an outage may hide a share group's offset there, and the request covers it. So the
+     * plan is refused, instead of leaving the partition out. Returns all such partitions, also those that the request does not cover.
+     */
+    private static Set<TopicPartition> addHiddenShareOffsets(
+            ResetRequest request,
+            Observed<Map<TopicPartition, GroupCommits.Commit>> positions,
+            Map<TopicPartition, Observed<ResetObservation.Range>> logs) {
+        boolean coversAll = !request.hasExplicitSelection() && !(request.target() instanceof ResetTarget.Offsets);
+        Set<TopicPartition> hidden = new HashSet<>();
+        positions.orElse(Map.of()).forEach((partition, position) -> position.hiddenBy()
+                .ifPresent(gap -> {
+                    hidden.add(partition);
+                    if (coversAll || logs.containsKey(partition)) {
+                        logs.put(partition, Observed.unavailable(gap));
+                    }
+                }));
+        return hidden;
     }
 
     /**
@@ -133,7 +160,7 @@ final class ResetReader {
         if (behind.isEmpty()) {
             return ends;
         }
-        positions.putAll(SettledCommits.read(calls, behind, any -> ends));
+        positions.putAll(SettledCommits.read(calls, behind, any -> ends, leaders));
         return ends.withLaterEnds(leaders, all, IsolationLevel.READ_UNCOMMITTED);
     }
 

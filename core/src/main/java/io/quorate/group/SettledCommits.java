@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.cluster.Observed;
 import io.quorate.group.GroupCommits.Commit;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.poll.Poller;
 import io.quorate.time.Time;
 import java.time.Duration;
@@ -41,9 +42,9 @@ final class SettledCommits {
 
     /** A commit whose transaction does not end in time is marked as {@linkplain Commit#pending pending}. */
     static Map<String, Observed<Map<TopicPartition, Commit>>> read(
-            AdminCalls calls, Map<String, ListedGroup> groups, Function<String, LogRanges> logs) {
+            AdminCalls calls, Map<String, ListedGroup> groups, Function<String, LogRanges> logs, LeaderCalls leaders) {
         SettledCommits reading = new SettledCommits(calls, groups);
-        new GroupCommits(calls).ask(groups).forEach((id, reply) -> reading.add(id, reply.get(), logs.apply(id)));
+        new GroupCommits(calls).read(groups, leaders).forEach((id, found) -> reading.add(id, found, logs.apply(id)));
         if (!reading.doubtful.isEmpty()) {
             reading.awaitDoubtfulCommits();
         }

@@ -2,6 +2,7 @@
 package io.quorate.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.quorate.Quorate;
 import io.quorate.architecture.Await;
@@ -29,7 +30,7 @@ class ShareGroupInAnOutageIT {
     private static final TopicPartition OFFLINE = new TopicPartition("jobs", 1);
 
     @Test
-    void aHiddenOffsetIsNotDeletedAndIsAGapInABackup() throws Exception {
+    void aHiddenOffsetIsNotDeletedAndIsAGapInLagExportsAndBackups() throws Exception {
         try (TestCluster cluster = TestCluster.builder()
                         .node(NodeSpec.combined(1))
                         .node(NodeSpec.broker(2))
@@ -60,6 +61,7 @@ class ShareGroupInAnOutageIT {
                             .deleteCommits(GROUP, Set.of(ONLINE))
                             .describe())
                     .contains("could skip records in partition " + OFFLINE);
+            assertThatLagAndExportsShowTheOutage(quorate);
             ClusterBackup partial = quorate.backup();
             assertThat(partial.groups().orElseThrow()).hasEntrySatisfying(UNAFFECTED_GROUP, group -> assertThat(
                             group.offsets().isComplete())
@@ -81,6 +83,31 @@ class ShareGroupInAnOutageIT {
                     .contains("not in the backup", "no leader for " + OFFLINE);
             assertThat(startOffsets(admin)).containsExactly(Map.entry(ONLINE, 0L));
         }
+    }
+
+    private static void assertThatLagAndExportsShowTheOutage(Quorate quorate) {
+        var affected = quorate.groups().observe(GROUP);
+        assertThat(affected.gaps()).anySatisfy(gap -> assertThat(gap.describe()).contains("no leader for " + OFFLINE));
+        assertThat(affected.value().flatMap(ConsumerGroup::lag)).contains(new LagSum(0, 0, 0, 1));
+        assertThat(quorate.groups().observe(UNAFFECTED_GROUP).gaps()).isEmpty();
+
+        GroupChanges changes = quorate.groupChanges();
+        ResetPlan export = changes.plan(
+                ResetRequest.builder(GROUP, new ResetTarget.Current()).build());
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> OffsetsCsv.of(export))
+                .withMessageContainingAll("no leader for " + OFFLINE, "select the other partitions");
+        assertThat(changes.plan(ResetRequest.builder(GROUP, new ResetTarget.Latest())
+                                .build())
+                        .isExecutable())
+                .isFalse();
+        assertThat(OffsetsCsv.of(changes.plan(ResetRequest.builder(GROUP, new ResetTarget.Current())
+                        .partitions(Set.of(ONLINE))
+                        .build())))
+                .isEqualTo("jobs,0,0\n");
+        assertThat(OffsetsCsv.of(changes.plan(ResetRequest.builder(UNAFFECTED_GROUP, new ResetTarget.Current())
+                        .build())))
+                .isEqualTo("jobs,0,0\n");
     }
 
     private static Map<TopicPartition, Long> startOffsets(Admin admin) throws Exception {

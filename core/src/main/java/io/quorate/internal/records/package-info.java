@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads of records on behalf of other features. */
+/** Reads of records, and the search for truncated logs, on behalf of other features. */
 @NullMarked
 package io.quorate.internal.records;
 
