@@ -47,8 +47,8 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <p>A plan is refused if a topic is internal or has {@code cleanup.policy=compact}, or if a partition has no leader. It is also refused if
  * the cutoff time is in the future, or if an offset is beyond the end of the log or inside an open transaction. If ACLs may hide some
- * groups, or groups cannot be read, the plan says so but is not refused. It can miss a share group without saying so, because Kafka reports
- * no start offset while the share coordinator is unavailable or the partition's leader is changing.
+ * groups, or groups cannot be read, the plan says so but is not refused. It can miss a share group whose coordinator or leader has only
+ * just failed, or whose offline coordinator the principal cannot see for lack of DESCRIBE on {@code __share_group_state}.
  *
  * <p>A deletion succeeds once every live replica has confirmed the new log start offset. After a timeout, apply the same plan again. If the
  * records were deleted but a group's committed offsets could not be moved, make and apply a new plan for the same offsets.
