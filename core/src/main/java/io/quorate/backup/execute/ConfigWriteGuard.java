@@ -15,11 +15,13 @@ import io.quorate.internal.config.ControllerElections;
 import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.topic.ConfigRisk;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -46,9 +48,11 @@ record ConfigWriteGuard(RestorePlan plan, RestoreTarget target) {
         }
         ClusterState now = reader.get();
         RestorePlan again = RestorePlanner.plan(plan.backup(), withCurrentPartitions(now), plan.options());
+        Function<RestoreStep.SetConfigs, RestorePlan> planned = splitByResource(plan);
+        Function<RestoreStep.SetConfigs, RestorePlan> current = splitByResource(again);
         for (RestoreStep.SetConfigs step : sets) {
             findLossOfEligibleLeaders(step, now)
-                    .or(() -> partFor(step, plan).outdatedBy(partFor(step, again)).stream()
+                    .or(() -> planned.apply(step).outdatedBy(current.apply(step)).stream()
                             .reduce((one, other) -> one + "; " + other))
                     .ifPresent(reason ->
                             objections.put(step, new Gap(step.subject(), Gap.Kind.FAILED, reason + "; plan again")));
@@ -82,15 +86,21 @@ record ConfigWriteGuard(RestorePlan plan, RestoreTarget target) {
         return new RestoreTarget(state, target.cluster(), target.logs(), target.byTime());
     }
 
-    /** Returns the plan with only the steps for the configs of one resource. */
-    private static RestorePlan partFor(RestoreStep.SetConfigs write, RestorePlan whole) {
-        List<RestoreStep> steps = whole.steps().stream()
-                .filter(step -> step.item() instanceof RestoreItem.OfConfigs item
-                        && item.scope() == write.scope()
-                        && item.name().equals(write.name()))
-                .toList();
+    /** Returns a function that gives, for a write, the plan with only the steps for the configs of the same resource. */
+    private static Function<RestoreStep.SetConfigs, RestorePlan> splitByResource(RestorePlan whole) {
+        Map<RestoreItem, List<RestoreStep>> byResource = new HashMap<>();
+        for (RestoreStep step : whole.steps()) {
+            if (step.item() instanceof RestoreItem.OfConfigs item) {
+                RestoreItem resource = new RestoreItem.OfConfigs(item.scope(), item.name(), Optional.empty());
+                byResource.computeIfAbsent(resource, any -> new ArrayList<>()).add(step);
+            }
+        }
         Object basis = PlannedSteps.basisOf(whole.steps(), Object.class).orElseThrow();
-        return new RestorePlan(
-                whole.backup(), whole.targetId(), whole.options(), PlannedSteps.withBasis(steps, basis), List.of());
+        return write -> new RestorePlan(
+                whole.backup(),
+                whole.targetId(),
+                whole.options(),
+                PlannedSteps.withBasis(byResource.getOrDefault(write.item(), List.of()), basis),
+                List.of());
     }
 }

@@ -101,12 +101,17 @@ public record RestorePlan(
             }
         }
         differences.addAll(now.describeOfflineTopicsBeyond(offlineTopics()));
-        differences.addAll(now.describeAddedPartitionsBeyond(Set.copyOf(warnings())));
+        differences.addAll(now.describeAddedPartitionsBeyond(warnings()));
         return differences;
     }
 
-    private List<String> describeAddedPartitionsBeyond(Set<String> shownWarnings) {
+    private List<String> describeAddedPartitionsBeyond(List<String> plannedWarnings) {
         List<RestoreStep> writes = writes();
+        // A run compares the config writes of each resource separately, and each such part has the warnings of the whole plan.
+        if (writes.stream().noneMatch(RestoreStep.CommitOffsets.class::isInstance)) {
+            return List.of();
+        }
+        Set<String> shownWarnings = Set.copyOf(plannedWarnings);
         return warnings().stream()
                 .filter(warning -> !shownWarnings.contains(warning))
                 .filter(warning -> writes.stream()
