@@ -26,6 +26,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /**
  * The steps that restore a metadata backup, including any refused steps and the reasons for refusing them. Nothing has been changed yet.
@@ -64,7 +66,8 @@ public record RestorePlan(
      * Returns the reasons why this plan no longer matches the target. If a planned change is already in effect, for example after an
      * earlier run of this plan, the plan stays valid. The plan also stays valid if a group has meanwhile committed an offset at or after
      * the planned offset. It is stale if an item that matched the backup now needs a write, if a config write may now cost records of
-     * a topic that has gone offline since, or if a restored group would have no committed offset in a partition that was added since.
+     * a topic that has gone offline since, if a restored group would have no committed offset in a partition that was added since, or if
+     * one of its topics was deleted and created again (topic ids show that from Kafka 2.8 on).
      *
      * @param now a new plan for the same backup and the same options
      * @return human-readable differences; empty if this plan can be applied
@@ -100,9 +103,49 @@ public record RestorePlan(
                 differences.add("new since the plan was made: " + step.describe());
             }
         }
+        differences.addAll(describeTopicsRecreatedIn(now));
         differences.addAll(now.describeOfflineTopicsBeyond(offlineTopics()));
         differences.addAll(now.describeAddedPartitionsBeyond(warnings()));
         return differences;
+    }
+
+    private List<String> describeTopicsRecreatedIn(RestorePlan now) {
+        if (!now.targetId.equals(targetId)) {
+            return List.of();
+        }
+        return steps.stream()
+                .flatMap(this::topicsOf)
+                .distinct()
+                .filter(name -> topicId(name)
+                        .flatMap(planned -> now.topicId(name).filter(current -> !current.equals(planned)))
+                        .isPresent())
+                .map(name -> Phrases.topic(name) + " was deleted and created again since the plan was made")
+                .toList();
+    }
+
+    /** Returns the topics on whose identity a step depends. */
+    private Stream<String> topicsOf(RestoreStep step) {
+        if (step.item() instanceof RestoreItem.OfTopic topic) {
+            return Stream.of(topic.name());
+        }
+        if (step.item() instanceof RestoreItem.OfConfigs configs && configs.scope() == ConfigScope.TOPIC) {
+            return Stream.of(configs.name());
+        }
+        if (step.item() instanceof RestoreItem.OfGroup group && (step.isWrite() || step.outcome() == Outcome.SAME)) {
+            return Stream.ofNullable(backup.groups().orElse(Map.of()).get(group.groupId()))
+                    .flatMap(saved -> saved.offsets().orElse(Map.of()).keySet().stream())
+                    .map(TopicPartition::topic)
+                    .filter(name -> options.selection()
+                            .map(only -> only.groups().contains(group.groupId()) || only.topics().contains(name))
+                            .orElse(true));
+        }
+        return Stream.empty();
+    }
+
+    private Optional<Uuid> topicId(String name) {
+        return PlannedSteps.basisOf(steps, RestoreFacts.class)
+                .map(facts -> facts.topicIds().get(name))
+                .filter(id -> !id.equals(Uuid.ZERO_UUID));
     }
 
     private List<String> describeAddedPartitionsBeyond(List<String> plannedWarnings) {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +60,38 @@ class StaleRestoreTest {
 
         assertThat(String.join("; ", plan.outdatedBy(plan(backup))))
                 .contains("topic audit matched the backup", "group billing matched the backup");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TOPICS", "CONFIGS", "OFFSETS"})
+    void aPlanIsStaleOnceOneOfItsTopicsWasRecreated(RestoreSection section) {
+        cluster.billed(6);
+        var ofTopics = Objects.requireNonNull(cluster.configs.get(ConfigScope.TOPIC));
+        ofTopics.put("orders", new HashMap<>(Map.of("compression.type", "lz4")));
+        ClusterBackup backup = cluster.backup();
+        ofTopics.remove("orders");
+        RestoreOptions options = RestoreOptions.builder().sections(Set.of(section)).build();
+        RestorePlan plan = cluster.plan(backup, options);
+
+        cluster.billed(6);
+
+        assertThat(plan.outdatedBy(cluster.plan(backup, options)))
+                .containsExactly("topic orders was deleted and created again since the plan was made");
+    }
+
+    @Test
+    void aTopicThatThePlanCreatesOrLeavesOutMakesNothingStale() {
+        cluster.billed(6);
+        cluster.topics.put("audit", SimulatedTopic.of(List.of(List.of(1))));
+        ClusterBackup backup = cluster.backup();
+        cluster.topics.remove("audit");
+        RestoreOptions options = RestoreOptions.builder().only(Set.of("audit"), Set.of()).build();
+        RestorePlan plan = cluster.plan(backup, options);
+
+        cluster.apply(plan);
+        cluster.billed(6);
+
+        assertThat(plan.outdatedBy(cluster.plan(backup, options))).isEmpty();
     }
 
     @Test
