@@ -48,7 +48,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If the target cluster already has topics, some changes are applied only if you accept them with
  * {@link RestoreOptions.Builder#consent}. These are changes that carry a {@linkplain io.quorate.topic.Risk risk}, such as data loss or
- * rejected writes, and changes that lower a limit, such as a quota or a numeric broker config. Before the first write, the brokers check
+ * rejected writes, and changes that lower a limit, such as a quota or a numeric broker config. Creating a deleted topic also needs
+ * consent while a group that read it has members. Before the first write, the brokers check
  * each creation, config and quota with {@code validateOnly}. If they refuse any change, nothing is written.
  *
  * <p>Altering configs requires Kafka 2.3 or later (KIP-339), and setting quotas requires 2.6 or later (KIP-546). By default, committed

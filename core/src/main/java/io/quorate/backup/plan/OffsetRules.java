@@ -44,6 +44,7 @@ final class OffsetRules {
     private final boolean sameCluster;
     private final TopicRestoreRules topics;
     private final Map<String, Gap> savedGaps = new HashMap<>();
+    private final Map<String, Integer> plannedPartitionCounts = new HashMap<>();
 
     OffsetRules(ClusterBackup backup, RestoreTarget target, RestoreOptions options) {
         this.backup = backup;
@@ -58,6 +59,13 @@ final class OffsetRules {
         var saved = steps.savedOrReportGaps(SECTION, backup.groups()).filter(groups -> !groups.isEmpty());
         if (saved.isEmpty()) {
             return;
+        }
+        for (RestoreStep step : steps.steps()) {
+            if (step instanceof RestoreStep.CreateTopic create) {
+                plannedPartitionCounts.put(create.topic(), create.replicas().size());
+            } else if (step instanceof RestoreStep.AddPartitions grow) {
+                plannedPartitionCounts.put(grow.topic(), grow.to());
+            }
         }
         UncommittedPartitions uncommitted = new UncommittedPartitions(backup, target);
         Observed<Map<String, GroupBackup>> all = target.cluster().groups();
@@ -93,7 +101,7 @@ final class OffsetRules {
         return new RestoreItem.OfGroup(id, partition);
     }
 
-    private static boolean isShare(GroupBackup group) {
+    static boolean isShare(GroupBackup group) {
         return group.typeName().equalsIgnoreCase(SHARE);
     }
 
@@ -167,9 +175,8 @@ final class OffsetRules {
     }
 
     /**
-     * Returns a warning to append if the topic was deleted and the consumer group has members; otherwise an empty string. Deleting a topic
-     * deletes its commits, but a running consumer keeps its position in memory, and resets it only if it fetches while the new log is still
-     * shorter. Share groups are not affected, because the brokers keep their positions by topic id.
+     * Returns a warning to append if the topic was deleted and the consumer group has members; otherwise an empty string.
+     * {@link RunningConsumers} explains the harm.
      */
     private String stalePositionWarning(TopicPartition partition, Optional<GroupBackup> there) {
         Topic topic = target.state().topics().orElse(Map.of()).get(partition.topic());
@@ -199,7 +206,7 @@ final class OffsetRules {
         }
     }
 
-    private static boolean isActive(Optional<GroupBackup> group) {
+    static boolean isActive(Optional<GroupBackup> group) {
         GroupPhase phase = group.map(GroupBackup::phase).orElse(GroupPhase.DEAD);
         return phase != GroupPhase.EMPTY && phase != GroupPhase.DEAD;
     }
@@ -237,8 +244,12 @@ final class OffsetRules {
         long offset = saved.commit().offset();
         if (topic == null || partition.partition() >= topic.partitionCount()) {
             List<Gap> gaps = topic == null ? topics.gapsThatMayHide(partition.topic()) : List.of();
+            // The result repeats this reason, so it must also be true after the run.
+            String reason = partition.partition() < plannedPartitionCounts.getOrDefault(partition.topic(), 0)
+                    ? "the restore creates the partition without its records"
+                    : "the partition does not exist";
             return gaps.isEmpty()
-                    ? new Inapplicable("the partition does not exist, so offset " + offset + " does not apply", BY_TIME)
+                    ? new Inapplicable(reason + ", so offset " + offset + " does not apply", BY_TIME)
                     : new Refusal("its topic could not be read: " + gaps.get(0).describe(), Steps.READ_ACCESS_REMEDY);
         }
         boolean sameTopic = ClusterIdentityRules.isSameTopic(backup, target, topic);

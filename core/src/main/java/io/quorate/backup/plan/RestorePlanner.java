@@ -22,7 +22,8 @@ import java.util.TreeSet;
  * <ol>
  *   <li>The target's cluster id and features are compared with the backup. If the cluster id differs, per-broker configs are not restored,
  *       and committed offsets can be restored only by timestamp (see step 4).
- *   <li>Missing topics are created with their configs. Existing topics are compared with the backup.
+ *   <li>Missing topics are created with their configs. Existing topics are compared with the backup. Creating a deleted topic needs your
+ *       consent while a group that read it has members, because they may skip its new records.
  *   <li>Configs, quotas and ACLs that are missing or different are set. If the target already has topics, a change that is risky or lowers
  *       a limit needs your consent: you accept its risks with {@link RestoreOptions.Builder#consent}. A config change that could lock
  *       clients out needs consent on any target.

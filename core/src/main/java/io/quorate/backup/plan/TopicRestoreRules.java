@@ -25,7 +25,8 @@ import java.util.stream.Collectors;
 
 /**
  * Plans the topics for {@link RestorePlanner}: creates missing topics, and compares the partition count and replication factor of existing
- * ones with the backup. Adding partitions needs consent; any other difference is only reported.
+ * ones with the backup. Adding partitions needs consent, and so does creating a topic under its {@link RunningConsumers}. Any other
+ * difference is only reported.
  */
 final class TopicRestoreRules {
     private static final RestoreSection SECTION = RestoreSection.TOPICS;
@@ -51,6 +52,7 @@ final class TopicRestoreRules {
         if (seen.isEmpty()) {
             return;
         }
+        RunningConsumers consumers = new RunningConsumers(backup, target, options);
         saved.get().forEach((name, topic) -> {
             Topic there = target.state().topics().orElse(Map.of()).get(name);
             if (there != null) {
@@ -60,7 +62,7 @@ final class TopicRestoreRules {
                 }
             } else if (steps.confirmAbsentOrRefuse(
                     new RestoreItem.OfTopic(name), Observed.of(name, gapsThatMayHide(name)))) {
-                planMissingTopic(name, topic, steps);
+                planMissingTopic(name, topic, consumers, steps);
             }
         });
         seen.get().keySet().stream()
@@ -80,7 +82,7 @@ final class TopicRestoreRules {
                 .forEach(warning -> steps.warn(new RestoreItem.OfTopic(topic), warning));
     }
 
-    private void planMissingTopic(String name, TopicBackup topic, Steps steps) {
+    private void planMissingTopic(String name, TopicBackup topic, RunningConsumers consumers, Steps steps) {
         RestoreItem item = new RestoreItem.OfTopic(name);
         ConfigBackup configs =
                 backup.configs(ConfigScope.TOPIC).orElse(Map.of()).get(name);
@@ -118,7 +120,7 @@ final class TopicRestoreRules {
                     "Kafka cannot create such a topic: create it manually"
                             + " with the lowest, and add replicas by reassignment");
         } else {
-            steps.add(new RestoreStep.CreateTopic(name, topic.replicas(), options.placement(), configs.values()));
+            consumers.createOrRefuse(new RestoreStep.CreateTopic(name, topic.replicas(), options.placement(), configs.values()), steps);
         }
     }
 

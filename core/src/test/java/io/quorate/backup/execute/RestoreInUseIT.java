@@ -15,6 +15,7 @@ import io.quorate.fixture.ClusterInUse;
 import io.quorate.group.ResetRequest;
 import io.quorate.group.ResetTarget;
 import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.topic.Risk;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.HashMap;
@@ -183,7 +184,7 @@ class RestoreInUseIT {
     }
 
     @Test
-    void aRunningReaderOfADeletedTopicIsWarnedOfAndGetsItsRecordsAfterAReset() throws Exception {
+    void aTopicIsCreatedUnderItsRunningReaderOnlyWithConsentAndAResetRepairsTheSkip() throws Exception {
         String topic = "payments";
         quorate.topicOperations().create(new NewTopic(topic, 1, (short) 1));
         send(topic, "old");
@@ -194,7 +195,13 @@ class RestoreInUseIT {
             admin.deleteTopics(List.of(topic)).all().get();
             Await.until(() -> assertThat(admin.listTopics().names().get()).doesNotContain(topic));
 
-            RestoreResult result = restore.apply(restore.plan(backup, RestoreOptions.defaults()));
+            RestoreResult refused = restore.apply(restore.plan(backup, RestoreOptions.defaults()));
+            assertThat(refused.isSuccess()).isFalse();
+            assertThat(refused.describe()).contains("group payments has members");
+            assertThat(admin.listTopics().names().get()).doesNotContain(topic);
+
+            RestoreResult result = restore.apply(restore.plan(
+                    backup, RestoreOptions.builder().consent("topic payments", Risk.DATA_LOSS).build()));
 
             result.requireSuccess();
             assertThat(result.describe()).containsOnlyOnce("may keep their old position");
@@ -210,6 +217,35 @@ class RestoreInUseIT {
         try (var consumer = subscribe(topic)) {
             assertThat(nextValue(consumer)).isEqualTo("skipped");
         }
+    }
+
+    @Test
+    void aTopicNeedsNoConsentOnceItsReaderHasStoppedAndThePlanDoesNotOutliveIt() throws Exception {
+        String topic = "refunds";
+        quorate.topicOperations().create(new NewTopic(topic, 1, (short) 1));
+        send(topic, "old");
+        ClusterBackup backup;
+        try (var consumer = subscribe(topic)) {
+            assertThat(nextValue(consumer)).isEqualTo("old");
+            consumer.commitSync();
+            backup = quorate.backup();
+            admin.deleteTopics(List.of(topic)).all().get();
+            Await.until(() -> assertThat(admin.listTopics().names().get()).doesNotContain(topic));
+        }
+
+        RestoreResult result = restore.apply(restore.plan(backup, RestoreOptions.defaults()));
+
+        result.requireSuccess();
+        assertThat(result.describe()).contains("creates the partition").doesNotContain("does not exist");
+        send(topic, "first");
+        try (var consumer = subscribe(topic)) {
+            assertThat(nextValue(consumer)).isEqualTo("first");
+        }
+        RestorePlan plan = restore.plan(backup, RestoreOptions.defaults());
+        admin.deleteTopics(List.of(topic)).all().get();
+        Await.until(() -> assertThat(admin.listTopics().names().get()).doesNotContain(topic));
+        quorate.topicOperations().create(new NewTopic(topic, 1, (short) 1));
+        assertThat(restore.apply(plan).outdated()).singleElement().asString().contains("refunds", "created again");
     }
 
     @Test
