@@ -7,6 +7,7 @@ import io.quorate.internal.document.JsonTree;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +30,7 @@ final class ContentReader {
     record Replicas(List<Integer> nodes) {}
 
     /** An element of a group's offsets. */
-    record Offset(TopicPartition partition, OffsetBackup offset) {}
+    record Offset(TopicPartition partition, OffsetBackup offset, boolean isTimeUnchecked) {}
 
     /** The credentials of a SCRAM user. */
     record Iterations(Map<String, Integer> byMechanism) {}
@@ -78,18 +79,23 @@ final class ContentReader {
     }
 
     static GroupBackup group(JsonTree group) {
+        Set<TopicPartition> unchecked = new HashSet<>();
+        var offsets = BackupReader.section(group.get("offsets"), content -> offsets(content, unchecked));
         return new GroupBackup(
-                group.get("type").text(),
-                group.get("state").parse(GroupPhase::parse, "a group state"),
-                BackupReader.section(group.get("offsets"), ContentReader::offsets));
+                        group.get("type").text(), group.get("state").parse(GroupPhase::parse, "a group state"), offsets)
+                .withUncheckedRecordTimes(unchecked);
     }
 
-    private static Map<TopicPartition, OffsetBackup> offsets(JsonTree offsets) {
+    /** Also adds the partitions whose record time was not checked to {@code unchecked}. */
+    private static Map<TopicPartition, OffsetBackup> offsets(JsonTree offsets, Set<TopicPartition> unchecked) {
         Map<TopicPartition, OffsetBackup> all = new HashMap<>();
         for (Offset one : offsets.list(element -> element.valueAs(Offset.class))) {
             if (all.put(one.partition(), one.offset()) != null) {
                 throw new IllegalArgumentException(
                         offsets.path() + ".[" + all.size() + "] is a duplicate entry for " + one.partition());
+            }
+            if (one.isTimeUnchecked()) {
+                unchecked.add(one.partition());
             }
         }
         return all;
@@ -105,7 +111,10 @@ final class ContentReader {
         Optional<LogRange> log = one.optional("logStart", JsonTree::number)
                 .map(start -> new LogRange(start, one.get("logEnd").number()));
         Optional<Instant> time = one.optional("recordTime", at -> at.parse(Instant::parse, "a timestamp"));
-        return new Offset(partition, new OffsetBackup(commit, time, log));
+        return new Offset(
+                partition,
+                new OffsetBackup(commit, time, log),
+                one.optional(ContentWriter.MARKER_CHECK, JsonTree::text).isPresent());
     }
 
     static AclBinding acl(JsonTree acl) {

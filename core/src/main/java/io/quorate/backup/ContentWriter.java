@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBinding;
 
@@ -14,6 +15,11 @@ import org.apache.kafka.common.acl.AclBinding;
 final class ContentWriter {
     /** The only field of the JSON object that is written in place of a sensitive value. */
     static final String REDACTED = "redacted";
+
+    /** The optional field of an offset whose record time was not checked for transaction markers. */
+    static final String MARKER_CHECK = "transactionMarkerCheck";
+
+    private static final String NOT_CHECKED = "NOT_CHECKED";
 
     private final JsonGenerator json;
     private final SectionWriter sections;
@@ -62,11 +68,12 @@ final class ContentWriter {
         json.writeStringField("state", group.phase().toString());
         Observed<List<Map.Entry<TopicPartition, OffsetBackup>>> offsets =
                 Sections.map(group.offsets(), all -> List.copyOf(all.entrySet()));
-        sections.writeListSection("offsets", offsets, this::offset);
+        sections.writeListSection("offsets", offsets, entry -> offset(entry, group.uncheckedRecordTimes()));
         json.writeEndObject();
     }
 
-    private void offset(Map.Entry<TopicPartition, OffsetBackup> entry) throws IOException {
+    private void offset(Map.Entry<TopicPartition, OffsetBackup> entry, Set<TopicPartition> unchecked)
+            throws IOException {
         OffsetBackup offset = entry.getValue();
         json.writeStartObject();
         json.writeStringField("topic", entry.getKey().topic());
@@ -78,6 +85,9 @@ final class ContentWriter {
         json.writeStringField("metadata", offset.commit().metadata());
         if (offset.recordTime().isPresent()) {
             json.writeStringField("recordTime", offset.recordTime().get().toString());
+        }
+        if (unchecked.contains(entry.getKey())) {
+            json.writeStringField(MARKER_CHECK, NOT_CHECKED);
         }
         if (offset.log().isPresent()) {
             json.writeNumberField("logStart", offset.log().get().start());

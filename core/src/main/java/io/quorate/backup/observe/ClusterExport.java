@@ -126,7 +126,8 @@ public final class ClusterExport {
         var windows = new RecordWindows(calls, mayHaveMarkers ? records : null, time);
         return recordTimes.isZero()
                 ? groups
-                : new CommitEnricher(leaders, windows, recordTimes, topic -> Tiering.isTiered(state, topic))
+                : new CommitEnricher(
+                                leaders, windows, recordTimes, topic -> Tiering.isTiered(state, topic), mayHaveMarkers)
                         .addRangesAndTimes(groups, ids -> new OfflineShareOffsets(calls, state)
                                 .recheck(observeGroupsIntoBackup(state, ids::contains)
                                         .groups())
@@ -277,8 +278,9 @@ public final class ClusterExport {
         }
 
         /**
-         * Sets the record reader for topics with transactions. Without it, or without READ on the topic, the backup may save the timestamp
-         * of a transaction marker, from which a restore by timestamp could skip records. {@code Quorate.connect} sets a reader for you.
+         * Sets the record reader for topics with transactions. Without it, or without READ on the topic, the backup marks its timestamps as
+         * {@linkplain GroupBackup#uncheckedRecordTimes() unchecked}, and a restore by timestamp needs consent to use them.
+         * {@code Quorate.connect} sets a reader for you.
          *
          * @param reader a record reader for the same cluster
          * @return this builder

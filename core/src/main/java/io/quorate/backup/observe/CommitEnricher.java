@@ -34,8 +34,15 @@ final class CommitEnricher {
     private final RecordTimes times;
     private final MarkerTimes markers;
     private final Instant deadline;
+    private final boolean mayHaveMarkers;
 
-    CommitEnricher(LeaderCalls leaders, RecordWindows windows, Duration patience, Predicate<String> isTiered) {
+    CommitEnricher(
+            LeaderCalls leaders,
+            RecordWindows windows,
+            Duration patience,
+            Predicate<String> isTiered,
+            boolean mayHaveMarkers) {
+        this.mayHaveMarkers = mayHaveMarkers;
         this.logs = new LogOffsets(leaders);
         this.times = new RecordTimes(logs, windows.time(), patience, isTiered);
         this.markers = new MarkerTimes(leaders, windows);
@@ -74,9 +81,18 @@ final class CommitEnricher {
         var found = times.findTimes(positions(all.values()), known(ranges));
         Map<Position, Instant> saved = new HashMap<>();
         found.forEach((position, time) -> time.orElse(Optional.empty()).ifPresent(at -> saved.put(position, at)));
-        found.putAll(markers.replaceMarkerTimes(saved, known(ranges), deadline));
-        all.replaceAll((id, group) -> withRangesAndTimes(group, ranges, found));
+        Set<String> readable =
+                markers.windows().readableTopics(saved.keySet().stream().map(Position::partition));
+        found.putAll(markers.replaceMarkerTimes(saved, known(ranges), readable, deadline));
+        all.replaceAll((id, group) -> withRangesAndTimes(group, ranges, found)
+                .withUncheckedRecordTimes(uncheckedPartitions(group, readable)));
         return Observed.of(all, groups.gaps());
+    }
+
+    private Set<TopicPartition> uncheckedPartitions(GroupBackup group, Set<String> readableTopics) {
+        return group.offsets().orElse(Map.of()).keySet().stream()
+                .filter(partition -> mayHaveMarkers && !readableTopics.contains(partition.topic()))
+                .collect(Collectors.toSet());
     }
 
     private static Set<Position> positions(Collection<GroupBackup> groups) {

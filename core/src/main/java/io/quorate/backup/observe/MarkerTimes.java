@@ -28,7 +28,7 @@ import org.apache.kafka.common.TopicPartition;
  * nothing.
  *
  * <p>A timestamp whose check does not finish is kept, with a gap. Without READ on a topic, nothing shows whether it has transactions. Its
- * timestamps are then kept without a gap, and only {@link TimeMatches} judges them during the restore.
+ * timestamps are then kept without a gap, and {@link CommitEnricher} marks them as unchecked.
  */
 record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
     /** The default of {@code producer.id.expiration.ms}: leaders know nothing of earlier transactions. */
@@ -39,11 +39,10 @@ record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
 
     /**
      * Returns the replacement timestamps, and with a gap the saved timestamps that could not be confirmed. A position without an entry
-     * keeps its timestamp.
+     * keeps its timestamp. Only the {@code readable} topics are checked.
      */
     Map<Position, Observed<Optional<Instant>>> replaceMarkerTimes(
-            Map<Position, Instant> saved, Map<TopicPartition, LogRange> logs, Instant deadline) {
-        Set<String> readable = windows.readableTopics(saved.keySet().stream().map(Position::partition));
+            Map<Position, Instant> saved, Map<TopicPartition, LogRange> logs, Set<String> readable, Instant deadline) {
         var producers = leaders.describeProducers(logs.keySet().stream()
                         .filter(one -> readable.contains(one.topic()))
                         .toList())

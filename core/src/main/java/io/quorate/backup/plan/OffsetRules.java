@@ -43,7 +43,7 @@ final class OffsetRules {
     private final RestoreOptions options;
     private final boolean sameCluster;
     private final TopicRestoreRules topics;
-    private final Map<String, Gap> savedGaps = new HashMap<>();
+    private final UncheckedTimes uncheckedTimes;
     private final Map<String, Integer> plannedPartitionCounts = new HashMap<>();
 
     OffsetRules(ClusterBackup backup, RestoreTarget target, RestoreOptions options) {
@@ -52,7 +52,7 @@ final class OffsetRules {
         this.options = options;
         this.sameCluster = ClusterIdentityRules.isSameCluster(backup, target);
         this.topics = new TopicRestoreRules(backup, target, options);
-        backup.gaps().forEach(gap -> savedGaps.put(gap.subject(), gap));
+        this.uncheckedTimes = new UncheckedTimes(backup, target);
     }
 
     void decide(Steps steps) {
@@ -379,29 +379,33 @@ final class OffsetRules {
                     ? new WithWarning(decision, reason, forward ? SKIPPING : List.of())
                     : notFound.apply(reason, Reasons.concat(Steps.consentRemedy(item, SKIPPING), "; or " + remedy));
         }
-        Gap markerCheckGap = savedGaps.get(
-                GapSubjects.markerCheckSubject(partition, saved.commit().offset()));
+        Optional<String> unchecked =
+                uncheckedTimes.findCause(item, partition, saved.commit().offset());
         // Neither the backup nor the lookup doubts the timestamp, or there is no earlier record to skip.
-        if ((found.isComplete() && markerCheckGap == null) || offset <= range.start()) {
+        if ((found.isComplete() && unchecked.isEmpty()) || offset <= range.start()) {
             return decision;
         }
-        Gap sign = markerCheckGap != null ? markerCheckGap : found.gaps().get(0);
+        // Compaction explains a sign of the kind VANISHED.
+        Optional<Gap> sign = found.gaps().stream()
+                .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
+                .findFirst();
         String doubt = "if the saved time is that of a transaction marker, offset " + offset + " may skip records: "
-                + sign.cause();
-        // A warning suffices if the group does not move forward, or if compaction explains the doubt.
-        if (!forward || sign.kind() == Gap.Kind.VANISHED) {
+                + sign.map(Gap::cause)
+                        .or(() -> unchecked)
+                        .orElseGet(() -> found.gaps().get(0).cause());
+        if (!forward || (sign.isEmpty() && unchecked.isEmpty())) {
             return new WithWarning(decision, doubt, List.of());
         }
-        return accepted
-                ? new WithWarning(decision, doubt, SKIPPING)
-                : new Refusal(
-                        doubt,
-                        Reasons.concat(
-                                (markerCheckGap != null
-                                                ? ""
-                                                : "take a new backup with this release, and use Quorate.connect with READ on the topic at both clusters; or ")
-                                        + RESET + "; or, to risk the skip, ",
-                                Steps.consentRemedy(item, SKIPPING)));
+        if (accepted || (sign.isEmpty() && options.acceptsUncheckedRecordTimes())) {
+            return new WithWarning(decision, doubt, SKIPPING);
+        }
+        String remedy = sign.isEmpty()
+                ? "to accept all unchecked times, which is safe for topics that never had transactions, use"
+                        + " RestoreOptions.Builder.acceptUncheckedRecordTimes(); or "
+                : "take a new backup with this release, and use Quorate.connect with READ on the topic at both clusters; or ";
+        return new Refusal(
+                doubt,
+                Reasons.concat(remedy + RESET + "; or, to risk the skip, ", Steps.consentRemedy(item, SKIPPING)));
     }
 
     /** Compares the offset to restore with the group's current offset and the log's range. Never moves the group backwards. */

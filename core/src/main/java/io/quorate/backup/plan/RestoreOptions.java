@@ -23,6 +23,7 @@ public final class RestoreOptions {
     private final OffsetRestore offsets;
     private final Placement placement;
     private final boolean addsPartitions;
+    private final boolean acceptsUncheckedRecordTimes;
     private final Set<Risk> minIsrRisks;
     private final Map<String, Set<Risk>> consents;
     private final Set<String> skipped;
@@ -36,6 +37,7 @@ public final class RestoreOptions {
         this.offsets = builder.offsets;
         this.placement = builder.placement;
         this.addsPartitions = builder.addsPartitions;
+        this.acceptsUncheckedRecordTimes = builder.acceptsUncheckedRecordTimes;
         this.minIsrRisks = builder.minIsrRisks;
         this.consents = Map.copyOf(builder.consents);
         this.skipped = Set.copyOf(builder.skipped);
@@ -99,6 +101,10 @@ public final class RestoreOptions {
         return selection;
     }
 
+    boolean acceptsUncheckedRecordTimes() {
+        return acceptsUncheckedRecordTimes;
+    }
+
     boolean skips(RestoreItem item) {
         return skipped.contains(item.subject());
     }
@@ -115,7 +121,16 @@ public final class RestoreOptions {
 
     private List<?> values() {
         return List.of(
-                sections, offsets, placement, addsPartitions, minIsrRisks, consents, skipped, acceptsAll, selection);
+                sections,
+                offsets,
+                placement,
+                addsPartitions,
+                minIsrRisks,
+                consents,
+                skipped,
+                acceptsAll,
+                selection,
+                acceptsUncheckedRecordTimes);
     }
 
     /** Builds {@link RestoreOptions}. Not thread-safe. */
@@ -124,6 +139,7 @@ public final class RestoreOptions {
         private OffsetRestore offsets = OffsetRestore.EXACT;
         private Placement placement = Placement.BROKERS_CHOOSE;
         private boolean addsPartitions;
+        private boolean acceptsUncheckedRecordTimes;
         private boolean acceptsAll;
         private Optional<RestoreSelection> selection = Optional.empty();
         private Set<Risk> minIsrRisks = Set.of();
@@ -196,6 +212,18 @@ public final class RestoreOptions {
          */
         public Builder addPartitions() {
             this.addsPartitions = true;
+            return this;
+        }
+
+        /**
+         * Lets {@link OffsetRestore#BY_TIMESTAMP} move groups forward by every time that the backup did not check for transaction markers.
+         * A group can then skip records in a topic that had transactions. By default, such a step is refused. If the target shows signs of
+         * a skip, the step still needs its own {@link #consent}.
+         *
+         * @return this builder
+         */
+        public Builder acceptUncheckedRecordTimes() {
+            this.acceptsUncheckedRecordTimes = true;
             return this;
         }
 

@@ -136,7 +136,8 @@ public record RestorePlan(
                     .flatMap(saved -> saved.offsets().orElse(Map.of()).keySet().stream())
                     .map(TopicPartition::topic)
                     .filter(name -> options.selection()
-                            .map(only -> only.groups().contains(group.groupId()) || only.topics().contains(name))
+                            .map(only -> only.groups().contains(group.groupId())
+                                    || only.topics().contains(name))
                             .orElse(true));
         }
         return Stream.empty();
@@ -150,7 +151,8 @@ public record RestorePlan(
 
     private List<String> describeAddedPartitionsBeyond(List<String> plannedWarnings) {
         List<RestoreStep> writes = writes();
-        // A run compares the config writes of each resource separately, and each such part has the warnings of the whole plan.
+        // A run compares the config writes of each resource separately, and each such part has the warnings of the
+        // whole plan.
         if (writes.stream().noneMatch(RestoreStep.CommitOffsets.class::isInstance)) {
             return List.of();
         }

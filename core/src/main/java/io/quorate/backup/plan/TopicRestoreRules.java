@@ -120,7 +120,8 @@ final class TopicRestoreRules {
                     "Kafka cannot create such a topic: create it manually"
                             + " with the lowest, and add replicas by reassignment");
         } else {
-            consumers.createOrRefuse(new RestoreStep.CreateTopic(name, topic.replicas(), options.placement(), configs.values()), steps);
+            consumers.createOrRefuse(
+                    new RestoreStep.CreateTopic(name, topic.replicas(), options.placement(), configs.values()), steps);
         }
     }
 

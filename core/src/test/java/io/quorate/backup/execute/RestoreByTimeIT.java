@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
+import io.quorate.backup.GroupBackup;
 import io.quorate.backup.observe.ClusterExport;
 import io.quorate.backup.plan.OffsetRestore;
 import io.quorate.backup.plan.RestoreOptions;
@@ -133,6 +134,8 @@ class RestoreByTimeIT {
             backup = blind.backup();
         }
         assertThat(backup.isComplete()).as("%s", backup.gaps()).isTrue();
+        assertThat(backup.groups().orElseThrow().get("blind-5"))
+                .returns(Set.of(new TopicPartition("blind", 0)), GroupBackup::uncheckedRecordTimes);
         replace("blind", Map.of("cleanup.policy", "compact"));
         replace("idle", Map.of());
         commit("blind", 33, 30);
@@ -153,6 +156,27 @@ class RestoreByTimeIT {
     }
 
     @Test
+    void timesThatNoReaderCheckedAreMarkedInTheFileAndOneOptionAcceptsThem(@TempDir Path dir) {
+        fill("elsewhere", true, n -> past + n);
+        fill("plain", false, n -> past + n);
+        Quorate.using(live.admin()).backup().writeTo(dir.resolve("plain.json"));
+        ClusterBackup backup = ClusterBackup.readFrom(dir.resolve("plain.json"));
+        assertThat(backup.gaps()).isEmpty();
+        replace("plain", Map.of());
+
+        RestoreResult refused = quorate.restore()
+                .apply(quorate.restore().plan(backup, options("plain").build()));
+        assertThat(refused.isSuccess()).isFalse();
+        assertThat(refused.describe()).contains("acceptUncheckedRecordTimes()");
+        assertThat(READ.stream().map(n -> committed("plain", n))).containsExactly(0L, -1L, -1L, -1L, -1L, -1L);
+
+        assertThat(restore(backup, options("plain").acceptUncheckedRecordTimes())
+                        .describe())
+                .contains("may skip records");
+        READ.forEach(n -> assertThat(committed("plain", n)).isEqualTo(Math.min(n, RECORDS - 1)));
+    }
+
+    @Test
     @Tag("full")
     void countsRevealAMarkerWhoseTimeARecordHasByChance() {
         fill("busy", true, n -> past + n);
@@ -164,7 +188,8 @@ class RestoreByTimeIT {
         delete("busy");
         fill("busy", false, n -> n < 58 ? past + n : marker);
 
-        RestorePlan plan = quorate.restore().plan(backup, options("busy").build());
+        RestorePlan plan = quorate.restore()
+                .plan(backup, options("busy").acceptUncheckedRecordTimes().build());
 
         assertThat(plan.writes()).isEmpty();
         assertThat(plan.describe()).contains("more records before a saved time");

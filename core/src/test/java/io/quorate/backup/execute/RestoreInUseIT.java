@@ -201,7 +201,10 @@ class RestoreInUseIT {
             assertThat(admin.listTopics().names().get()).doesNotContain(topic);
 
             RestoreResult result = restore.apply(restore.plan(
-                    backup, RestoreOptions.builder().consent("topic payments", Risk.DATA_LOSS).build()));
+                    backup,
+                    RestoreOptions.builder()
+                            .consent("topic payments", Risk.DATA_LOSS)
+                            .build()));
 
             result.requireSuccess();
             assertThat(result.describe()).containsOnlyOnce("may keep their old position");

@@ -175,6 +175,32 @@ class OffsetRulesTest {
     }
 
     @Test
+    void aMarkedTimeMovesAGroupForwardOnlyWithTheOptionOrInTheSameTopic() {
+        source.billed(6);
+        target.billed(2);
+        GroupBackup marked = Objects.requireNonNull(
+                        source.backup().groups().orElseThrow().get("billing"))
+                .withUncheckedRecordTimes(Set.of(ORDERS_0));
+        ClusterBackup backup = source.backup().toBuilder()
+                .groups(Observed.present(Map.of("billing", marked)))
+                .build();
+        RestoreOptions.Builder byTime =
+                RestoreOptions.builder().only(Set.of("orders"), Set.of()).offsets(OffsetRestore.BY_TIMESTAMP);
+        RestoreOptions plain = byTime.build();
+
+        RestorePlan refused = target.plan(backup, plain);
+        assertThat(refused.writes()).isEmpty();
+        assertThat(refusals(refused)).singleElement().asString().contains("acceptUncheckedRecordTimes()");
+        RestorePlan accepted =
+                target.plan(backup, byTime.acceptUncheckedRecordTimes().build());
+        assertThat(accepted.writes()).hasSize(1).isEqualTo(plan(plain).writes());
+        accepted.requireSameAs(refused.toJson());
+
+        target.topics.putAll(source.topics);
+        assertThat(target.plan(backup, plain).writes()).hasSize(1);
+    }
+
+    @Test
     void aTimeThatTheBackupLeftUncheckedNeedsConsentOnlyToMoveForward() {
         source.billed(6);
         target.billed(2);

@@ -37,7 +37,8 @@ class RunningConsumersTest {
 
     @Test
     void theTopicIsRefusedHoweverTheRestoreIsLimited() {
-        RestoreOptions named = RestoreOptions.builder().only(Set.of("orders"), Set.of()).build();
+        RestoreOptions named =
+                RestoreOptions.builder().only(Set.of("orders"), Set.of()).build();
         for (RestoreOptions options : List.of(RestoreOptions.defaults(), ONLY_TOPICS, named)) {
             RestorePlan plan = cluster.plan(backup, options);
 
@@ -54,7 +55,8 @@ class RunningConsumersTest {
     void theTicketOfARefusalCoversBothRemedies() {
         String ticket = cluster.plan(backup, RestoreOptions.defaults()).toJson();
         RestorePlan accepted = cluster.plan(
-                backup, RestoreOptions.builder().consent("topic orders", Risk.DATA_LOSS).build());
+                backup,
+                RestoreOptions.builder().consent("topic orders", Risk.DATA_LOSS).build());
         cluster.groups.put("billing", new Group(GroupPhase.EMPTY, Map.of()));
         RestorePlan stopped = cluster.plan(backup, RestoreOptions.defaults());
 

@@ -70,7 +70,8 @@ class StaleRestoreTest {
         ofTopics.put("orders", new HashMap<>(Map.of("compression.type", "lz4")));
         ClusterBackup backup = cluster.backup();
         ofTopics.remove("orders");
-        RestoreOptions options = RestoreOptions.builder().sections(Set.of(section)).build();
+        RestoreOptions options =
+                RestoreOptions.builder().sections(Set.of(section)).build();
         RestorePlan plan = cluster.plan(backup, options);
 
         cluster.billed(6);
@@ -85,7 +86,8 @@ class StaleRestoreTest {
         cluster.topics.put("audit", SimulatedTopic.of(List.of(List.of(1))));
         ClusterBackup backup = cluster.backup();
         cluster.topics.remove("audit");
-        RestoreOptions options = RestoreOptions.builder().only(Set.of("audit"), Set.of()).build();
+        RestoreOptions options =
+                RestoreOptions.builder().only(Set.of("audit"), Set.of()).build();
         RestorePlan plan = cluster.plan(backup, options);
 
         cluster.apply(plan);

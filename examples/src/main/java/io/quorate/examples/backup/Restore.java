@@ -85,6 +85,12 @@ public final class Restore implements Callable<Integer> {
     private boolean addPartitions;
 
     @Option(
+            names = "--accept-unchecked-record-times",
+            description =
+                    "restore by timestamps that the backup did not check for transaction markers; groups may skip records")
+    private boolean acceptUncheckedRecordTimes;
+
+    @Option(
             names = "--consent",
             paramLabel = "SUBJECT=RISK,...",
             description = "accept the risks of a refused step, as in 'topic orders=ORDERING'; repeatable")
@@ -139,6 +145,9 @@ public final class Restore implements Callable<Integer> {
         if (!plan.steps(RestoreStep.Outcome.REFUSED).isEmpty()) {
             System.out.println("On the command line, consent(\"SUBJECT\", Risk.RISK) is --consent 'SUBJECT=RISK',"
                     + " and skipIfRefused(\"SUBJECT\") is --skip-if-refused 'SUBJECT' --allow-partial.");
+            if (offsets == OffsetRestore.BY_TIMESTAMP && !acceptUncheckedRecordTimes) {
+                System.out.println("acceptUncheckedRecordTimes() is --accept-unchecked-record-times.");
+            }
             return 1;
         }
         if (!allowPartial && !plan.steps(RestoreStep.Outcome.NOT_POSSIBLE).isEmpty()) {
@@ -154,6 +163,9 @@ public final class Restore implements Callable<Integer> {
                 RestoreOptions.builder().sections(sections).offsets(offsets).placement(placement);
         if (addPartitions) {
             options.addPartitions();
+        }
+        if (acceptUncheckedRecordTimes) {
+            options.acceptUncheckedRecordTimes();
         }
         consents.forEach(consent -> addConsent(options, consent));
         skipped.forEach(options::skipIfRefused);
