@@ -127,6 +127,7 @@ final class BackupRows {
                         ClusterBackup.readFrom(planner.directory.resolve(FILE)),
                         RestoreOptions.builder()
                                 .offsets(planner.offsets)
+                                .acceptUncheckedRecordTimes()
                                 .sections(Set.of(RestoreSection.TOPICS, RestoreSection.OFFSETS))
                                 .build());
         return user -> Result.of(user.quorate().restore().apply(plan));

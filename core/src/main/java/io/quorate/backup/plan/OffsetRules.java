@@ -405,7 +405,7 @@ final class OffsetRules {
                 : "take a new backup with this release, and use Quorate.connect with READ on the topic at both clusters; or ";
         return new Refusal(
                 doubt,
-                Reasons.concat(remedy + RESET + "; or, to risk the skip, ", Steps.consentRemedy(item, SKIPPING)));
+                Reasons.concat(remedy + RESET + "; or, ", Steps.consentRemedy(item, SKIPPING)));
     }
 
     /** Compares the offset to restore with the group's current offset and the log's range. Never moves the group backwards. */
