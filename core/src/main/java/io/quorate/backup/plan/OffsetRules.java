@@ -403,9 +403,7 @@ final class OffsetRules {
                 ? "to accept all unchecked times, which is safe for topics that never had transactions, use"
                         + " RestoreOptions.Builder.acceptUncheckedRecordTimes(); or "
                 : "take a new backup with this release, and use Quorate.connect with READ on the topic at both clusters; or ";
-        return new Refusal(
-                doubt,
-                Reasons.concat(remedy + RESET + "; or, ", Steps.consentRemedy(item, SKIPPING)));
+        return new Refusal(doubt, Reasons.concat(remedy + RESET + "; or, ", Steps.consentRemedy(item, SKIPPING)));
     }
 
     /** Compares the offset to restore with the group's current offset and the log's range. Never moves the group backwards. */
