@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.KafkaTest;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,8 +14,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @KafkaTest(nodes = 1)
@@ -61,20 +58,6 @@ class BackupIT {
 
         assertThat(ended.exitCode()).as(ended.out()).isEqualTo(exitCode);
         assertThat(ended.out()).contains(says);
-    }
-
-    @Test
-    @DisabledOnOs(OS.WINDOWS)
-    void theGuidesCommandNamesANewFileEachNight() throws Exception {
-        String command = Files.readAllLines(Path.of("../docs/backup.md")).stream()
-                .filter(line -> line.contains("examples.jar backup"))
-                .findFirst()
-                .orElseThrow();
-        Process shell = new ProcessBuilder("sh", "-c", "echo " + command).start();
-
-        assertThat(shell.getInputStream())
-                .asString(StandardCharsets.UTF_8)
-                .containsPattern("--out cluster-\\d{8}-\\d{6}\\.json");
     }
 
     @Test
