@@ -368,7 +368,8 @@ class KafkaToolsIT {
         assertThat(deletion.apply(stale, consent).describe()).contains("Did not delete", "would lose 45");
         assertThat(start(cluster, partition)).isEqualTo(10);
 
-        deletion.apply(deletion.plan(Map.of(partition, 30L)), consent).throwIfFailed();
+        deletion.apply(deletion.plan(Map.of(partition, 30L)).leavingGroups(), consent)
+                .throwIfFailed();
         assertThat(commit(cluster, topic + "-slow", partition)).isEqualTo(15);
         deletion.apply(deletion.plan(Map.of(partition, 60L)).movingGroups(), consent)
                 .throwIfFailed();

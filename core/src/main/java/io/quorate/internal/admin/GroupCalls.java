@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -213,6 +214,40 @@ public final class GroupCalls {
                         admin.describeStreamsGroups(batch, new DescribeStreamsGroupsOptions().timeoutMs(timeoutMs))
                                 .describedGroups()::get,
                         convert));
+    }
+
+    /**
+     * Reads what the principal may do with each classic or consumer group. The set is empty if the cluster does not report that, and before
+     * Kafka 2.3 the call fails as unsupported.
+     */
+    public Replies<String, Set<AclOperation>> readAuthorizedOperations(Collection<String> ids) {
+        return readGroups(
+                ids,
+                "DescribeGroups",
+                (batch, timeoutMs) -> Call.converted(
+                        admin.describeConsumerGroups(
+                                        batch,
+                                        new DescribeConsumerGroupsOptions()
+                                                .includeAuthorizedOperations(true)
+                                                .timeoutMs(timeoutMs))
+                                .describedGroups()::get,
+                        group -> group.authorizedOperations() == null ? Set.of() : group.authorizedOperations()));
+    }
+
+    /** Reads what the principal may do with each Streams group. The set is empty if the cluster does not report that. */
+    public Replies<String, Set<AclOperation>> readAuthorizedOperationsOfStreamsGroups(Collection<String> ids) {
+        ClientFeature.STREAMS_GROUPS.require();
+        return readGroups(
+                ids,
+                "DescribeGroups",
+                (batch, timeoutMs) -> Call.converted(
+                        admin.describeStreamsGroups(
+                                        batch,
+                                        new DescribeStreamsGroupsOptions()
+                                                .includeAuthorizedOperations(true)
+                                                .timeoutMs(timeoutMs))
+                                .describedGroups()::get,
+                        group -> group.authorizedOperations() == null ? Set.of() : group.authorizedOperations()));
     }
 
     /** Reads all committed offsets of each group. */

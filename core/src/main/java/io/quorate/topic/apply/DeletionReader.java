@@ -47,6 +47,8 @@ final class DeletionReader {
     private final List<Topic> topics = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
     private final LeaderCalls leaders;
+    /** The log end offsets of the plan that is checked again; empty for a new plan. */
+    private final Map<TopicPartition, Long> plannedEnds = new HashMap<>();
 
     /** For deleting records, which Kafka refuses for a topic that is only compacted. */
     DeletionReader(AdminCalls calls, Set<String> names) {
@@ -82,6 +84,12 @@ final class DeletionReader {
             deleteBefore.put(partition, offset == ALL ? lastStable : offset);
         });
         return plan(deleteBefore, lastStableOffsets);
+    }
+
+    /** Makes a plan for the same offsets, to be compared with the given one. */
+    RecordDeletionPlan planAgain(RecordDeletionPlan plan) {
+        plan.cuts().forEach(cut -> plannedEnds.put(cut.partition(), cut.logEnd()));
+        return planBeforeOffsets(plan.offsets());
     }
 
     RecordDeletionPlan planAllRecords() {
@@ -240,8 +248,27 @@ final class DeletionReader {
             DeletionRules.objection(cut, Objects.requireNonNull(lastStableOffsets.get(partition)))
                     .ifPresentOrElse(problems::add, () -> cuts.add(cut));
         });
-        return plan(cuts, DeletionRules.affected(cuts, cuts.isEmpty() ? Observed.present(Map.of()) : readGroups()))
+        Observed<Map<String, ConsumerGroup>> groups = cuts.isEmpty() ? Observed.present(Map.of()) : readGroups();
+        Observed<List<AffectedGroup>> affected = DeletionRules.affected(
+                cuts, groups, countWritesSincePlan(groups.orElse(Map.of()).values()));
+        return plan(cuts, affected)
+                .withMoves(new DeletionMoves(
+                        DeletionMoves.Choice.STOPPED,
+                        DeletionObstacles.read(calls, affected.orElse(List.of()), groups.orElse(Map.of()))))
                 .withMarks(new DeletionLogMarks(leaderEpochs, Map.of()));
+    }
+
+    /** Reads the log ends once more, after the lag of the share groups, so that the count has every new record that is in their lag. */
+    private Map<TopicPartition, Long> countWritesSincePlan(Collection<ConsumerGroup> groups) {
+        Map<TopicPartition, Long> written = new HashMap<>();
+        if (!plannedEnds.isEmpty() && groups.stream().anyMatch(DeletionRules::isShare)) {
+            leaders.listOffsets(OffsetQuery.END, plannedEnds.keySet())
+                    .observed(TopicPartition::toString)
+                    .orElse(Map.of())
+                    .forEach((partition, end) ->
+                            written.put(partition, Math.max(0, end - plannedEnds.getOrDefault(partition, end))));
+        }
+        return written;
     }
 
     private Observed<Map<String, ConsumerGroup>> readGroups() {

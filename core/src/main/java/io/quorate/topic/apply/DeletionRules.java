@@ -13,6 +13,8 @@ import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.InternalTopics;
+import io.quorate.topic.apply.DeletionMoves.Choice;
+import io.quorate.topic.apply.DeletionMoves.Obstacle;
 import io.quorate.topic.apply.RecordDeletionPlan.AffectedGroup;
 import io.quorate.topic.apply.RecordDeletionPlan.Cut;
 import java.util.ArrayList;
@@ -103,6 +105,15 @@ final class DeletionRules {
 
     /** Returns an entry for each group and cut partition in which the group would lose unread offsets, or has a commit before the cut. */
     static Observed<List<AffectedGroup>> affected(List<Cut> cuts, Observed<Map<String, ConsumerGroup>> groups) {
+        return affected(cuts, groups, Map.of());
+    }
+
+    /**
+     * Returns the affected groups for the recheck of a plan. Kafka reports only how many records a share group has not acknowledged, not
+     * which, so the offsets that were written since the plan, all of which are kept, are taken off its lag.
+     */
+    static Observed<List<AffectedGroup>> affected(
+            List<Cut> cuts, Observed<Map<String, ConsumerGroup>> groups, Map<TopicPartition, Long> writtenSincePlan) {
         if (groups.value().isEmpty()) {
             return Observed.unavailable(groups.gaps().get(0));
         }
@@ -111,7 +122,8 @@ final class DeletionRules {
             Map<TopicPartition, GroupPartition> partitions = group.partitions().orElse(Map.of());
             for (Cut cut : cuts) {
                 Optional.ofNullable(partitions.get(cut.partition()))
-                        .flatMap(position -> affected(group, position, cut))
+                        .flatMap(position ->
+                                affected(group, position, cut, writtenSincePlan.getOrDefault(cut.partition(), 0L)))
                         .ifPresent(affected::add);
             }
         }
@@ -124,20 +136,51 @@ final class DeletionRules {
         return Observed.of(List.copyOf(affected), gaps);
     }
 
-    private static Optional<AffectedGroup> affected(ConsumerGroup group, GroupPartition position, Cut cut) {
+    private static Optional<AffectedGroup> affected(
+            ConsumerGroup group, GroupPartition position, Cut cut, long writtenSincePlan) {
         OptionalLong commit =
                 position.commit().stream().mapToLong(CommittedOffset::offset).findFirst();
         long unread = Math.max(0, cut.before() - Math.max(commit.orElse(0), cut.logStart()));
-        // The type is compared by name, because old Kafka clients lack the constant for share groups.
-        boolean share = group.type().name().equals("SHARE");
+        boolean share = isShare(group);
         if (share && position.lag() instanceof PartitionLag.Lag lag) {
-            unread = Math.min(unread, lag.offsets());
+            unread = Math.min(unread, Math.max(0, lag.offsets() - writtenSincePlan));
         }
         // This also holds if the records are already gone, so that a new plan can repeat a move that failed.
         boolean needsMove = !share && commit.isPresent() && commit.getAsLong() < cut.before();
         return unread > 0 || needsMove
                 ? Optional.of(new AffectedGroup(group.groupId(), cut.partition(), commit, unread, needsMove))
                 : Optional.empty();
+    }
+
+    static boolean isShare(ConsumerGroup group) {
+        // The type is compared by name, because old Kafka clients lack the constant for share groups.
+        return group.type().name().equals("SHARE");
+    }
+
+    /** Returns how a later plan treats the groups otherwise than an approved one that moves the stopped groups, or leaves all. */
+    static List<String> differencesInMoves(RecordDeletionPlan approved, RecordDeletionPlan later) {
+        return approved.moves().choice() == later.moves().choice()
+                ? groupsStartedSince(approved, later)
+                : List.of(DeletionMoves.STOPPED_FIELD + ": not as in the approved plan");
+    }
+
+    /** Describes the groups that a default plan moves, but that now have members, and so may skip records for which nobody consented. */
+    private static List<String> groupsStartedSince(RecordDeletionPlan plan, RecordDeletionPlan replanned) {
+        if (plan.moves().choice() != Choice.STOPPED) {
+            return List.of();
+        }
+        Set<List<Object>> moved = plan.groups().orElse(List.of()).stream()
+                .filter(plan.moves()::isMoved)
+                .map(DeletionRules::key)
+                .collect(Collectors.toSet());
+        return replanned.groups().orElse(List.of()).stream()
+                .filter(group -> moved.contains(key(group))
+                        && replanned.moves().obstacle(group).equals(Optional.of(Obstacle.MEMBERS)))
+                .map(
+                        group -> "group " + group.groupId()
+                                + " now has members, so it cannot be moved and may skip the kept records; stop it, or plan again")
+                .distinct()
+                .toList();
     }
 
     /** Returns why a plan is outdated; empty if it still holds. {@code replanned} is a new plan for the same offsets or whole topic. */
@@ -167,6 +210,7 @@ final class DeletionRules {
                 .forEach(group -> problems.add(
                         "group " + group.groupId() + " would lose " + Text.count(group.unread(), "unread offset")
                                 + " of " + group.partition() + ", more than the plan says; plan again"));
+        problems.addAll(groupsStartedSince(plan, replanned));
         Set<String> gapSubjectsInPlan =
                 plan.groups().gaps().stream().map(Gap::subject).collect(Collectors.toSet());
         replanned.groups().gaps().stream()

@@ -3,11 +3,6 @@ package io.quorate.topic.apply;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
-import io.quorate.group.GroupChanges;
-import io.quorate.group.ResetPlan;
-import io.quorate.group.ResetRequest;
-import io.quorate.group.ResetResult;
-import io.quorate.group.ResetTarget;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LeaderCalls;
@@ -20,34 +15,26 @@ import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.result.OperationResult;
-import io.quorate.topic.apply.RecordDeletionPlan.AffectedGroup;
 import io.quorate.topic.apply.RecordDeletionPlan.Cut;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Deletes the records of a plan that {@link RecordDeletion} has just made again and compared with the approved one. If the plan moves
- * groups, their commits are then reset to the new log start offsets. The reset comes last, so that the groups skip no records if the
- * deletion fails.
+ * Deletes the records of a plan that {@link RecordDeletion} has just made again and compared with the approved one. The groups are
+ * moved last ({@link DeletionMoveRun}), so that they skip no records if the deletion fails.
  */
 final class DeletionRun {
     private final AdminCalls calls;
-    private final GroupChanges groups;
     private final RecordDeletionPlan plan;
     private final List<String> lines = new ArrayList<>();
     private final List<String> reasons = new ArrayList<>();
-    /** The groups and partitions whose commits are moved. */
-    private final List<AffectedGroup> moves = new ArrayList<>();
     /** Why the request must not be sent again, for each partition that is no longer the planned one. It may have been repeated before. */
     private final Map<TopicPartition, String> notRepeated = new HashMap<>();
 
@@ -55,9 +42,6 @@ final class DeletionRun {
 
     DeletionRun(AdminCalls calls, RecordDeletionPlan plan) {
         this.calls = calls;
-        this.groups = GroupChanges.builder(calls.admin())
-                .callTimeout(calls.callTimeout())
-                .build();
         this.plan = plan;
     }
 
@@ -70,67 +54,23 @@ final class DeletionRun {
     }
 
     OperationResult run(RecordDeletionPlan approved) {
-        if (plan.movesGroups()) {
-            moves.addAll(movesOf(plan));
-            moves.addAll(findOverlookedMoves(approved));
-        }
-        // Plan the resets once before the deletion, so that nothing is deleted if a group cannot be moved.
-        List<String> obstacles = planGroupResets(plan.offsets()).stream()
-                .flatMap(move -> move.problems().stream())
-                .map(problem -> Reasons.concat("cannot move a group to the new start: ", problem.describe()))
-                .toList();
+        DeletionMoveRun moves = new DeletionMoveRun(calls, approved, plan);
+        List<String> obstacles = moves.prepare();
         if (!obstacles.isEmpty()) {
             return refused(obstacles);
         }
-        for (ResetPlan move : planGroupResets(deleteRecords())) {
-            ResetResult result = groups.apply(move);
-            failed |= !result.isSuccess();
-            reasons.add(result.describe());
-            lines.add(result.describe()
-                    + (result.isSuccess()
-                            ? ""
-                            : "\n  The records are deleted; plan the same offsets again to move the group."));
+        for (OperationResult result : moves.moveTo(deleteRecords())) {
+            String text = result.describe();
+            if (!result.isSuccess()) {
+                failed = true;
+                reasons.add(text);
+            }
+            lines.add(text);
         }
         plan.groups().gaps().forEach(gap -> lines.add("More groups may be affected; could not read " + gap.describe()));
         return new WriteOutcome(
                 !failed,
                 lines.isEmpty() ? "No records to delete." : Reasons.from(String.join("\n", lines), reasons.stream()));
-    }
-
-    private static List<AffectedGroup> movesOf(RecordDeletionPlan plan) {
-        return plan.groups().orElse(List.of()).stream()
-                .filter(AffectedGroup::needsMove)
-                .toList();
-    }
-
-    /**
-     * Returns the approved moves that the new plan lacks, unless the group's commits show that they are no longer needed. The new plan
-     * also lacks a group that could not be listed, for example because its coordinator is offline.
-     */
-    private List<AffectedGroup> findOverlookedMoves(RecordDeletionPlan approved) {
-        Set<List<Object>> known = movesOf(plan).stream().map(DeletionRules::key).collect(Collectors.toSet());
-        List<AffectedGroup> missing = movesOf(approved).stream()
-                .filter(move -> !known.contains(DeletionRules.key(move)))
-                .toList();
-        if (missing.isEmpty()) {
-            return missing;
-        }
-        Map<TopicPartition, Long> offsets = plan.offsets();
-        Map<String, Map<TopicPartition, OffsetAndMetadata>> commits = calls.groups()
-                .fetchOffsets(
-                        missing.stream().map(AffectedGroup::groupId).distinct().toList())
-                .observed(groupId -> "group " + groupId)
-                .orElse(Map.of());
-        return missing.stream()
-                .filter(move -> {
-                    Map<TopicPartition, OffsetAndMetadata> ofGroup = commits.get(move.groupId());
-                    if (ofGroup == null) {
-                        return true;
-                    }
-                    OffsetAndMetadata commit = ofGroup.get(move.partition());
-                    return commit != null && commit.offset() < offsets.getOrDefault(move.partition(), 0L);
-                })
-                .toList();
     }
 
     /**
@@ -214,35 +154,5 @@ final class DeletionRun {
                 .listOffsets(
                         OffsetQuery.START, cuts.stream().map(Cut::partition).toList())
                 .observed(TopicPartition::toString);
-    }
-
-    private List<ResetPlan> planGroupResets(Map<TopicPartition, Long> starts) {
-        Map<String, Map<TopicPartition, Long>> targets = new TreeMap<>();
-        for (AffectedGroup group : moves) {
-            Long start = starts.get(group.partition());
-            if (start != null) {
-                targets.computeIfAbsent(group.groupId(), any -> new HashMap<>()).put(group.partition(), start);
-            }
-        }
-        return targets.entrySet().stream()
-                .map(one -> planForwardReset(one.getKey(), one.getValue()))
-                .toList();
-    }
-
-    /**
-     * Plans to move the commits of a group, but only forwards, because the group may have consumed further in the meantime. The offsets are
-     * clamped to the log, because retention may have advanced its start.
-     */
-    private ResetPlan planForwardReset(String groupId, Map<TopicPartition, Long> starts) {
-        ResetPlan reset = groups.plan(ResetRequest.builder(groupId, new ResetTarget.Offsets(starts))
-                .partitions(starts.keySet())
-                .outOfRange(ResetRequest.OutOfRange.CLAMP)
-                .build());
-        return new ResetPlan(
-                reset.request(),
-                reset.changes().stream()
-                        .filter(change -> change.from().orElse(change.to()) < change.to())
-                        .toList(),
-                reset.problems());
     }
 }

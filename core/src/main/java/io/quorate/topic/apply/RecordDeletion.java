@@ -33,14 +33,17 @@ import org.apache.kafka.common.TopicPartition;
  * those records. Deleted records cannot be restored.
  *
  * <pre>{@code
- * RecordDeletionPlan plan = quorate.recordDeletion().plan("orders", midnight).movingGroups();
+ * RecordDeletionPlan plan = quorate.recordDeletion().plan("orders", midnight);
  * System.out.println(plan.describe());
  * quorate.recordDeletion().apply(plan, new TopicConsent("orders", Risk.DATA_LOSS)).requireSuccess();
  * }</pre>
  *
- * <p>The principal needs DELETE on the topics, and DESCRIBE on the groups so that the plan can list them. If you call
- * {@code movingGroups()}, the plan also moves the affected groups' committed offsets to the new log start offset. This move needs READ on
- * the groups and on the topics.
+ * <p>The committed offsets of stopped groups are moved to the new log start offset, so that those groups read the kept records. A group that
+ * has members, or that the principal may not move, stays as it is, and the plan says so. {@link RecordDeletionPlan#movingGroups()} insists
+ * on moving every group, and {@link RecordDeletionPlan#leavingGroups()} moves none.
+ *
+ * <p>The principal needs DELETE on the topics, and DESCRIBE on the groups so that the plan can list them. To move a group, it needs READ on
+ * the group and on the topic.
  *
  * <p>This class is thread-safe. The caller owns the {@code Admin} client and closes it. If no broker responds, each method throws
  * {@link io.quorate.observe.ClusterObservationException}.
@@ -94,10 +97,12 @@ public final class RecordDeletion {
      * @return the plan: the records to delete, the groups that have not consumed them, and any blocking problems
      */
     public RecordDeletionPlan plan(Map<TopicPartition, Long> before) {
+        return readerOf(before).planBeforeOffsets(before);
+    }
+
+    private DeletionReader readerOf(Map<TopicPartition, Long> offsets) {
         return new DeletionReader(
-                        calls,
-                        before.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()))
-                .planBeforeOffsets(before);
+                calls, offsets.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()));
     }
 
     /**
@@ -155,7 +160,8 @@ public final class RecordDeletion {
 
     /**
      * Reads back a plan that another process made. The restored plan has the original offsets; a cutoff time is not looked up again.
-     * If the plan no longer matches the cluster, {@link #apply} refuses the plan and says what has changed. Sends no request.
+     * If the plan no longer matches the cluster, {@link #apply} refuses the plan and says what has changed. A ticket that has
+     * neither {@code movesStoppedGroups} nor {@code movesGroups} set to true moves no group. Sends no request.
      *
      * @param json the result of {@link RecordDeletionPlan#toJson()}
      * @return the plan, with the same fingerprint (the digest that identifies the planned changes)
@@ -185,7 +191,8 @@ public final class RecordDeletion {
     /**
      * Applies a plan. Nothing is deleted if the plan has problems, a consent is missing, the cluster id or a topic id has changed since
      * planning, a group would lose more unread records than the plan says, or a group that the plan moves cannot be moved. Once these checks
-     * pass, each partition succeeds or fails independently.
+     * pass, each partition succeeds or fails independently. A missing ACL for a move blocks only a plan from
+     * {@link RecordDeletionPlan#movingGroups()}; otherwise the result names the group that was not moved.
      *
      * <p>Nothing is deleted either if an unclean election has truncated a log, and newer records have taken the planned offsets. They are
      * found by lookups by time, so they are missed if none has a higher timestamp than the records that survived.
@@ -205,7 +212,7 @@ public final class RecordDeletion {
         if (!problems.isEmpty()) {
             return DeletionRun.refused(problems);
         }
-        RecordDeletionPlan now = plan(plan.offsets());
+        RecordDeletionPlan now = readerOf(plan.offsets()).planAgain(plan);
         List<String> outdated = new ArrayList<>(DeletionRules.reasonsOutdated(plan, now));
         if (outdated.isEmpty()) {
             outdated.addAll(plan.findTruncations(
@@ -216,8 +223,6 @@ public final class RecordDeletion {
         List<String> changes = outdated.stream()
                 .map(change -> Reasons.typed(change, OutdatedPlanException::new))
                 .toList();
-        return changes.isEmpty()
-                ? new DeletionRun(calls, plan.movesGroups() ? now.movingGroups() : now).run(plan)
-                : DeletionRun.refused(changes);
+        return changes.isEmpty() ? new DeletionRun(calls, now).run(plan) : DeletionRun.refused(changes);
     }
 }

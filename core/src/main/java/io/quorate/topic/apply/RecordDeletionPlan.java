@@ -19,6 +19,7 @@ import io.quorate.result.Plan;
 import io.quorate.result.PlanChangedException;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
+import io.quorate.topic.apply.DeletionMoves.Choice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,7 @@ public final class RecordDeletionPlan implements Plan {
     private final List<Cut> cuts;
     private final Observed<List<AffectedGroup>> groups;
     private final List<String> problems;
-    private final boolean movesGroups;
+    private final DeletionMoves moves;
     private final List<String> notes;
     private final DeletionLogMarks marks;
 
@@ -66,8 +67,8 @@ public final class RecordDeletionPlan implements Plan {
      * @param partition the partition
      * @param commit the group's committed offset; empty if the group reads the topic but has not committed an offset for this partition
      * @param unread how many of the deleted offsets the group has not read
-     * @param needsMove whether the committed offset would be out of range. If so, {@code auto.offset.reset} decides where the group
-     *     resumes. The value is {@code false} for a share group, because the brokers advance its start offset
+     * @param needsMove whether the committed offset would be out of range. Unless it is moved, {@code auto.offset.reset} decides where
+     *     the group resumes. The value is {@code false} for a share group, because the brokers advance its start offset
      */
     public record AffectedGroup(
             String groupId, TopicPartition partition, OptionalLong commit, long unread, boolean needsMove) {}
@@ -84,19 +85,19 @@ public final class RecordDeletionPlan implements Plan {
         this.cuts = List.copyOf(cuts);
         this.groups = groups;
         this.problems = List.copyOf(problems);
-        this.movesGroups = movesGroups;
+        this.moves = new DeletionMoves(movesGroups ? Choice.ALL : Choice.UNSTATED, Map.of());
         this.notes = List.of();
         this.marks = DeletionLogMarks.NONE;
     }
 
     private RecordDeletionPlan(
-            RecordDeletionPlan plan, boolean movesGroups, List<String> notes, DeletionLogMarks marks) {
+            RecordDeletionPlan plan, DeletionMoves moves, List<String> notes, DeletionLogMarks marks) {
         this.clusterId = plan.clusterId;
         this.topicIds = plan.topicIds;
         this.cuts = plan.cuts;
         this.groups = plan.groups;
         this.problems = plan.problems;
-        this.movesGroups = movesGroups;
+        this.moves = moves;
         this.notes = notes;
         this.marks = marks;
     }
@@ -106,7 +107,7 @@ public final class RecordDeletionPlan implements Plan {
     }
 
     RecordDeletionPlan withNotes(List<String> caveats) {
-        return new RecordDeletionPlan(this, movesGroups, caveats, marks);
+        return new RecordDeletionPlan(this, moves, caveats, marks);
     }
 
     DeletionLogMarks marks() {
@@ -114,7 +115,15 @@ public final class RecordDeletionPlan implements Plan {
     }
 
     RecordDeletionPlan withMarks(DeletionLogMarks logMarks) {
-        return new RecordDeletionPlan(this, movesGroups, notes, logMarks);
+        return new RecordDeletionPlan(this, moves, notes, logMarks);
+    }
+
+    DeletionMoves moves() {
+        return moves;
+    }
+
+    RecordDeletionPlan withMoves(DeletionMoves groupMoves) {
+        return new RecordDeletionPlan(this, groupMoves, notes, marks);
     }
 
     /** {@return the offset range to delete from each partition, in order} */
@@ -145,17 +154,35 @@ public final class RecordDeletionPlan implements Plan {
     }
 
     /**
-     * {@return a plan that also moves the committed offsets of the affected groups to the new log start offset} Without the move, those
-     * offsets are out of range, so a consumer with the default {@code auto.offset.reset=latest} also skips the records that are kept. The
-     * returned plan cannot be applied while there are members in any group whose offsets must be moved.
+     * {@return a plan that deletes nothing unless it can move every affected group to the new log start offset} It cannot be applied while
+     * such a group has members, or while the principal lacks READ on the group or the topic. The default plan leaves those groups as they
+     * are, and moves the others.
      */
     public RecordDeletionPlan movingGroups() {
-        return new RecordDeletionPlan(this, true, notes, marks);
+        return withMoves(moves.withChoice(Choice.ALL));
     }
 
-    /** {@return whether the plan moves the committed offsets of affected groups to the new log start offset} */
+    /**
+     * {@return a plan that changes no committed offset} The offsets before the new log start offset are then out of range, so each
+     * consumer's {@code auto.offset.reset} decides: with {@code none} it fails, and with {@code latest} it also skips the kept records.
+     */
+    public RecordDeletionPlan leavingGroups() {
+        return withMoves(moves.withChoice(Choice.NONE));
+    }
+
+    /** {@return whether the plan must move every affected group, as {@link #movingGroups()} demands} */
     public boolean movesGroups() {
-        return movesGroups;
+        return moves.choice() == Choice.ALL;
+    }
+
+    /**
+     * {@return those of {@link #groups()} whose committed offset the plan leaves out of range, so that they may skip the kept records} By
+     * default, these are the groups that have members, and those that the principal may not move.
+     */
+    public List<AffectedGroup> groupsLeftBehind() {
+        return groups.orElse(List.of()).stream()
+                .filter(group -> group.needsMove() && !moves.isMoved(group))
+                .toList();
     }
 
     String clusterId() {
@@ -198,19 +225,26 @@ public final class RecordDeletionPlan implements Plan {
         List<AffectedGroup> affected = groups.orElse(List.of());
         lines.addAll(Repeats.perVictim(
                 affected,
-                group -> movesGroups && group.needsMove(),
+                group -> List.of(group.needsMove(), moves.isMoved(group), moves.obstacle(group)),
                 AffectedGroup::groupId,
                 AffectedGroup::unread,
                 group -> loss(group)
                         + (group.commit().isPresent()
                                 ? " (commit " + group.commit().getAsLong() + ")"
                                 : " (no commit)")
-                        + (movesGroups && group.needsMove() ? ", and is moved to the new start" : "")));
-        if (!movesGroups && affected.stream().anyMatch(AffectedGroup::needsMove)) {
-            lines.add("note: with auto.offset.reset=latest, these groups also skip the records that are kept;"
-                    + " movingGroups() moves them to the new start");
-        } else if (affected.stream().anyMatch(AffectedGroup::needsMove)) {
-            lines.add("note: the consumers of a group that is moved must be stopped first");
+                        + moves.describeOutcome(group)));
+        if (!groupsLeftBehind().isEmpty()) {
+            lines.add("note: a group that is not moved skips the kept records if it has auto.offset.reset=latest; "
+                    + (moves.choice() == Choice.STOPPED
+                            ? "to have it moved, stop its consumers, and plan again with READ on the group and the topic"
+                            : "movingGroups() moves it to the new start"));
+        }
+        if (affected.stream().anyMatch(moves::isMoved)) {
+            lines.add(
+                    movesGroups()
+                            ? "note: the consumers of a group that is moved must be stopped first"
+                            : "note: a group is moved only by a principal with READ on it and on the topic;"
+                                    + " leavingGroups() moves none");
         }
         if (!requiredConsents().isEmpty()) {
             lines.add("note: " + TopicReaders.UNSEEN_READERS_NOTE);
@@ -229,17 +263,19 @@ public final class RecordDeletionPlan implements Plan {
 
     /**
      * {@return the plan as a JSON object, which {@link RecordDeletion#restorePlan} reads back} The object has {@code clusterId},
-     * {@code problems}, {@code cuts}, {@code groups}, {@code gaps} and {@code movesGroups}. Later releases may add fields.
+     * {@code problems}, {@code cuts}, {@code groups}, {@code gaps} and {@code movesGroups}. The default plan has
+     * {@code movesStoppedGroups}, which is false after {@link #leavingGroups()}. Later releases may add fields.
      *
      * <p>Each cut (a partition's offset range to delete) has {@code topic}, {@code partition}, {@code before}, {@code logStart},
      * {@code logEnd} and {@code deleted}, and {@code leaderEpoch} if the broker reports it. Each group has {@code groupId}, {@code topic},
      * {@code partition}, {@code unread} and {@code needsMove}.
-     * A group with a committed offset also has {@code commit}. Each gap describes something that could not be read, and
+     * A group with a committed offset also has {@code commit}, and one that cannot be moved has {@code obstacle}: {@code MEMBERS},
+     * {@code NO_READ_ON_GROUP} or {@code NO_READ_ON_TOPIC}. Each gap describes something that could not be read, and
      * has {@code subject}, {@code kind} and {@code cause}.
      */
     @Override
     public String toJson() {
-        return approval().writeTicket(json(this).put("movesGroups", movesGroups));
+        return approval().writeTicket(moves.addToPlan(json(this)));
     }
 
     @Override
@@ -250,14 +286,26 @@ public final class RecordDeletionPlan implements Plan {
     @Override
     public List<Finding> findings() {
         List<String> warnings = new ArrayList<>(notes);
-        groups.orElse(List.of()).forEach(group -> warnings.add(loss(group)));
+        groups.orElse(List.of())
+                .forEach(group ->
+                        warnings.add(loss(group) + (isLeftByDeletion(group) ? moves.describeOutcome(group) : "")));
         groups.gaps().forEach(gap -> warnings.add("more groups may be affected; could not read " + gap.describe()));
         return Finding.of(problems, warnings);
+    }
+
+    /** The plan of a topic's deletion keeps no records, and so states no choice. */
+    private boolean isLeftByDeletion(AffectedGroup group) {
+        return moves.choice() != Choice.UNSTATED && !moves.isMoved(group);
     }
 
     @Override
     public void requireSameAs(String approvedJson) {
         PlanChangedException.throwIfAny(approval().differences(facts(), approvedJson));
+        PlanChangedException.throwIfAny(StoredPlanJson.read(
+                approvedJson,
+                stored -> stored.get(DeletionMoves.STOPPED_FIELD).isPresent()
+                        ? DeletionRules.differencesInMoves(read(stored, movesGroups()), this)
+                        : List.of()));
     }
 
     private Approval approval() {
@@ -275,7 +323,7 @@ public final class RecordDeletionPlan implements Plan {
 
     @Override
     public SortedMap<String, String> facts() {
-        PlanFacts facts = new PlanOrigin(clusterId, topicIds).newPlanFacts(KIND).put("moves groups", movesGroups);
+        PlanFacts facts = new PlanOrigin(clusterId, topicIds).newPlanFacts(KIND).put("moves groups", movesGroups());
         cuts.forEach(cut -> facts.put("new start of " + cut.partition(), cut.before()));
         return facts.toMap();
     }
@@ -316,6 +364,7 @@ public final class RecordDeletionPlan implements Plan {
                         List.of(),
                         movesGroups)
                 .withNotes(List.copyOf(json.get("notes").list(JsonTree::text)))
+                .withMoves(DeletionMoves.read(json, movesGroups))
                 .withMarks(DeletionLogMarks.read(json));
     }
 
@@ -340,13 +389,17 @@ public final class RecordDeletionPlan implements Plan {
                 .put(
                         "groups",
                         groups.orElse(List.of()).stream()
-                                .map(group -> json(group.partition())
-                                        .put("groupId", group.groupId())
-                                        .put(
-                                                "commit",
-                                                group.commit().stream().boxed().findFirst())
-                                        .put("unread", group.unread())
-                                        .put("needsMove", group.needsMove()))
+                                .map(group -> moves.addToGroup(
+                                        json(group.partition())
+                                                .put("groupId", group.groupId())
+                                                .put(
+                                                        "commit",
+                                                        group.commit().stream()
+                                                                .boxed()
+                                                                .findFirst())
+                                                .put("unread", group.unread())
+                                                .put("needsMove", group.needsMove()),
+                                        group))
                                 .toList())
                 .put("gaps", JsonParts.gaps(groups.gaps()));
     }
