@@ -42,6 +42,8 @@ final class DeletionReader {
     /** The offset that means "delete everything", as in {@code kafka-delete-records.sh}. It is replaced by the last stable offset. */
     private static final long ALL = -1;
 
+    private static final String SHARE_GROUP_STATE = "__share_group_state";
+
     private final AdminCalls calls;
     private final ClusterState state;
     private final List<Topic> topics = new ArrayList<>();
@@ -271,9 +273,20 @@ final class DeletionReader {
         return written;
     }
 
+    /** Leaves out the gaps for an outage of other topics, which would otherwise void every plan in a cluster with a share group. */
     private Observed<Map<String, ConsumerGroup>> readGroups() {
-        return TopicReaders.groups(calls, topics.stream().map(Topic::name).toList())
-                .observe();
+        Set<String> names = topics.stream().map(Topic::name).collect(Collectors.toSet());
+        Observed<Map<String, ConsumerGroup>> groups =
+                TopicReaders.groups(calls, names).observe();
+        Set<Gap> unrelated =
+                DeletionRules.shareGapsOfOtherTopics(groups.orElse(Map.of()).values(), names);
+        // A share coordinator that is offline can hide an offset in any topic.
+        if (unrelated.isEmpty() || !leaders.offlinePartitions(SHARE_GROUP_STATE).isEmpty()) {
+            return groups;
+        }
+        return Observed.of(
+                groups.orElse(Map.of()),
+                groups.gaps().stream().filter(gap -> !unrelated.contains(gap)).toList());
     }
 
     private RecordDeletionPlan plan(List<Cut> cuts, Observed<List<AffectedGroup>> affected) {
