@@ -38,7 +38,8 @@ final class BackupMaker {
                 .topics(withGap(
                         withGap(withGaps(savedTopics, unconfirmedReplicaGaps(state)), state.replicaGap()), hidden))
                 .configs(ConfigScope.TOPIC, withGap(savedConfigs, hidden))
-                .groups(Sections.map(groups, all -> Sections.mapValues(all, BackupMaker::group)));
+                .groups(Sections.map(
+                        withoutGapsOfShareGroups(groups), all -> Sections.mapValues(all, BackupMaker::group)));
     }
 
     private static Map<Integer, Optional<String>> racks(List<Broker> brokers) {
@@ -99,6 +100,14 @@ final class BackupMaker {
         });
         // No topic config of Kafka is sensitive.
         return ConfigBackup.of(set);
+    }
+
+    /** Such a gap stays with its group only, because on the section it would say that other groups may be missing. */
+    private static <T> Observed<T> withoutGapsOfShareGroups(Observed<T> groups) {
+        List<Gap> others = groups.gaps().stream()
+                .filter(gap -> !GapSubjects.isHiddenShareOffsetsSubject(gap.subject()))
+                .toList();
+        return groups.value().map(all -> Observed.of(all, others)).orElse(groups);
     }
 
     private static GroupBackup group(ConsumerGroup group) {

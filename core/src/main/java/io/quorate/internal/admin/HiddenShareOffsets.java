@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.ByPartition;
 import java.util.ArrayList;
@@ -71,7 +72,11 @@ public record HiddenShareOffsets(AdminCalls calls, List<TopicPartition> offline,
         if (!doubtful.isEmpty()) {
             ShareOffsets.readPartitions(calls, doubtful)
                     .forEach((id, reply) -> outcomes.put(
-                            id, toOutcome(id, requireNonNull(doubtful.get(id)), reply.observed(gapSubject(id)))));
+                            id,
+                            toOutcome(
+                                    id,
+                                    requireNonNull(doubtful.get(id)),
+                                    reply.observed(GapSubjects.hiddenShareOffsetsSubject(id)))));
         }
         return outcomes;
     }
@@ -112,12 +117,8 @@ public record HiddenShareOffsets(AdminCalls calls, List<TopicPartition> offline,
 
     private static Gap gap(String groupId, List<TopicPartition> leaderless) {
         return new Gap(
-                gapSubject(groupId),
+                GapSubjects.hiddenShareOffsetsSubject(groupId),
                 Gap.Kind.UNREACHABLE,
                 "Kafka may hide start offsets while it can reach no leader for " + Text.list(leaderless));
-    }
-
-    private static String gapSubject(String groupId) {
-        return "some offsets of share group " + groupId;
     }
 }

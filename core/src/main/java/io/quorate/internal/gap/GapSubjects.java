@@ -17,6 +17,7 @@ import org.apache.kafka.common.TopicPartition;
  * <p>Backups store these subjects, so their wording must not change: the gaps of an older backup would no longer be recognized.
  */
 public final class GapSubjects {
+    private static final String HIDDEN_SHARE_OFFSETS = "some offsets of share group ";
     /**
      * Matches {@code topic NAME} and {@code ... of topic NAME}, with the name as group 1. Also matches a subject that ends with a
      * partition, {@code NAME-3}, with the name as group 2, unless the subject mentions a consumer group.
@@ -99,5 +100,14 @@ public final class GapSubjects {
     private static Stream<Gap> gapsHidingSubject(Observed<?> section, String subject) {
         return section.gaps().stream()
                 .filter(gap -> section.value().isEmpty() || gap.subject().equals(subject));
+    }
+
+    /** The subject of the gap for start offsets that an outage may hide. */
+    public static String hiddenShareOffsetsSubject(String groupId) {
+        return HIDDEN_SHARE_OFFSETS + groupId;
+    }
+
+    public static boolean isHiddenShareOffsetsSubject(String subject) {
+        return subject.startsWith(HIDDEN_SHARE_OFFSETS);
     }
 }
