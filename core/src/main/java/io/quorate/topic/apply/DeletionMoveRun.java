@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.cluster.Gap;
 import io.quorate.group.GroupChanges;
 import io.quorate.group.ResetPlan;
 import io.quorate.group.ResetProblem;
@@ -23,7 +24,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.GroupAuthorizationException;
 
 /**
  * Moves the commits of the groups that a deletion leaves out of range, for {@link DeletionRun}: it checks the moves before the records are
@@ -174,13 +174,17 @@ final class DeletionMoveRun {
                         .map(AffectedGroup::groupId)
                         .distinct()
                         .toList());
-        var commits = replies.observed(groupId -> "group " + groupId).orElse(Map.of());
-        var failures = replies.failures();
+        var observed = replies.observed(groupId -> groupId);
+        var commits = observed.orElse(Map.of());
+        Set<String> hidden = observed.gaps().stream()
+                .filter(gap -> gap.kind() == Gap.Kind.DENIED)
+                .map(Gap::subject)
+                .collect(Collectors.toSet());
         List<AffectedGroup> behind = new ArrayList<>();
         for (AffectedGroup move : candidates) {
             var ofGroup = commits.get(move.groupId());
             var commit = ofGroup == null ? null : ofGroup.get(move.partition());
-            if (!mustMoveAll && failures.get(move.groupId()) instanceof GroupAuthorizationException) {
+            if (!mustMoveAll && hidden.contains(move.groupId())) {
                 left.put(move, Obstacle.NO_READ_ON_GROUP.describe(move));
             } else if (ofGroup == null
                     || (commit != null && commit.offset() < starts.getOrDefault(move.partition(), 0L))) {
