@@ -90,7 +90,8 @@ public final class CopyResult implements OperationResult {
     /**
      * {@return how much is left for a later copy, by source partition} This counts the offsets that an open transaction blocked, and the
      * selected records behind one that is too new for {@link RecordQuery#until}. They are also reported in {@link #gaps()}, unless the query
-     * has {@link RecordQuery#allowHeldBack()}, or the copy ended earlier, at its limit or at a failure.
+     * has {@link RecordQuery#allowHeldBack()}, or the copy ended earlier, at its limit or at a failure. With that option, the query's filters
+     * are not applied to the waiting records, so the count includes those that they would reject.
      */
     public SortedMap<Integer, Long> heldBack() {
         return heldBack;

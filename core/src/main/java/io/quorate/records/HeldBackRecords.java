@@ -37,7 +37,7 @@ final class HeldBackRecords<K, V> {
     private final Reading<K, V> reading;
     private final Decoding<K, V> decoding;
 
-    /** By partition, how many selected records follow the first one that is too new. */
+    /** By partition, how many records that may be selected follow the first one that is too new. */
     private final SortedMap<Integer, Long> behindNewerRecord = new TreeMap<>();
 
     HeldBackRecords(Reading<K, V> reading, Decoding<K, V> decoding) {
@@ -45,12 +45,14 @@ final class HeldBackRecords<K, V> {
         this.decoding = decoding;
     }
 
-    /** Returns whether the copy of the record's partition has stopped at a newer record. If so, counts the record if it is selected. */
+    /** Returns whether the copy of the record's partition has stopped at a newer record. If so, counts the record if it may be selected. */
     boolean countIfBehindNewerRecord(ConsumerRecord<byte[], byte[]> raw) {
         if (!reading.firstOffsetPastEndTime.containsKey(raw.partition())) {
             return false;
         }
-        if (mayBeWithinTimeBounds(raw) && mayPassFilter(raw)) {
+        // A filter that drops repeats would reject the record in the next copy, so ask it only if success depends on
+        // it.
+        if (mayBeWithinTimeBounds(raw) && (reading.selection.allowHeldBack || mayPassFilter(raw))) {
             behindNewerRecord.merge(raw.partition(), 1L, Long::sum);
         }
         return true;

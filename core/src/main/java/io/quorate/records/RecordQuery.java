@@ -186,7 +186,8 @@ public final class RecordQuery<K, V> {
      *
      * <p>A copy stops each partition at its first newer record, so a copy that resumes at {@link CopyResult#nextOffsets()} neither skips nor
      * repeats a record. If older records wait behind that one, the copy is a success only with {@link #allowHeldBack()}. To copy all older
-     * records and pass over the newer ones, use a {@link #filter} on the timestamp instead.
+     * records and pass over the newer ones, use a {@link #filter} on the timestamp instead. Without {@code allowHeldBack()}, the query's
+     * filters also test the waiting records, to tell whether the copy is complete.
      *
      * <p>For a read, this is a filter: a read that resumes at {@link ReadResult#nextOffsets()} never sees the newer records that were left
      * out. For a recurring read, pass the result of {@code TopicOperations.offsetsAt} to {@link #untilOffsets} instead.

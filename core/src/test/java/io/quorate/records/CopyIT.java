@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -371,6 +372,25 @@ class CopyIT {
         assertThat(read.count()).isEqualTo(8);
         assertThat(read.describe()).contains("until(time) left out", "offset 2 of ship.DLT-0");
         assertThat(records.first(old, 1).describe()).doesNotContain("until");
+    }
+
+    @Test
+    void aRecurringCopyWhoseFilterDropsRepeatsLosesNoRecordThatWaited() {
+        List.of("pay.DLT", "pay").forEach(topic -> create(topic, 1, Map.of()));
+        // Only the second record is too new.
+        send(IntStream.range(0, 3)
+                .mapToObj(number -> new ProducerRecord<>("pay.DLT", 0, NOW - 1 + number % 2, "k" + number, "v"))
+                .toList());
+        Set<String> replayed = new HashSet<>();
+        var once = RecordQuery.text("pay.DLT")
+                .filter(one -> replayed.add(one.key()))
+                .allowHeldBack();
+
+        CopyResult first = records.copy(once.until(Instant.ofEpochMilli(NOW)), "pay");
+        records.copy(once.fromOffsets(first.nextOffsets()).until(Instant.ofEpochMilli(NOW + 1)), "pay")
+                .throwIfFailed();
+
+        assertThat(stored("pay")).extracting(ConsumerRecord::key).containsExactly("k0", "k1", "k2");
     }
 
     @Test
