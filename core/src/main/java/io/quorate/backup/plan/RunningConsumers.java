@@ -55,6 +55,7 @@ final class RunningConsumers {
     void createOrRefuse(RestoreStep.CreateTopic creation, Steps steps) {
         RestoreItem item = creation.item();
         List<String> victims = new ArrayList<>();
+        String remedy = "stop the consumers, and plan again";
         for (String id : groupsByTopic.getOrDefault(creation.topic(), Set.of())) {
             GroupBackup there = current.orElse(Map.of()).get(id);
             if (there != null && there.phase() != GroupPhase.UNKNOWN) {
@@ -63,12 +64,14 @@ final class RunningConsumers {
                 }
             } else if (saved.containsKey(id) && hasMembers(saved.get(id))) {
                 List<Gap> gaps = gapsThatMayHideMembers(Optional.ofNullable(there));
-                String unseen = Phrases.group(Text.printable(id)) + " had members in the backup and could not be read";
+                String unseen = Phrases.group(Text.printable(id)) + " had members in the backup and could not be read"
+                        + (gaps.isEmpty() ? "" : " (" + gaps.get(0).describe() + ")");
                 // Creating a topic needs no access to groups, so a denial must not prevent it.
                 if (!gaps.isEmpty() && gaps.stream().allMatch(gap -> gap.kind() == Gap.Kind.DENIED)) {
-                    steps.warn(item, unseen + " (" + gaps.get(0).describe() + "); " + HARM);
+                    steps.warn(item, unseen + "; " + HARM);
                 } else if (!gaps.isEmpty() || there != null) {
                     victims.add(unseen);
+                    remedy = "stop the consumers, and plan again when their groups can be read";
                 }
             }
         }
@@ -82,10 +85,7 @@ final class RunningConsumers {
             steps.warn(item, reason);
             steps.add(creation);
         } else {
-            steps.refuse(
-                    item,
-                    reason,
-                    Reasons.concat("stop the consumers, and plan again; or, ", Steps.consentRemedy(item, SKIPPING)));
+            steps.refuse(item, reason, Reasons.concat(remedy + "; or, ", Steps.consentRemedy(item, SKIPPING)));
         }
     }
 

@@ -99,4 +99,17 @@ class RunningConsumersTest {
         assertThat(plan.writes()).hasSize(writes);
         assertThat(plan.describe()).contains("group billing had members in the backup and could not be read");
     }
+
+    @Test
+    void theRemedyForAnUnreadableGroupIsNotOnlyToStopIt() {
+        ClusterBackup seen = cluster.backup().toBuilder()
+                .groups(Observed.of(Map.of(), List.of(new Gap("groups", Gap.Kind.UNREACHABLE, "no answer"))))
+                .build();
+
+        RestorePlan plan =
+                RestorePlanner.plan(backup, new RestoreTarget(cluster.state(), seen, Map.of(), Map.of()), ONLY_TOPICS);
+
+        assertThat(plan.describe()).contains("no answer", "plan again when their groups can be read");
+        assertThat(cluster.plan(backup, ONLY_TOPICS).describe()).doesNotContain("can be read");
+    }
 }
