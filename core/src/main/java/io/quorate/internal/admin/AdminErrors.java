@@ -144,6 +144,11 @@ public final class AdminErrors {
                 || ClientFailures.causeChain(error).anyMatch(LoginException.class::isInstance);
     }
 
+    /** Whether a call ran out of time. Unlike {@link Kind#OUTCOME_UNKNOWN}, this does not include a lost connection. */
+    public static boolean isTimeout(Throwable error) {
+        return unwrap(error) instanceof TimeoutException;
+    }
+
     public static boolean isMissingAcl(Throwable error) {
         return unwrap(error) instanceof AuthorizationException;
     }

@@ -15,7 +15,6 @@ import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
-import org.apache.kafka.common.errors.TimeoutException;
 
 /**
  * Finds out whether leaders hold records above the high watermark, which no client can list or read. {@link RecordReader} creates an
@@ -88,7 +87,10 @@ final class LogEndProbe {
             if (position != end + 1) {
                 finish(partition);
             }
-        } catch (TimeoutException resetting) {
+        } catch (KafkaException e) {
+            if (!AdminErrors.isTimeout(e)) {
+                throw e;
+            }
             // A seek without a leader epoch is never validated, so the consumer lacks a position only during a reset.
             finish(partition);
         }
