@@ -150,9 +150,9 @@ final class BackupLosses {
     private void addHiddenOffsets(Predicate<String> topicMayExist) {
         Set<String> groupIds = new HashSet<>(older.groups().orElse(Map.of()).keySet());
         groupIds.addAll(newer.groups().orElse(Map.of()).keySet());
-        Predicate<String> mayHideGroup =
-                mayHide(newer.groups().gaps(), gap -> Optional.of(gap.subject().replaceFirst("^.*?\\bgroup ", ""))
-                        .filter(groupIds::contains));
+        Predicate<String> mayHideGroup = mayHide(groupGapsExceptStandingDenials(), gap -> Optional.of(
+                        gap.subject().replaceFirst("^.*?\\bgroup ", ""))
+                .filter(groupIds::contains));
         for (String groupId : older.groups().orElse(Map.of()).keySet()) {
             Observed<Map<TopicPartition, OffsetBackup>> seen = offsets(newer, groupId);
             Predicate<String> hasGapInTopic =
@@ -173,6 +173,20 @@ final class BackupLosses {
                 }
             });
         }
+    }
+
+    /**
+     * Leaves out the denials that the older backup had too, because they did not hide the groups that it saw. Kafka deletes idle groups by
+     * itself, so a principal that may never see all groups would otherwise keep a file every night.
+     */
+    private List<Gap> groupGapsExceptStandingDenials() {
+        Set<String> deniedBefore = older.groups().gaps().stream()
+                .filter(gap -> gap.kind() == Gap.Kind.DENIED)
+                .map(Gap::subject)
+                .collect(Collectors.toSet());
+        return newer.groups().gaps().stream()
+                .filter(gap -> gap.kind() != Gap.Kind.DENIED || !deniedBefore.contains(gap.subject()))
+                .toList();
     }
 
     private static Observed<Map<TopicPartition, OffsetBackup>> offsets(ClusterBackup backup, String groupId) {

@@ -61,6 +61,14 @@ class NightlyBackupTest {
     }
 
     @Test
+    void groupsThatExpireLeaveNoFileIfSomeGroupsAreHiddenEveryNight() throws IOException {
+        ClusterBackup first = good(1);
+        write(first, denied("audit", "job-1"), denied("audit", "job-2"), denied("audit", "job-3"), denied("audit"));
+
+        assertThat(kept()).containsExactly(first);
+    }
+
+    @Test
     void aPartialBackupIsKeptOnlyIfItAloneHasTheLatestOffsets() throws IOException {
         ClusterBackup good = good(1);
         ClusterBackup earlier = outage(2, "audit");
@@ -215,6 +223,12 @@ class NightlyBackupTest {
 
     private ClusterBackup outage(long offset, String... visibleGroups) {
         return next().groups(Observed.of(groups(offset, visibleGroups), List.of(gap("groups"))))
+                .build();
+    }
+
+    private ClusterBackup denied(String... visibleGroups) {
+        Gap hidden = new Gap("groups", Gap.Kind.DENIED, "no DESCRIBE on all groups");
+        return next().groups(Observed.of(groups(1, visibleGroups), List.of(hidden)))
                 .build();
     }
 
