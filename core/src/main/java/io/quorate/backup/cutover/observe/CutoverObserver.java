@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * Reads one cluster for a {@link CutoverCheck}, which decides whether clients can switch from a source cluster to its mirror. The observer
  * reads topics and configs, two samples of all log end offsets, groups (including their committed offsets and members), ACLs, quotas, and
  * samples of the records. It changes nothing in the cluster, and refuses {@linkplain Builder#consumer a consumer} whose group is in use.
+ * A consumer that it accepts can still commit automatically for its own group.
  *
  * <p>Reading records requires a consumer; {@link Builder#sampleSize} sets how many it fetches. Only the timestamp and a
  * checksum of each record are kept, not its contents. Reading quotas needs Kafka 2.6 or later.
