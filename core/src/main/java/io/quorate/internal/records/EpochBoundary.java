@@ -42,14 +42,25 @@ public final class EpochBoundary {
         this.plannedEpoch = plannedEpoch;
     }
 
-    /** The search goes on without a highest timestamp: Kafka reports none before 3.0, or while that record is above the high watermark. */
+    /** Comes first. A cut at or before the log start passes no record, so it needs no lookup. */
+    void acceptLogStart(Observed<ListOffsetsResultInfo> answer) {
+        answer.value()
+                .ifPresentOrElse(
+                        start -> oldBefore = Math.max(0, start.offset()),
+                        () -> failure = answer.gaps().get(0));
+    }
+
+    /**
+     * The search goes on without a highest timestamp: Kafka reports none before 3.0, or while that record is above the high watermark. It
+     * also reports a deleted record until the record's segment is gone, which says nothing about the records that the log still has.
+     */
     void acceptHighestTimestamp(Observed<ListOffsetsResultInfo> answer) {
         failure = answer.gaps().stream()
                 .filter(gap -> gap.kind() == Gap.Kind.UNREACHABLE)
                 .findFirst()
                 .orElse(null);
         answer.value()
-                .filter(found -> found.offset() >= 0 && found.timestamp() >= 0)
+                .filter(found -> found.offset() >= oldBefore && found.timestamp() >= 0)
                 .ifPresent(found -> {
                     knowsHighestTimestamp = true;
                     high = found.timestamp();
@@ -98,13 +109,8 @@ public final class EpochBoundary {
     }
 
     /** Whether the lookups answered, but could not see the records just before the boundary. */
-    boolean isBlind() {
+    private boolean isBlind() {
         return failure == null && (followsHiddenRecords || !foundRecord);
-    }
-
-    /** A cut at or before the log start passes no record, so it needs no lookup. */
-    void acceptLogStart(Observed<ListOffsetsResultInfo> answer) {
-        answer.value().ifPresent(start -> oldBefore = Math.max(oldBefore, start.offset()));
     }
 
     public boolean hasFailed() {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,6 +51,23 @@ class TruncationSearchTest {
         } else {
             assertThat(objections.get(ORDERS)).as(story).contains(row.getString(5));
         }
+    }
+
+    /** Kafka reports a deleted record as the one with the highest timestamp until its whole segment is gone. */
+    @Test
+    void aDeletedRecordWithTheHighestTimestampHidesNoTruncation() {
+        var deleted = new ListOffsetsResultInfo(LOG_START - 1, 9000, Optional.of(0));
+        var search = new TruncationSearch(times -> {
+            long time = times.getOrDefault(ORDERS, 0L);
+            return Map.of(
+                    ORDERS,
+                    Observed.present(time == TruncationSearch.HIGHEST_TIMESTAMP ? deleted : lookUp(time, -1, 105)));
+        });
+
+        assertThat(search.objections(Map.of(ORDERS, 110L), Map.of(ORDERS, 0), Map.of(ORDERS, 1)))
+                .hasEntrySatisfying(ORDERS, reason -> assertThat(reason).contains("was truncated", "offset 105"));
+        assertThat(search.objections(Map.of(ORDERS, 105L), Map.of(ORDERS, 0), Map.of(ORDERS, 1)))
+                .isEmpty();
     }
 
     private static ListOffsetsResultInfo lookUp(long time, long segmentTime, long firstNew) {
