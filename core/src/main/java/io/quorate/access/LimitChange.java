@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import io.quorate.backup.QuotaBackup;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * How a desired quota value compares with the current one. This type is internal; it is public only because other Quorate packages use it.
@@ -31,6 +35,18 @@ public enum LimitChange {
             changes.put(key, there == null ? MISSING : of(limit, there));
         });
         return changes;
+    }
+
+    /**
+     * Judges changes of quotas by their effect on clients, as the comparison with a policy does. A verdict holds whichever other quotas are
+     * set together with the change.
+     *
+     * @param seen all quotas of the cluster
+     * @return a function that says how setting a value would tighten the effective limit of a client; empty if it does so for none. Not
+     *     thread-safe
+     */
+    public static Function<AccessStep.ChangeLimit, Optional<String>> tighteningOf(List<QuotaBackup> seen) {
+        return new QuotaEffect(seen, List.of())::tightening;
     }
 
     private static LimitChange of(double wanted, double seen) {

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +49,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If the target cluster already has topics, some changes are applied only if you accept them with
  * {@link RestoreOptions.Builder#consent}. These are changes that carry a {@linkplain io.quorate.topic.Risk risk}, such as data loss or
- * rejected writes, and changes that lower a limit, such as a quota or a numeric broker config. Creating a deleted topic also needs
+ * rejected writes, and changes that lower a limit, such as a quota or a numeric broker config. So are a DENY ACL, a first ACL
+ * and a new quota that tightens a limit; see {@link RestoreOptions.Builder#acceptAccessRisks}. Creating a deleted topic also needs
  * consent while a group that read it has members. Before the first write, the brokers check
  * each creation, config and quota with {@code validateOnly}. If they refuse any change, nothing is written.
  *
@@ -127,6 +129,11 @@ public final class ClusterRestore {
         if (!outdated.isEmpty()) {
             return new RestoreResult(plan, results(plan, Map.of()), outdated);
         }
+        // The topics that this run creates in an empty target must not make its own ACLs and quotas need consent.
+        RestoreOptions recheckOptions = target.isEmpty()
+                ? plan.options().toBuilder().acceptAccessRisks().build()
+                : plan.options();
+        Supplier<Function<RestoreStep, Recheck>> recheck = () -> recheck(plan, recheckOptions);
         Map<RestoreItem, RestoreStep> open = writesByItem(now);
         Map<RestoreItem, StepResult> results = new HashMap<>();
         List<RestoreStep> todo = new ArrayList<>();
@@ -147,8 +154,8 @@ public final class ClusterRestore {
                 List<RestoreStep> steps =
                         todo.stream().filter(step -> step.section() == section).toList();
                 Map<RestoreStep, Gap> failed = section == RestoreSection.ACLS
-                        ? new AclOrder(now.writes(), some -> write(plan, guard, some)).write(steps)
-                        : write(plan, guard, steps);
+                        ? new AclOrder(now.writes(), some -> write(some, guard, recheck)).write(steps)
+                        : write(steps, guard, recheck);
                 for (RestoreStep step : steps) {
                     Gap gap = failed.get(step);
                     results.put(
@@ -159,11 +166,12 @@ public final class ClusterRestore {
         return new RestoreResult(plan, results(plan, results), List.of());
     }
 
-    private Map<RestoreStep, Gap> write(RestorePlan plan, ConfigWriteGuard guard, List<RestoreStep> steps) {
+    private Map<RestoreStep, Gap> write(
+            List<RestoreStep> steps, ConfigWriteGuard guard, Supplier<Function<RestoreStep, Recheck>> recheck) {
         Map<RestoreStep, Gap> failed = guard.findObjections(steps, this::observeTopicsAndFeatures);
         List<RestoreStep> harmless =
                 steps.stream().filter(step -> !failed.containsKey(step)).toList();
-        failed.putAll(writeAndCollectFailures(harmless, WriteMode.APPLY, unsure -> recheck(plan)));
+        failed.putAll(writeAndCollectFailures(harmless, WriteMode.APPLY, unsure -> recheck.get()));
         return failed;
     }
 
@@ -180,8 +188,8 @@ public final class ClusterRestore {
      * Plans again after writes with an unknown outcome. A step was applied if the new plan no longer has a write for its item, and was not
      * applied if the plan has the same write. In any other case, or if the plan is stale, the outcome stays unknown.
      */
-    private Function<RestoreStep, Recheck> recheck(RestorePlan plan) {
-        RestorePlan now = plan(plan.backup(), plan.options());
+    private Function<RestoreStep, Recheck> recheck(RestorePlan plan, RestoreOptions options) {
+        RestorePlan now = plan(plan.backup(), options);
         boolean current = plan.outdatedBy(now).isEmpty();
         Map<RestoreItem, RestoreStep> open = writesByItem(now);
         return step -> {

@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.plan;
 
+import io.quorate.access.AccessChanges;
+import io.quorate.access.AccessState;
+import io.quorate.access.AccessStep;
 import io.quorate.access.LimitChange;
 import io.quorate.backup.AccessBackup;
 import io.quorate.backup.QuotaBackup;
+import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.acl.FirstAcls;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.topic.Risk;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -17,72 +23,156 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.ResourcePattern;
 
 /**
- * Plans the ACL, quota and SCRAM sections for {@link RestorePlanner}. Missing ACLs are created, and missing or different quotas are set. A
- * missing SCRAM credential is only reported, because a backup has no passwords.
+ * Plans the ACL, quota and SCRAM sections for {@link RestorePlanner}. Missing ACLs are created, and missing or different quotas are set. On
+ * a target with topics, the changes that need consent in a policy need it here too: a first ACL, a DENY ACL, and a quota that tightens a
+ * client's limit. A missing SCRAM credential is only reported, because a backup has no passwords.
  */
 final class AccessRestoreRules {
-    private AccessRestoreRules() {}
+    private static final String ACCEPT_ALL = "RestoreOptions.Builder.acceptAccessRisks()";
 
-    static void planAcls(AccessBackup backup, RestoreTarget cluster, Steps steps) {
-        AccessBackup target = cluster.cluster().access();
+    private final AccessBackup backup;
+    private final RestoreTarget cluster;
+    private final AccessBackup target;
+    private final RestoreOptions options;
+    private final boolean isTargetEmpty;
+
+    AccessRestoreRules(AccessBackup backup, RestoreTarget cluster, RestoreOptions options) {
+        this.backup = backup;
+        this.cluster = cluster;
+        this.target = cluster.cluster().access();
+        this.options = options;
+        this.isTargetEmpty = cluster.isEmpty();
+    }
+
+    void planAcls(Steps steps) {
         RestoreSection section = RestoreSection.ACLS;
         var saved = steps.savedOrReportGaps(section, backup.acls()).filter(acls -> !acls.isEmpty());
         if (saved.isEmpty()) {
             return;
         }
-        steps.observedOrRefuse(section, target.acls()).ifPresent(acls -> {
-            Set<AclBinding> there = new HashSet<>(acls);
-            Set<ResourcePattern> created = new LinkedHashSet<>();
-            saved.get().forEach(acl -> {
-                RestoreItem item = new RestoreItem.OfAcl(acl);
-                if (there.remove(acl)) {
-                    steps.addSame(item);
-                } else if (steps.confirmAbsentOrRefuse(item, target.acls())) {
+        steps.observedOrRefuse(section, target.acls()).ifPresent(acls -> planAcls(saved.get(), acls, steps));
+    }
+
+    private void planAcls(List<AclBinding> saved, List<AclBinding> current, Steps steps) {
+        // A resource without ACLs may be open to everyone. Its first ACL then locks all other principals out.
+        Predicate<ResourcePattern> getsFirstAcl = FirstAcls.mayBeOpenWithoutAcls(cluster.state())
+                ? new FirstAcls(current)::wouldBeFirstAclOn
+                : any -> false;
+        Set<AclBinding> there = new HashSet<>(current);
+        Map<AccessStep, String> waiting = allowsWaitingForRefusedDenials(
+                saved.stream().filter(acl -> !there.contains(acl)).toList());
+        Set<ResourcePattern> created = new LinkedHashSet<>();
+        for (AclBinding acl : saved) {
+            RestoreItem item = new RestoreItem.OfAcl(acl);
+            if (there.remove(acl)) {
+                steps.addSame(item);
+            } else if (steps.confirmAbsentOrRefuse(item, target.acls())) {
+                Optional<String> harm = describeHarm(acl, getsFirstAcl);
+                String wait = waiting.get(new AccessStep.CreateAcl(acl));
+                if (wait != null) {
+                    refuseWaitingAllow(item, wait, harm, steps);
+                } else if (confirmConsentOrRefuse(item, harm, steps)) {
                     steps.add(new RestoreStep.CreateAcl(acl));
                     created.add(acl.pattern());
                 }
-            });
-            acls.stream().filter(there::contains).forEach(acl -> steps.keep(Phrases.acl(acl)));
-            // A resource without ACLs may be open to everyone. Its first ACL then locks all other principals out.
-            List<ResourcePattern> gettingFirstAcl = created.stream()
-                    .filter(new FirstAcls(acls)::wouldBeFirstAclOn)
-                    .toList();
-            if (!gettingFirstAcl.isEmpty() && FirstAcls.mayBeOpenWithoutAcls(cluster.state())) {
-                List<String> names = gettingFirstAcl.stream()
-                        .map(one -> (one.patternType() + " " + one.resourceType() + " ").toLowerCase(Locale.ROOT)
-                                + Text.printable(one.name()))
-                        .toList();
-                steps.warn(
-                        new RestoreItem.Other(section, "acls"),
-                        "the first ACL on " + Text.list(names) + " " + FirstAcls.describeLockoutRisk(gettingFirstAcl));
             }
-        });
+        }
+        current.stream().filter(there::contains).forEach(acl -> steps.keep(Phrases.acl(acl)));
+        warnOfFirstAcls(created.stream().filter(getsFirstAcl).toList(), steps);
     }
 
-    static void planQuotas(AccessBackup backup, RestoreTarget cluster, RestoreOptions options, Steps steps) {
-        AccessBackup target = cluster.cluster().access();
-        Predicate<RestoreItem> mayLower =
-                item -> cluster.isEmpty() || options.acceptedRisks(item).contains(Risk.AVAILABILITY);
+    /** Returns why each ALLOW ACL must wait that would grant more than in the backup, because a DENY ACL lacks its consent. */
+    private Map<AccessStep, String> allowsWaitingForRefusedDenials(List<AclBinding> missing) {
+        List<AccessStep> allowsAndRefusedDenials = missing.stream()
+                .filter(acl -> !isDenial(acl) || lacksConsent(new RestoreItem.OfAcl(acl)))
+                .<AccessStep>map(AccessStep.CreateAcl::new)
+                .toList();
+        // First ACLs have their own consent, so here the resources count as closed.
+        return new AccessChanges("", allowsAndRefusedDenials, List.of())
+                .waiting(new AccessState("", target, AccessState.WithoutAcls.DENIED), List.of());
+    }
+
+    private static void refuseWaitingAllow(RestoreItem item, String wait, Optional<String> harm, Steps steps) {
+        harm.ifPresent(any -> steps.addRiskyAccess(item));
+        steps.refuse(
+                item,
+                wait + harm.map(text -> "; " + text).orElse(""),
+                Reasons.typed("consent to that DENY ACL, or use " + ACCEPT_ALL, ConsentRequiredException::new));
+    }
+
+    private static Optional<String> describeHarm(AclBinding acl, Predicate<ResourcePattern> getsFirstAcl) {
+        List<String> harms = new ArrayList<>();
+        if (isDenial(acl)) {
+            harms.add("it may revoke access that is in use");
+        }
+        if (getsFirstAcl.test(acl.pattern())) {
+            harms.add(describeFirstAcls(List.of(acl.pattern())));
+        }
+        return harms.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", harms));
+    }
+
+    private static boolean isDenial(AclBinding acl) {
+        return acl.entry().permissionType() != AclPermissionType.ALLOW;
+    }
+
+    private static void warnOfFirstAcls(List<ResourcePattern> patterns, Steps steps) {
+        if (!patterns.isEmpty()) {
+            steps.warn(new RestoreItem.Other(RestoreSection.ACLS, "acls"), describeFirstAcls(patterns));
+        }
+    }
+
+    private static String describeFirstAcls(List<ResourcePattern> patterns) {
+        List<String> names = patterns.stream()
+                .map(one -> (one.patternType() + " " + one.resourceType() + " ").toLowerCase(Locale.ROOT)
+                        + Text.printable(one.name()))
+                .toList();
+        return "the first ACL on " + Text.list(names) + " " + FirstAcls.describeLockoutRisk(patterns);
+    }
+
+    /** Returns whether the item may be written. If it can do harm and lacks its consent, adds a refusal and returns false. */
+    private boolean confirmConsentOrRefuse(RestoreItem item, Optional<String> harm, Steps steps) {
+        if (harm.isEmpty() || isTargetEmpty) {
+            return true;
+        }
+        steps.addRiskyAccess(item);
+        if (!lacksConsent(item)) {
+            return true;
+        }
+        steps.refuse(
+                item,
+                harm.get(),
+                Reasons.concat(
+                        Steps.consentRemedy(item, List.of(Risk.AVAILABILITY)),
+                        ", or " + ACCEPT_ALL + " for all ACLs and quotas"));
+        return false;
+    }
+
+    private boolean lacksConsent(RestoreItem item) {
+        return !isTargetEmpty && !options.acceptedRisks(item).contains(Risk.AVAILABILITY);
+    }
+
+    void planQuotas(Steps steps) {
         RestoreSection section = RestoreSection.QUOTAS;
         var saved = steps.savedOrReportGaps(section, backup.quotas()).filter(quotas -> !quotas.isEmpty());
         if (saved.isEmpty()) {
             return;
         }
         steps.observedOrRefuse(section, target.quotas()).ifPresent(quotas -> {
+            var tightening = LimitChange.tighteningOf(quotas);
             Map<RestoreItem, QuotaBackup> there = new LinkedHashMap<>();
             quotas.forEach(quota -> there.put(item(quota, Optional.empty()), quota));
             saved.get().forEach(quota -> {
                 RestoreItem item = item(quota, Optional.empty());
                 QuotaBackup now = there.remove(item);
-                if (now != null) {
-                    planQuotaLimits(quota, now.limits(), mayLower, steps);
-                } else if (steps.confirmAbsentOrRefuse(item, target.quotas())) {
-                    steps.add(new RestoreStep.SetQuota(quota, Map.of()));
+                if (now != null || steps.confirmAbsentOrRefuse(item, target.quotas())) {
+                    planQuotaLimits(quota, now == null ? Map.of() : now.limits(), tightening, steps);
                 }
             });
             there.keySet().forEach(item -> steps.keep(item.subject()));
@@ -93,21 +183,27 @@ final class AccessRestoreRules {
         return new RestoreItem.OfQuota(quota.entity(), key);
     }
 
-    private static void planQuotaLimits(
-            QuotaBackup quota, Map<String, Double> now, Predicate<RestoreItem> mayLower, Steps steps) {
+    private void planQuotaLimits(
+            QuotaBackup quota,
+            Map<String, Double> now,
+            Function<AccessStep.ChangeLimit, Optional<String>> tightening,
+            Steps steps) {
         Map<String, Double> set = new TreeMap<>();
         Map<String, Double> before = new TreeMap<>();
         LimitChange.of(quota.limits(), now).forEach((key, change) -> {
             Double there = now.get(key);
             Double limit = quota.limits().getOrDefault(key, 0.0);
-            RestoreItem item = item(quota, Optional.of(key));
-            if (change == LimitChange.LOWERED && !mayLower.test(item)) {
-                steps.refuse(
-                        item,
-                        "it is " + there + ", but the backup has " + limit
-                                + "; clients that are within the current quota would be throttled",
-                        Steps.consentRemedy(item, List.of(Risk.AVAILABILITY)));
-            } else if (change != LimitChange.SAME) {
+            Optional<String> harm =
+                    switch (change) {
+                        case SAME, RAISED -> Optional.empty();
+                        case LOWERED ->
+                            Optional.of("it is " + there + ", but the backup has " + limit
+                                    + "; clients that are within the current quota would be throttled");
+                        case MISSING ->
+                            tightening.apply(new AccessStep.ChangeLimit(
+                                    quota.entity(), key, Optional.empty(), Optional.of(limit)));
+                    };
+            if (change != LimitChange.SAME && confirmConsentOrRefuse(item(quota, Optional.of(key)), harm, steps)) {
                 set.put(key, limit);
                 if (there != null) {
                     before.put(key, there);
@@ -127,7 +223,7 @@ final class AccessRestoreRules {
         there.stream().filter(key -> !saved.contains(key)).forEach(key -> steps.keep(key + " in " + subject));
     }
 
-    static void planScramUsers(AccessBackup backup, AccessBackup target, Steps steps) {
+    void planScramUsers(Steps steps) {
         RestoreSection section = RestoreSection.SCRAM_USERS;
         var saved = steps.savedOrReportGaps(section, backup.scramUsers()).filter(users -> !users.isEmpty());
         if (saved.isEmpty()) {

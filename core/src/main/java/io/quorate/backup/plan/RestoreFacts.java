@@ -22,12 +22,21 @@ import org.apache.kafka.common.Uuid;
  * @param topicIds the ids of the target's topics when the plan was made
  * @param warnings the plan's warnings, which are not part of the fingerprint
  * @param offlineTopics by the subject of a config, the offline topics that writing it may cost records; not part of the fingerprint
+ * @param riskyAccess the subjects of the ACLs and quotas that need consent; not part of the fingerprint
  */
-record RestoreFacts(Map<String, Uuid> topicIds, List<String> warnings, Map<String, List<String>> offlineTopics) {
-    static RestoreFacts of(ClusterState target, List<String> warnings, Map<String, List<String>> offlineTopics) {
+record RestoreFacts(
+        Map<String, Uuid> topicIds,
+        List<String> warnings,
+        Map<String, List<String>> offlineTopics,
+        List<String> riskyAccess) {
+    static RestoreFacts of(
+            ClusterState target,
+            List<String> warnings,
+            Map<String, List<String>> offlineTopics,
+            List<String> riskyAccess) {
         Map<String, Uuid> ids = new HashMap<>();
         target.topics().orElse(Map.of()).forEach((name, topic) -> ids.put(name, topic.id()));
-        return new RestoreFacts(ids, warnings, offlineTopics);
+        return new RestoreFacts(ids, warnings, offlineTopics, riskyAccess);
     }
 
     /**
@@ -36,7 +45,7 @@ record RestoreFacts(Map<String, Uuid> topicIds, List<String> warnings, Map<Strin
      */
     static SortedMap<String, String> of(RestorePlan plan, List<RestoreStep.CommitOffsets> afterStop) {
         RestoreFacts basis = PlannedSteps.basisOf(plan.steps(), RestoreFacts.class)
-                .orElse(new RestoreFacts(Map.of(), List.of(), Map.of()));
+                .orElse(new RestoreFacts(Map.of(), List.of(), Map.of(), List.of()));
         PlanFacts facts = new PlanFacts("restore", plan.targetId());
         plan.writes().forEach(step -> basis.addStepFacts(step, facts));
         afterStop.forEach(group -> basis.addCommitFacts(group, any -> Approval.ANY_CURRENT_VALUE, facts));

@@ -24,6 +24,7 @@ public final class RestoreOptions {
     private final Placement placement;
     private final boolean addsPartitions;
     private final boolean acceptsUncheckedRecordTimes;
+    private final boolean acceptsAccessRisks;
     private final Set<Risk> minIsrRisks;
     private final Map<String, Set<Risk>> consents;
     private final Set<String> skipped;
@@ -38,6 +39,7 @@ public final class RestoreOptions {
         this.placement = builder.placement;
         this.addsPartitions = builder.addsPartitions;
         this.acceptsUncheckedRecordTimes = builder.acceptsUncheckedRecordTimes;
+        this.acceptsAccessRisks = builder.acceptsAccessRisks;
         this.minIsrRisks = builder.minIsrRisks;
         this.consents = Map.copyOf(builder.consents);
         this.skipped = Set.copyOf(builder.skipped);
@@ -51,6 +53,23 @@ public final class RestoreOptions {
     /** {@return a builder} */
     public static Builder builder() {
         return new Builder();
+    }
+
+    /** {@return a builder that starts with these options} */
+    public Builder toBuilder() {
+        Builder copy = builder()
+                .sections(sections)
+                .offsets(offsets)
+                .placement(placement)
+                .minIsrRisks(minIsrRisks);
+        copy.addsPartitions = addsPartitions;
+        copy.acceptsUncheckedRecordTimes = acceptsUncheckedRecordTimes;
+        copy.acceptsAccessRisks = acceptsAccessRisks;
+        copy.acceptsAll = acceptsAll;
+        copy.selection = selection;
+        copy.consents.putAll(consents);
+        copy.skipped.addAll(skipped);
+        return copy;
     }
 
     /** {@return the sections to restore} */
@@ -77,7 +96,8 @@ public final class RestoreOptions {
      * Returns the risks that are accepted for one step.
      *
      * @param item the item that the step applies to
-     * @return the risks from {@link Builder#consent}, {@link Builder#addPartitions} and {@link Builder#minIsrRisks}
+     * @return the risks from {@link Builder#consent}, {@link Builder#addPartitions}, {@link Builder#acceptAccessRisks} and
+     *     {@link Builder#minIsrRisks}
      */
     public Set<Risk> acceptedRisks(RestoreItem item) {
         Set<Risk> accepted =
@@ -86,6 +106,8 @@ public final class RestoreOptions {
             accepted.addAll(minIsrRisks);
         } else if (item instanceof RestoreItem.OfTopic && addsPartitions) {
             accepted.add(Risk.ORDERING);
+        } else if (acceptsAccessRisks && item.section().isAclsOrQuotas()) {
+            accepted.add(Risk.AVAILABILITY);
         }
         return Set.copyOf(accepted);
     }
@@ -130,7 +152,8 @@ public final class RestoreOptions {
                 skipped,
                 acceptsAll,
                 selection,
-                acceptsUncheckedRecordTimes);
+                acceptsUncheckedRecordTimes,
+                acceptsAccessRisks);
     }
 
     /** Builds {@link RestoreOptions}. Not thread-safe. */
@@ -140,6 +163,7 @@ public final class RestoreOptions {
         private Placement placement = Placement.BROKERS_CHOOSE;
         private boolean addsPartitions;
         private boolean acceptsUncheckedRecordTimes;
+        private boolean acceptsAccessRisks;
         private boolean acceptsAll;
         private Optional<RestoreSelection> selection = Optional.empty();
         private Set<Risk> minIsrRisks = Set.of();
@@ -224,6 +248,18 @@ public final class RestoreOptions {
          */
         public Builder acceptUncheckedRecordTimes() {
             this.acceptsUncheckedRecordTimes = true;
+            return this;
+        }
+
+        /**
+         * Accepts {@link Risk#AVAILABILITY} for all ACLs and quotas, so running clients may be denied or throttled. By default, a target
+         * that has topics needs that {@link #consent} for each DENY ACL, for the first ACL of a resource that may be open to everyone
+         * ({@code allow.everyone.if.no.acl.found}), and for each quota that tightens a client's limit.
+         *
+         * @return this builder
+         */
+        public Builder acceptAccessRisks() {
+            this.acceptsAccessRisks = true;
             return this;
         }
 

@@ -41,6 +41,8 @@ import org.apache.kafka.common.Uuid;
 public record RestorePlan(
         ClusterBackup backup, String targetId, RestoreOptions options, List<RestoreStep> steps, List<String> kept)
         implements Plan {
+    private static final String RISKY_ACCESS_FIELD = "riskyAccess";
+
     /** Copies the lists. */
     public RestorePlan {
         steps = PlannedSteps.copyOf(steps);
@@ -278,8 +280,8 @@ public record RestorePlan(
     }
 
     /**
-     * {@return the plan as a JSON object with {@code targetId}, {@code steps}, {@code kept} and any {@code warnings} and
-     * {@code offlineTopics}; see {@code docs/json.md}}
+     * {@return the plan as a JSON object with {@code targetId}, {@code steps}, {@code kept} and any {@code warnings},
+     * {@code offlineTopics} and {@code riskyAccess}; see {@code docs/json.md}}
      */
     @Override
     public String toJson() {
@@ -293,6 +295,7 @@ public record RestorePlan(
                                 .put("detail", step.detail())))
                         .put("kept", kept)
                         .put(OfflineTopics.FIELD, Optional.of(offlineTopics()).filter(all -> !all.isEmpty()))
+                        .put(RISKY_ACCESS_FIELD, riskyAccess())
                         .put("warnings", Optional.of(warnings()).filter(all -> !all.isEmpty())));
     }
 
@@ -323,6 +326,31 @@ public record RestorePlan(
             return offline.isPresent() ? offline.fields(topics -> topics.list(JsonTree::text)) : Map.of();
         });
         PlanChangedException.throwIfAny(describeOfflineTopicsBeyond(approved));
+        PlanChangedException.throwIfAny(StoredPlanJson.read(approvedJson, this::describeRiskyAccessBeyond));
+    }
+
+    /** Returns the subjects of the ACLs and quotas that need consent. Absent if all ACLs and quotas match the backup. */
+    private Optional<List<String>> riskyAccess() {
+        return PlannedSteps.basisOf(steps, RestoreFacts.class)
+                .filter(any -> steps.stream()
+                        .anyMatch(step -> step.section().isAclsOrQuotas() && step.outcome() != Outcome.SAME))
+                .map(RestoreFacts::riskyAccess);
+    }
+
+    /**
+     * Describes the ACLs and quotas that were harmless when the ticket was written, and need consent now. These risks are not terms,
+     * because the tickets of earlier releases lack them, and must still cover their facts.
+     */
+    private List<String> describeRiskyAccessBeyond(StoredPlanJson ticket) {
+        JsonTree listed = ticket.get(RISKY_ACCESS_FIELD);
+        if (!listed.isPresent()) {
+            return List.of();
+        }
+        Set<String> approved = Set.copyOf(listed.list(JsonTree::text));
+        return riskyAccess().orElse(List.of()).stream()
+                .filter(subject -> !approved.contains(subject))
+                .map(subject -> subject + " needs consent now, but did not in the approved plan")
+                .toList();
     }
 
     @Override

@@ -26,7 +26,8 @@ import java.util.TreeSet;
  *       consent while a group that read it has members, because they may skip its new records.
  *   <li>Configs, quotas and ACLs that are missing or different are set. If the target already has topics, a change that is risky or lowers
  *       a limit needs your consent: you accept its risks with {@link RestoreOptions.Builder#consent}. A config change that could lock
- *       clients out needs consent on any target.
+ *       clients out needs consent on any target. {@link RestoreOptions.Builder#acceptAccessRisks} lists the risky ACLs and quotas. An
+ *       ALLOW ACL is refused while a DENY ACL that restricts it is refused or skipped.
  *   <li>Committed offsets are restored for groups without members. If the cluster id and topic id match the backup, the restore uses the
  *       offset values in the backup. If an id differs, the offsets are skipped with a warning by default. With
  *       {@link OffsetRestore#BY_TIMESTAMP}, they are looked up by timestamp instead.
@@ -78,7 +79,8 @@ public final class RestorePlanner {
         }
         selection.ifPresent(any -> steps.keep("ACLs, quotas, and all that the restore does not name"));
         List<RestoreStep> decided = PlannedSteps.withBasis(
-                steps.steps(), RestoreFacts.of(target.state(), steps.warnings(), steps.offlineTopics()));
+                steps.steps(),
+                RestoreFacts.of(target.state(), steps.warnings(), steps.offlineTopics(), steps.riskyAccess()));
         return new RestorePlan(backup, target.cluster().clusterId(), options, decided, steps.kept());
     }
 
@@ -161,11 +163,9 @@ public final class RestorePlanner {
             case CLUSTER -> steps -> ClusterIdentityRules.decide(backup, target, steps);
             case TOPICS -> new TopicRestoreRules(backup, target, options)::decide;
             case CONFIGS -> new ConfigRestoreRules(backup, target, options)::decide;
-            case QUOTAS -> steps -> AccessRestoreRules.planQuotas(backup.access(), target, options, steps);
-            case ACLS -> steps -> AccessRestoreRules.planAcls(backup.access(), target, steps);
-            case SCRAM_USERS ->
-                steps -> AccessRestoreRules.planScramUsers(
-                        backup.access(), target.cluster().access(), steps);
+            case QUOTAS -> new AccessRestoreRules(backup.access(), target, options)::planQuotas;
+            case ACLS -> new AccessRestoreRules(backup.access(), target, options)::planAcls;
+            case SCRAM_USERS -> new AccessRestoreRules(backup.access(), target, options)::planScramUsers;
             case OFFSETS -> new OffsetRules(backup, target, options)::decide;
         };
     }

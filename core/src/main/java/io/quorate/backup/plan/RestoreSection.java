@@ -20,5 +20,9 @@ public enum RestoreSection {
     /** SCRAM users are only compared, because a backup contains no passwords. */
     SCRAM_USERS,
     /** Committed offsets are restored. */
-    OFFSETS
+    OFFSETS;
+
+    boolean isAclsOrQuotas() {
+        return this == ACLS || this == QUOTAS;
+    }
 }

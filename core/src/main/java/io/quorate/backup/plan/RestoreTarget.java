@@ -31,8 +31,8 @@ public record RestoreTarget(
         byTime = Map.copyOf(byTime);
     }
 
-    /** Whether the target is known to have no topics but Kafka's own, and so no records, producers or consumers to harm. */
-    boolean isEmpty() {
+    /** {@return whether the target is known to have no topics but Kafka's own, and so no records, producers or consumers to harm} */
+    public boolean isEmpty() {
         return InheritedConfigs.gapThatMayHideTopics(state).isEmpty()
                 && state.topics().orElse(Map.of()).values().stream().allMatch(Topic::isInternal);
     }

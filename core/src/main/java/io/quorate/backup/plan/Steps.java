@@ -27,6 +27,7 @@ final class Steps {
     private final List<String> terms = new ArrayList<>();
     private final List<RestoreStep.CommitOffsets> afterStop = new ArrayList<>();
     private final Map<String, List<String>> offlineTopics = new TreeMap<>();
+    private final List<String> riskyAccess = new ArrayList<>();
     private final RestoreOptions options;
 
     Steps(RestoreOptions options) {
@@ -164,6 +165,15 @@ final class Steps {
 
     Map<String, List<String>> offlineTopics() {
         return offlineTopics;
+    }
+
+    /** Records an ACL or a quota that needs consent, whether or not it has it. */
+    void addRiskyAccess(RestoreItem item) {
+        riskyAccess.add(item.subject());
+    }
+
+    List<String> riskyAccess() {
+        return riskyAccess;
     }
 
     List<String> terms() {

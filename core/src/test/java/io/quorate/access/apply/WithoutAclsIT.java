@@ -84,6 +84,11 @@ class WithoutAclsIT {
                             .plan(withAcls, RestoreOptions.defaults())
                             .describe())
                     .contains(warning);
+            var restore = quorate.restore();
+            assertThat(restore.apply(restore.plan(withAcls, RestoreOptions.defaults()))
+                            .isSuccess())
+                    .isFalse();
+            send(guest);
 
             AccessResult result =
                     access.apply(policy, Mode.RECONCILE, Set.of(new AccessConsent("User:shop", Risk.AVAILABILITY)));

@@ -4,12 +4,14 @@ package io.quorate.backup.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.backup.AccessBackup;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigBackup;
 import io.quorate.backup.ConfigScope;
 import io.quorate.backup.GroupBackup;
 import io.quorate.backup.LogRange;
 import io.quorate.backup.OffsetBackup;
+import io.quorate.backup.QuotaBackup;
 import io.quorate.backup.TopicBackup;
 import io.quorate.backup.observe.ClusterExport;
 import io.quorate.backup.plan.Placement;
@@ -41,6 +43,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -111,8 +114,10 @@ class ClusterRestoreIT {
         wipe();
         exported(ClusterRestoreIT::isWiped);
         ClusterRestore restore = ClusterRestore.using(live.admin());
-        RestoreOptions asItWas =
-                RestoreOptions.builder().placement(Placement.AS_IN_BACKUP).build();
+        RestoreOptions asItWas = RestoreOptions.builder()
+                .placement(Placement.AS_IN_BACKUP)
+                .acceptAccessRisks()
+                .build();
         RestorePlan plan = restore.plan(saved, asItWas);
         assertThat(exported(ClusterRestoreIT::isWiped).topics())
                 .as("a plan writes nothing")
@@ -129,6 +134,50 @@ class ClusterRestoreIT {
         assertThat(restore.plan(saved, asItWas).writes()).isEmpty();
         assertThat(restore.apply(plan).steps()).isNotEmpty().allSatisfy(step -> assertThat(step)
                 .isInstanceOf(StepResult.AlreadyDone.class));
+    }
+
+    @Test
+    void aDenyItsAllowAndATighteningQuotaAreWrittenOnlyWithConsent() {
+        Admin admin = live.admin();
+        Live.get(admin.createTopics(List.of(new NewTopic("guarded", 1, (short) 1)))
+                .all());
+        var allow = new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, "guard", PatternType.PREFIXED),
+                new AccessControlEntry("User:carol", "*", AclOperation.READ, AclPermissionType.ALLOW));
+        var deny = new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, "guarded", PatternType.LITERAL),
+                new AccessControlEntry("User:carol", "*", AclOperation.READ, AclPermissionType.DENY));
+        var quota = new QuotaBackup(Map.of("user", Optional.of("carol")), Map.of("consumer_byte_rate", 1024.0));
+        ClusterBackup saved = exported(
+                        backup -> backup.topics().orElse(Map.of()).containsKey("guarded"))
+                .toBuilder()
+                .access(new AccessBackup(
+                        Observed.present(List.of(allow, deny)),
+                        Observed.present(List.of(quota)),
+                        Observed.present(Map.of())))
+                .build();
+        RestoreOptions access = RestoreOptions.builder()
+                .sections(Set.of(RestoreSection.ACLS, RestoreSection.QUOTAS))
+                .build();
+        ClusterRestore restore = ClusterRestore.using(admin);
+        try {
+            RestoreResult refused = restore.apply(restore.plan(saved, access));
+            assertThat(refused.isSuccess()).isFalse();
+            assertThat(refused.steps()).isEmpty();
+            assertThat(refused.plan().steps(RestoreStep.Outcome.REFUSED)).hasSize(3);
+
+            restore.apply(restore.plan(
+                            saved, access.toBuilder().acceptAccessRisks().build()))
+                    .requireSuccess();
+            exported(backup -> backup.access().acls().orElse(List.of()).containsAll(List.of(allow, deny))
+                    && backup.access().quotas().orElse(List.of()).contains(quota));
+        } finally {
+            Live.get(
+                    admin.deleteAcls(List.of(allow.toFilter(), deny.toFilter())).all());
+            Live.get(admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
+                            quota.kafkaEntity(), List.of(new ClientQuotaAlteration.Op("consumer_byte_rate", null)))))
+                    .all());
+        }
     }
 
     @Test

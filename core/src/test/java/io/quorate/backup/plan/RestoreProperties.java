@@ -39,7 +39,8 @@ class RestoreProperties {
         ClusterBackup before = cluster.backup();
         cluster.forgetAllButTopics();
 
-        RestorePlan plan = cluster.plan(before, AS_IT_WAS);
+        RestorePlan plan =
+                cluster.plan(before, AS_IT_WAS.toBuilder().acceptAccessRisks().build());
         cluster.apply(plan);
 
         assertThat(plan.steps(RestoreStep.Outcome.REFUSED)).isEmpty();

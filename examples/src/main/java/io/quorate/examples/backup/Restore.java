@@ -91,6 +91,11 @@ public final class Restore implements Callable<Integer> {
     private boolean acceptUncheckedRecordTimes;
 
     @Option(
+            names = "--accept-access-risks",
+            description = "restore all ACLs and quotas, although running clients may be denied or throttled")
+    private boolean acceptAccessRisks;
+
+    @Option(
             names = "--consent",
             paramLabel = "SUBJECT=RISK,...",
             description = "accept the risks of a refused step, as in 'topic orders=ORDERING'; repeatable")
@@ -148,6 +153,12 @@ public final class Restore implements Callable<Integer> {
             if (offsets == OffsetRestore.BY_TIMESTAMP && !acceptUncheckedRecordTimes) {
                 System.out.println("acceptUncheckedRecordTimes() is --accept-unchecked-record-times.");
             }
+            if (!acceptAccessRisks
+                    && plan.steps(RestoreStep.Outcome.REFUSED).stream()
+                            .anyMatch(step ->
+                                    step.section() == RestoreSection.ACLS || step.section() == RestoreSection.QUOTAS)) {
+                System.out.println("acceptAccessRisks() is --accept-access-risks.");
+            }
             return 1;
         }
         if (!allowPartial && !plan.steps(RestoreStep.Outcome.NOT_POSSIBLE).isEmpty()) {
@@ -166,6 +177,9 @@ public final class Restore implements Callable<Integer> {
         }
         if (acceptUncheckedRecordTimes) {
             options.acceptUncheckedRecordTimes();
+        }
+        if (acceptAccessRisks) {
+            options.acceptAccessRisks();
         }
         consents.forEach(consent -> addConsent(options, consent));
         skipped.forEach(options::skipIfRefused);

@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.backup.plan;
+
+import static org.apache.kafka.common.acl.AclPermissionType.ALLOW;
+import static org.apache.kafka.common.acl.AclPermissionType.DENY;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.backup.plan.RestoreStep.CreateAcl;
+import io.quorate.backup.plan.RestoreStep.Outcome;
+import io.quorate.backup.plan.SimulatedCluster.SimulatedTopic;
+import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.Observed;
+import io.quorate.internal.document.JsonObject;
+import io.quorate.internal.planning.Approval;
+import io.quorate.internal.planning.PlanFacts;
+import io.quorate.topic.Risk;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Test;
+
+/** The consents that restored ACLs and quotas need. The simulated brokers' configs are unread, so resources may be open to everyone. */
+class RestoredAccessTest {
+    private static final RestoreOptions DEFAULTS = RestoreOptions.defaults();
+    private static final RestoreOptions ACCEPTING =
+            DEFAULTS.toBuilder().acceptAccessRisks().build();
+    private static final AclBinding READ_ORDERS = acl("audit", "orders", ALLOW);
+    private static final AclBinding READ_ALL = acl("shop", "*", ALLOW);
+    private static final AclBinding NOT_SECRET = acl("shop", "secret", DENY);
+
+    private final SimulatedCluster source = new SimulatedCluster("one", 1);
+    private final SimulatedCluster target = new SimulatedCluster("one", 1);
+
+    RestoredAccessTest() {
+        target.topics.put("orders", SimulatedTopic.of(List.of(List.of(1))));
+    }
+
+    @Test
+    void aFirstAclNeedsConsent() {
+        source.acls.add(READ_ORDERS);
+
+        assertThat(plan(DEFAULTS).writes()).isEmpty();
+        assertThat(plan(DEFAULTS).describe()).contains("may lock out all other principals", "acceptAccessRisks()");
+        assertThat(plan(consentTo(READ_ORDERS)).writes()).containsExactly(new CreateAcl(READ_ORDERS));
+        assertThat(plan(ACCEPTING).writes()).containsExactly(new CreateAcl(READ_ORDERS));
+    }
+
+    @Test
+    void anAllowOnAResourceThatIsAlreadyClosedNeedsNone() {
+        source.acls.add(READ_ORDERS);
+        RestoreTarget seen = target.target(source.backup());
+        var closed = seen.state().toBuilder()
+                .brokerConfigs(Observed.present(Map.of(1, new ConfigSet(Map.of()))))
+                .build();
+        var closedTarget = new RestoreTarget(closed, seen.cluster(), Map.of(), Map.of());
+        assertThat(RestorePlanner.plan(source.backup(), closedTarget, DEFAULTS).writes())
+                .containsExactly(new CreateAcl(READ_ORDERS));
+
+        target.acls.add(READ_ALL);
+        assertThat(plan(DEFAULTS).writes()).containsExactly(new CreateAcl(READ_ORDERS));
+    }
+
+    @Test
+    void onlyTheAllowThatARefusedOrSkippedDenyRestrictsWaitsForIt() {
+        source.acls.addAll(List.of(READ_ALL, NOT_SECRET, READ_ORDERS));
+        target.acls.add(acl("admin", "*", ALLOW));
+        RestoreOptions skipping =
+                RestoreOptions.builder().skipIfRefused(Phrases.acl(NOT_SECRET)).build();
+
+        for (RestoreOptions options : List.of(DEFAULTS, skipping, consentTo(READ_ALL))) {
+            assertThat(plan(options).writes()).containsExactly(new CreateAcl(READ_ORDERS));
+            assertThat(plan(options).steps(Outcome.REFUSED))
+                    .anyMatch(step -> step.detail().contains("waits for the DENY ACL"));
+        }
+        assertThat(plan(consentTo(NOT_SECRET)).writes()).hasSize(3);
+        assertThat(plan(skipping.toBuilder()
+                                .skipIfRefused(Phrases.acl(READ_ALL))
+                                .build())
+                        .steps(Outcome.REFUSED))
+                .isEmpty();
+    }
+
+    @Test
+    void aPlannedAllowIsStaleOnceItsDenyIsGone() {
+        source.acls.addAll(List.of(READ_ALL, NOT_SECRET));
+        target.acls.addAll(List.of(acl("admin", "*", ALLOW), NOT_SECRET));
+        RestorePlan planned = plan(DEFAULTS);
+        assertThat(planned.writes()).containsExactly(new CreateAcl(READ_ALL));
+
+        target.acls.remove(NOT_SECRET);
+
+        assertThat(planned.outdatedBy(plan(DEFAULTS)))
+                .singleElement()
+                .asString()
+                .contains("waits for the DENY ACL");
+    }
+
+    @Test
+    void aNewQuotaNeedsConsentOnlyForTheKeysThatTightenALimit() {
+        source.quotas.put(
+                Map.of("user", Optional.of("shop")),
+                Map.of("producer_byte_rate", 1024.0, "consumer_byte_rate", 1024.0));
+        assertThat(plan(DEFAULTS).writes()).isEmpty();
+        assertThat(plan(ACCEPTING).steps(Outcome.REFUSED)).isEmpty();
+
+        target.quotas.put(
+                Map.of("user", Optional.empty()), Map.of("producer_byte_rate", 2048.0, "consumer_byte_rate", 512.0));
+
+        assertThat(plan(DEFAULTS).writes())
+                .extracting(RestoreStep::detail)
+                .containsExactly("consumer_byte_rate = 1024.0");
+        assertThat(plan(DEFAULTS).steps(Outcome.REFUSED))
+                .extracting(RestoreStep::subject)
+                .containsExactly("quota of user shop producer_byte_rate");
+    }
+
+    @Test
+    void aTargetWithoutTopicsNeedsNoConsentAndHasTheSameFacts() {
+        source.acls.addAll(List.of(READ_ALL, NOT_SECRET));
+        source.quotas.put(Map.of("user", Optional.of("shop")), Map.of("producer_byte_rate", 1024.0));
+        RestorePlan accepted = plan(ACCEPTING);
+
+        target.topics.clear();
+
+        assertThat(plan(DEFAULTS).writes()).hasSize(3);
+        assertThat(plan(DEFAULTS).facts()).isEqualTo(accepted.facts());
+    }
+
+    @Test
+    void aTicketCoversTheRisksThatItShowedButNoLaterOne() {
+        source.acls.add(READ_ORDERS);
+        plan(ACCEPTING).requireSameAs(plan(DEFAULTS).toJson());
+        target.acls.add(READ_ALL);
+        String harmless = plan(ACCEPTING).toJson();
+        JsonObject withoutRisks = PlanFacts.beginJson(true, plan(ACCEPTING).facts());
+
+        target.acls.clear();
+
+        assertThatThrownBy(() -> plan(ACCEPTING).requireSameAs(harmless)).hasMessageContaining("needs consent now");
+        // Earlier releases did not list these risks.
+        plan(ACCEPTING).requireSameAs(new Approval().writeTicket(withoutRisks));
+    }
+
+    @Test
+    void theOptionAcceptsNothingInOtherSectionsAndSurvivesACopy() {
+        assertThat(ACCEPTING.acceptedRisks(new RestoreItem.OfTopic("orders"))).isEmpty();
+        RestoreOptions all = ACCEPTING.toBuilder()
+                .sections(Set.of(RestoreSection.ACLS))
+                .offsets(OffsetRestore.BY_TIMESTAMP)
+                .placement(Placement.AS_IN_BACKUP)
+                .addPartitions()
+                .acceptUncheckedRecordTimes()
+                .minIsrRisks(Set.of(Risk.DURABILITY))
+                .only(Set.of("orders"), Set.of())
+                .consent("topic orders", Risk.DATA_LOSS)
+                .skipIfRefused("group billing")
+                .build();
+        assertThat(all.toBuilder().build()).isEqualTo(all);
+    }
+
+    private RestorePlan plan(RestoreOptions options) {
+        return target.plan(source.backup(), options);
+    }
+
+    private static RestoreOptions consentTo(AclBinding acl) {
+        return RestoreOptions.builder()
+                .consent(Phrases.acl(acl), Risk.AVAILABILITY)
+                .build();
+    }
+
+    private static AclBinding acl(String user, String topic, AclPermissionType permission) {
+        return new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
+                new AccessControlEntry("User:" + user, "*", AclOperation.READ, permission));
+    }
+}
