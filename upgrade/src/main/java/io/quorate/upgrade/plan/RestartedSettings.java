@@ -3,6 +3,7 @@ package io.quorate.upgrade.plan;
 
 import io.quorate.cluster.Observed;
 import io.quorate.internal.bugs.RetentionReset;
+import io.quorate.internal.bugs.StartSettings;
 import io.quorate.internal.bugs.ThreadCounts;
 import io.quorate.internal.config.BrokerKeys;
 import io.quorate.internal.config.BrokerSettings;
@@ -232,7 +233,7 @@ final class RestartedSettings {
         if (line.flatMap(release -> StartHazards.threadCountAtRiskOnEveryStart(broker.after(), release))
                 .isPresent()) {
             startBugs.add(ThreadCounts.BUG);
-            return StartHazards.worstCaseAfterRejection(broker.after());
+            return StartSettings.worstCaseAfterRejection(broker.after());
         }
         // The bug shortens a longer or unlimited retention to seven days. That is no change if the bug has already
         // reset the retention of the running broker.
@@ -240,9 +241,9 @@ final class RestartedSettings {
                 && RetentionReset.lostTimes(broker.before()).containsKey(RetentionReset.RETENTION_KEY);
         if (nextReleaseResets
                 && !isLostAlready
-                && StartHazards.lostRetention(broker.after()).isPresent()) {
+                && StartSettings.lostRetention(broker.after()).isPresent()) {
             startBugs.add(RetentionReset.BUG);
-            return StartHazards.withSevenDayRetention(broker.after());
+            return StartSettings.withSevenDayRetention(broker.after());
         }
         return broker.after();
     }

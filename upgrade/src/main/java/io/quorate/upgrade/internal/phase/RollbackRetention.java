@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue.Source;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.bugs.RetentionReset;
+import io.quorate.internal.bugs.StartSettings;
 import io.quorate.internal.bugs.ThreadCounts;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.change.InheritedChange;
@@ -52,7 +53,7 @@ record RollbackRetention(RunContext context, Roll undoRoll) {
                     .or(() -> brokers.values().stream()
                             .findFirst()
                             .map(other ->
-                                    StartHazards.withoutValuesAt(other, Source.DYNAMIC_BROKER, ThreadCounts.KEYS)))
+                                    StartSettings.withoutValuesAt(other, Source.DYNAMIC_BROKER, ThreadCounts.KEYS)))
                     .flatMap(broker -> predictDefaultsAndAddCause(node, broker, causes))
                     .ifPresent(found -> defaultsByBroker.put(node, found));
         }
@@ -115,19 +116,19 @@ record RollbackRetention(RunContext context, Roll undoRoll) {
                             + rejectedCount.get().key() + " to between half and twice its static value of "
                             + rejectedCount.get().file() + " with quorate.configs().");
             return Optional.of(InheritedChange.Defaults.of(
-                    restoredSettings, StartHazards.worstCaseAfterRejection(restoredSettings)));
+                    restoredSettings, StartSettings.worstCaseAfterRejection(restoredSettings)));
         }
         // Second bug: with any dynamic log config, a retention in hours or minutes becomes seven days.
         boolean mayResetRetention =
                 release.map(StartHazards::resetsRetention).orElseGet(() -> RetentionReset.mayAffect(currentSettings));
         Optional<Long> lostRetention =
-                StartHazards.lostRetention(restoredSettings).filter(time -> mayResetRetention);
+                StartSettings.lostRetention(restoredSettings).filter(time -> mayResetRetention);
         lostRetention.ifPresent(time -> causes.add(
                 "After the rollback, brokers with a dynamic log setting use seven days instead of their retention in hours or minutes ("
                         + RetentionReset.BUG + "). Pin the longest retention of any broker: "
                         + PinChange.describeCall(PinChange.CLUSTER, RetentionReset.RETENTION_KEY, time) + "."));
         return lostRetention.map(time ->
-                InheritedChange.Defaults.of(restoredSettings, StartHazards.withSevenDayRetention(restoredSettings)));
+                InheritedChange.Defaults.of(restoredSettings, StartSettings.withSevenDayRetention(restoredSettings)));
     }
 
     /** Returns the topics that hold records which they would lose under the predicted defaults. */

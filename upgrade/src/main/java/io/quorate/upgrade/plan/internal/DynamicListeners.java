@@ -8,6 +8,7 @@ import static io.quorate.upgrade.plan.internal.BrokerListeners.PROTOCOLS;
 
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.ConfigValue.Source;
+import io.quorate.internal.bugs.StartSettings;
 import io.quorate.internal.config.BrokerSettings;
 import java.util.List;
 import java.util.Objects;
@@ -78,7 +79,7 @@ record DynamicListeners(BrokerSettings broker) {
      * for these configs.
      */
     private BrokerSettings settingsInFile() {
-        return StartHazards.withoutValuesAt(
+        return StartSettings.withoutValuesAt(
                 broker, Source.DYNAMIC_BROKER, broker.values().keySet());
     }
 }
