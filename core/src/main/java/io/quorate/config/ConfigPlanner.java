@@ -6,6 +6,7 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.internal.bugs.BlindPin;
 import io.quorate.internal.bugs.LogDefaultNotes;
 import io.quorate.internal.bugs.MinIsrReplay;
 import io.quorate.internal.bugs.RetentionPins;
@@ -116,7 +117,8 @@ final class ConfigPlanner {
             effects.addAll(topics.effects());
             refusals.addAll(topics.refusals());
             warnings.addAll(topics.warnings());
-            notes.addAll(LogDefaultNotes.describePinsAndBugs(basis.pins(), seen.state()));
+            notes.addAll(LogDefaultNotes.describePinsAndBugs(basis.pins()));
+            BlindPin.find(basis.pins(), seen.state()).ifPresent(this::addEffectsOfBlindPin);
             warnOfThreadCounts();
             if (resource.isDefault() && basis.writes().containsKey(ElrImpact.CONFIG)) {
                 MinIsrReplay.warningIfAffected(seen.state()).ifPresent(notes::add);
@@ -153,14 +155,24 @@ final class ConfigPlanner {
                 .map(gap -> new ConfigRisk(Risk.DATA_LOSS, ControllerElections.RISK_TO_UNOBSERVED_TOPICS));
     }
 
+    /** The plan does not write this key itself, so these effects are not among its facts. */
+    private void addEffectsOfBlindPin(BlindPin pin) {
+        pin.brokers()
+                .forEach(nodeId -> effects.add(new ConfigPlan.Effect(
+                        "broker " + nodeId,
+                        RetentionReset.RETENTION_KEY,
+                        Optional.empty(),
+                        Optional.of(new ConfigValue(
+                                String.valueOf(pin.millis()), ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT)),
+                        List.of(new ConfigRisk(Risk.DATA_LOSS, pin.describe())))));
+    }
+
+    /** Warns of a rejected count if the plan writes it, or a log default that a starting broker would reject with it. */
     private void warnOfThreadCounts() {
+        boolean writesLogDefault = basis.writes().keySet().stream().anyMatch(RetentionReset::isTrigger);
         basis.pins().settingsAfter().values().stream()
-                // The bug that ThreadCounts describes is one of KRaft brokers, and only they have process.roles.
-                .filter(broker -> broker.strongestValue("process.roles")
-                        .filter(roles -> !roles.value().isBlank())
-                        .isPresent())
-                .flatMap(broker -> ThreadCounts.rejectedAtStart(broker).stream())
-                .filter(jump -> basis.writes().containsKey(jump.key()))
+                .flatMap(broker -> ThreadCounts.rejectedAtNextStart(broker).stream())
+                .filter(jump -> writesLogDefault || basis.writes().containsKey(jump.key()))
                 .map(ThreadCounts.Jump::describe)
                 .distinct()
                 .forEach(notes::add);
@@ -232,6 +244,9 @@ final class ConfigPlanner {
                 if (key.equals(ControllerElections.CONFIG)) {
                     electionRiskOfUnobservedTopics().ifPresent(risks::add);
                 }
+                ThreadCounts.lossAtNextStart(
+                                key, before, basis.pins().settingsAfter().getOrDefault(nodeId, after))
+                        .ifPresent(reason -> risks.add(new ConfigRisk(Risk.DATA_LOSS, reason)));
                 effects.add(new ConfigPlan.Effect("broker " + nodeId, key, from, to, risks));
             }
         });

@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.bugs.MinIsrReplay;
+import io.quorate.topic.Risk;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +38,52 @@ class RestartNotesTest {
             ConfigPlan plan = scene.plan(update.set(THREADS, count));
             assertThat(plan.describe().contains("KAFKA-20890")).isEqualTo(warns);
             assertThat(scene.objection(plan)).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "broker, 19, log.retention.ms, 2592000000, true",
+        "broker, 3, log.retention.ms, -1, true",
+        "broker, 19, log.cleanup.policy, compact, true",
+        "broker, 18, log.retention.ms, 2592000000, false",
+        "broker, 19, log.retention.ms, 86400000, false",
+        "broker, 19, log.retention.bytes, 1000, false",
+        "'', 19, log.retention.ms, 2592000000, false"
+    })
+    void aRejectedCountNeedsConsentIfTheFileKeepsLess(
+            String roles, String count, String key, String value, boolean loses) {
+        scene.withBroker(
+                1,
+                Scene.entry("process.roles", roles, ConfigSource.STATIC_BROKER_CONFIG),
+                Scene.entry(THREADS, "9", ConfigSource.STATIC_BROKER_CONFIG),
+                Scene.entry(key, value, ConfigSource.DYNAMIC_BROKER_CONFIG));
+
+        for (ConfigUpdate update : List.of(CLUSTER, ConfigUpdate.of(Configs.broker(1)))) {
+            ConfigPlan plan = scene.plan(update.set(THREADS, count));
+            assertThat(scene.objection(plan).contains("no consent to [DATA_LOSS]"))
+                    .isEqualTo(loses);
+            assertThat(scene.objection(plan, Risk.DATA_LOSS)).isEmpty();
+        }
+    }
+
+    @Test
+    void aRejectedCountCanBeTakenBackInStepsAndBlocksNoLongerRetention() {
+        BrokerValues broker = BrokerValues.of(Scene.broker(
+                Scene.entry("process.roles", "broker", ConfigSource.STATIC_BROKER_CONFIG),
+                Scene.entry(THREADS, "8", ConfigSource.STATIC_BROKER_CONFIG),
+                Scene.entry("log.retention.ms", "2592000000", ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG)));
+        ConfigValue count = new ConfigValue("64", ConfigValue.Source.DYNAMIC_CLUSTER_DEFAULT);
+        scene.brokers.put(
+                1,
+                new BrokerValues(
+                        broker.config(),
+                        true,
+                        broker.settings().withEdits(count.source(), Map.of(THREADS, Optional.of(count)))));
+
+        for (ConfigUpdate update : List.of(CLUSTER.set(THREADS, "32"), CLUSTER.set("log.retention.ms", "-1"))) {
+            assertThat(scene.plan(update).describe()).contains("KAFKA-20890");
+            assertThat(scene.objection(scene.plan(update))).isEmpty();
         }
     }
 

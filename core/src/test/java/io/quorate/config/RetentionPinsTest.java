@@ -2,10 +2,12 @@
 package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.internal.bugs.RetentionReset;
 import io.quorate.internal.config.BrokerKeys;
 import io.quorate.internal.config.BrokerRelease;
+import io.quorate.topic.Risk;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -14,6 +16,7 @@ import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which values a config plan pins because of KAFKA-17584. */
 class RetentionPinsTest {
@@ -150,6 +153,52 @@ class RetentionPinsTest {
         scene.brokers.remove(2);
 
         assertThat(scene.objection(plan).contains("broker 2")).isEqualTo(stale);
+    }
+
+    @Test
+    void aPinThatReachesAnUnreadBrokerWithReplicasNeedsConsent() {
+        scene.withBroker(1, release(3, 8, hours(336))).withTopic("archive", Map.of(), 1, 2);
+        ConfigUpdate update = ConfigUpdate.of(Configs.cluster()).set("log.index.interval.bytes", "8192");
+        ConfigEntry interval = inFile("log.index.interval.bytes", "4096");
+        ConfigPlan withoutPin = scene.withBroker(1, hours(336), interval).plan(update);
+        ConfigPlan plan =
+                scene.withBroker(1, release(3, 8, hours(336), interval)).plan(update);
+
+        assertThat(scene.objection(plan)).contains("no consent to [DATA_LOSS]", "start broker 2");
+        assertThat(scene.objection(plan, Risk.DATA_LOSS)).isEmpty();
+        assertThat(plan.fingerprint()).isEqualTo(withoutPin.fingerprint());
+        assertThatThrownBy(() -> plan.requireSameAs(withoutPin.toJson())).hasMessageContaining("DATA_LOSS");
+
+        assertThat(scene.plan(update.set(MS, "-1")).risks()).isEmpty();
+        assertThat(scene.plan(ConfigUpdate.of(Configs.broker(1)).set("log.index.interval.bytes", "8192"))
+                        .risks())
+                .isEmpty();
+        assertThat(scene.plan(ConfigUpdate.of(Configs.cluster()).set("max.connections", "200"))
+                        .risks())
+                .isEmpty();
+        scene.withBroker(2, release(3, 8, hours(2160), interval));
+        assertThat(scene.plan(update).risks()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"log.retention.hours, 336, 1", "log.retention.hours, -1, 2", "log.roll.hours, 1, 2"})
+    void aPinThatCannotShortenTheRetentionOfReplicasNeedsNoConsent(String key, String value, int host) {
+        scene.withBroker(1, release(3, 8, inFile(key, value))).withTopic("archive", Map.of(), host);
+        scene.brokers.put(2, BrokerValues.unread(scene.described));
+
+        assertThat(pins(UPDATE)).isNotEmpty();
+        assertThat(scene.plan(UPDATE).risks()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "leader.replication.throttled.rate",
+                "follower.replication.throttled.rate",
+                "replica.alter.log.dirs.io.max.bytes.per.second"
+            })
+    void aThrottleWritesNoPin(String key) {
+        assertThat(RetentionReset.isTrigger(key)).isFalse();
     }
 
     @Test

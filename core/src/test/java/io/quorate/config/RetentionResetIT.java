@@ -200,7 +200,11 @@ class RetentionResetIT {
             OldRecords old = OldRecords.on(cluster);
             cluster.stop(2);
 
-            assertThat(apply(quorate.configs(), quorate.configs().plan(LARGER), Risk.PRODUCER_BREAK))
+            ConfigPlan plan = quorate.configs().plan(LARGER);
+            assertThat(quorate.configs().apply(plan, Risk.PRODUCER_BREAK).describe())
+                    .contains("no consent to [DATA_LOSS]", "start broker 2");
+            assertThat(value(cluster, 1, RETENTION)).isEmpty();
+            assertThat(apply(quorate.configs(), plan, Risk.PRODUCER_BREAK, Risk.DATA_LOSS))
                     .contains("may be deleted on broker 2");
 
             cluster.start(2);

@@ -2,15 +2,19 @@
 package io.quorate.backup.execute;
 
 import io.quorate.availability.ElrImpact;
+import io.quorate.backup.ConfigScope;
 import io.quorate.backup.plan.RestoreItem;
 import io.quorate.backup.plan.RestorePlan;
 import io.quorate.backup.plan.RestorePlanner;
 import io.quorate.backup.plan.RestoreStep;
 import io.quorate.backup.plan.RestoreTarget;
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.bugs.BlindPin;
+import io.quorate.internal.bugs.RetentionPins;
 import io.quorate.internal.config.ControllerElections;
 import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.planning.PlannedSteps;
@@ -22,10 +26,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Judges the config writes whose harm depends on leaders and ISRs again, just before {@link ClusterRestore} makes them. A broker may have
+ * Judges the config writes whose harm depends on leaders, ISRs or running brokers again, just before {@link ClusterRestore} makes them. A broker may have
  * failed while the restore validated its steps and created topics.
  *
  * @param plan the plan that was made at the start of the run
@@ -38,7 +43,8 @@ record ConfigWriteGuard(RestorePlan plan, RestoreTarget target) {
         List<RestoreStep.SetConfigs> sets = steps.stream()
                 .filter(RestoreStep.SetConfigs.class::isInstance)
                 .map(RestoreStep.SetConfigs.class::cast)
-                .filter(step -> step.values().containsKey(ElrImpact.CONFIG)
+                .filter(step -> !pinsOf(step, nodeId -> true).byResource().isEmpty()
+                        || step.values().containsKey(ElrImpact.CONFIG)
                         || Boolean.parseBoolean(step.values()
                                 .getOrDefault(ControllerElections.CONFIG, "")
                                 .strip()))
@@ -52,6 +58,7 @@ record ConfigWriteGuard(RestorePlan plan, RestoreTarget target) {
         Function<RestoreStep.SetConfigs, RestorePlan> current = splitByResource(again);
         for (RestoreStep.SetConfigs step : sets) {
             findLossOfEligibleLeaders(step, now)
+                    .or(() -> findBlindPin(step, now))
                     .or(() -> planned.apply(step).outdatedBy(current.apply(step)).stream()
                             .reduce((one, other) -> one + "; " + other))
                     .ifPresent(reason ->
@@ -67,6 +74,31 @@ record ConfigWriteGuard(RestorePlan plan, RestoreTarget target) {
                         now, step.scope().resource(step.name()), step.values().keySet())
                 .filter(risk -> !plan.options().acceptedRisks(item).contains(risk.risk()))
                 .map(ConfigRisk::reason);
+    }
+
+    /** The write takes its pins from the brokers that still run, and so overrides the file of one that has failed since. */
+    private Optional<String> findBlindPin(RestoreStep.SetConfigs step, ClusterState now) {
+        RetentionPins pins = pinsOf(step, now.onlineBrokers()::contains);
+        boolean isAsPlanned =
+                pins.byResource().equals(pinsOf(step, nodeId -> true).byResource());
+        return isAsPlanned
+                ? Optional.empty()
+                : BlindPin.find(pins, target.state()).map(BlindPin::describe);
+    }
+
+    /** Returns the pins of a step that writes the cluster's defaults, given the brokers that can be read. Other steps get none. */
+    private RetentionPins pinsOf(RestoreStep.SetConfigs step, Predicate<Integer> isRead) {
+        if (step.scope() != ConfigScope.BROKER || !step.name().equals(ConfigScope.EVERY_BROKER)) {
+            return RetentionPins.of(Map.of(), Map.of());
+        }
+        Map<Integer, ConfigSet> configs =
+                new HashMap<>(target.state().brokerConfigs().orElse(Map.of()));
+        configs.keySet().removeIf(isRead.negate());
+        return RetentionPins.of(
+                target.state().toBuilder()
+                        .brokerConfigs(Observed.present(configs))
+                        .build(),
+                Map.of(RetentionPins.CLUSTER, step.values()));
     }
 
     /** Leaves out the topics that the run has created, because with them an empty target would need consents that it did not need before. */

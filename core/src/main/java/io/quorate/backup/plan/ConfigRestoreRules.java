@@ -6,9 +6,13 @@ import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigBackup;
 import io.quorate.backup.ConfigScope;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.bugs.BlindPin;
 import io.quorate.internal.bugs.LogDefaultNotes;
 import io.quorate.internal.bugs.MinIsrReplay;
 import io.quorate.internal.bugs.RetentionPins;
+import io.quorate.internal.bugs.RetentionReset;
+import io.quorate.internal.bugs.ThreadCounts;
+import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.topic.ConfigRisk;
@@ -21,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,16 +79,51 @@ final class ConfigRestoreRules {
         warnOfBrokerConfigs(steps);
     }
 
-    private void warnOfBrokerConfigs(Steps steps) {
+    /** Returns the values to write on brokers, by the resource names of {@link RetentionPins}. */
+    private Map<String, Map<String, String>> brokerWrites() {
         Map<String, Map<String, String>> ofBrokers = new HashMap<>();
         writes.forEach((resource, values) -> {
             if (resource.scope() == ConfigScope.BROKER) {
                 ofBrokers.put(resource.scope().resource(resource.name()).name(), values);
             }
         });
+        return ofBrokers;
+    }
+
+    /** Returns the losses that one write on brokers can cause through a bug of Kafka, or through the pin that avoids one. */
+    private List<ConfigRisk> risksOfKafkaBugs(String name, String key) {
+        boolean mayPinCluster = name.equals(ConfigScope.EVERY_BROKER) && RetentionReset.isTrigger(key);
+        if (!mayPinCluster && !ThreadCounts.KEYS.contains(key)) {
+            return List.of();
+        }
+        RetentionPins change = RetentionPins.of(target.state(), brokerWrites());
+        Stream<String> reasons = mayPinCluster
+                ? BlindPin.find(change, target.state()).map(BlindPin::describe).stream()
+                : BrokerSettings.byBroker(target.state()).entrySet().stream()
+                        .filter(broker -> name.equals(ConfigScope.EVERY_BROKER)
+                                || name.equals(broker.getKey().toString()))
+                        .flatMap(broker -> ThreadCounts.lossAtNextStart(
+                                key,
+                                broker.getValue(),
+                                change.settingsAfter().getOrDefault(broker.getKey(), broker.getValue()))
+                                .stream());
+        return reasons.distinct()
+                .map(reason -> new ConfigRisk(Risk.DATA_LOSS, reason))
+                .toList();
+    }
+
+    private void warnOfBrokerConfigs(Steps steps) {
+        Map<String, Map<String, String>> ofBrokers = brokerWrites();
         RetentionPins change = RetentionPins.of(target.state(), ofBrokers);
         List<String> notes = new ArrayList<>(LogDefaultNotes.describeShortenedRetention(change));
-        notes.addAll(LogDefaultNotes.describePinsAndBugs(change, target.state()));
+        notes.addAll(LogDefaultNotes.describePinsAndBugs(change));
+        // With consent, or on an empty target, these writes are not refused.
+        BlindPin.find(change, target.state()).map(BlindPin::describe).ifPresent(notes::add);
+        change.settingsAfter().values().stream()
+                .flatMap(broker -> ThreadCounts.rejectedAtNextStart(broker).stream())
+                .map(ThreadCounts.Jump::describe)
+                .distinct()
+                .forEach(notes::add);
         if (ofBrokers.getOrDefault(RetentionPins.CLUSTER, Map.of()).containsKey(ElrImpact.CONFIG)) {
             MinIsrReplay.warningIfAffected(target.state()).ifPresent(notes::add);
         }
@@ -101,6 +141,9 @@ final class ConfigRestoreRules {
             RestoreEffects effects = new RestoreEffects(target, writes);
             risks.addAll(effects.risks(scope, name, key, value));
             effects.offlineTopics(scope, name, key, risks).ifPresent(topics -> offlineTopics.put(item, topics));
+        }
+        if (scope == ConfigScope.BROKER) {
+            risks.addAll(risksOfKafkaBugs(name, key));
         }
         warnings.put(
                 item, risks.stream().flatMap(risk -> risk.warning().stream()).toList());

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.bugs;
 
-import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.internal.config.BrokerRelease;
 import io.quorate.internal.config.BrokerSettings;
@@ -30,7 +29,7 @@ public final class LogDefaultNotes {
      *
      * @param pins the pins of the planned change, which also hold the brokers' settings before and after it
      */
-    public static List<String> describePinsAndBugs(RetentionPins pins, ClusterState state) {
+    public static List<String> describePinsAndBugs(RetentionPins pins) {
         List<String> notes = describeBugsBefore26(pins);
         if (pins.byResource().isEmpty()) {
             return notes;
@@ -40,13 +39,6 @@ public final class LogDefaultNotes {
         notes.add(
                 "A pin overrides later edits of the files, so change it with quorate.configs(). Remove it only once"
                         + " the brokers run with the same key in their files, or an upgrade to Kafka 3.9 or later is finalized.");
-        Set<Integer> unreadBrokers = unreadBrokers(pins, state);
-        if (pins.byResource().containsKey(RetentionPins.CLUSTER) && !unreadBrokers.isEmpty()) {
-            notes.add("Records may be deleted on " + Text.named("broker", unreadBrokers)
-                    + ", which could not be read, because"
-                    + " the cluster's pin also overrides a longer retention there. Unless the files agree, start the"
-                    + " broker and plan again.");
-        }
         // A broker that the bug has already reset keeps records for seven days. The pin returns it to its configured
         // retention, which deletes records if that is shorter.
         if (pins.settingsBefore().values().stream()
@@ -68,7 +60,9 @@ public final class LogDefaultNotes {
             if (RetentionReset.retainsShorterThan(after, before)) {
                 brokersByChange
                         .computeIfAbsent(
-                                describeRetention(before) + " to " + describeRetention(after), any -> new ArrayList<>())
+                                RetentionReset.describeRetention(before) + " to "
+                                        + RetentionReset.describeRetention(after),
+                                any -> new ArrayList<>())
                         .add(nodeId);
             }
         });
@@ -78,22 +72,6 @@ public final class LogDefaultNotes {
                         + ", because a dynamic log.retention.ms overrides the files. To keep the longer time,"
                         + " set that key with quorate.configs() before you write records.")
                 .toList();
-    }
-
-    private static String describeRetention(BrokerSettings broker) {
-        return RetentionReset.describeRetention(RetentionReset.configuredMillis(broker, RetentionReset.RETENTION_KEY)
-                .orElseThrow());
-    }
-
-    /** Returns the known brokers whose configs were not read. Before Kafka 4.0, a broker that is down appears only in replica lists. */
-    private static Set<Integer> unreadBrokers(RetentionPins pins, ClusterState state) {
-        Set<Integer> all = new TreeSet<>(state.onlineBrokers());
-        state.topics()
-                .orElse(Map.of())
-                .values()
-                .forEach(topic -> all.addAll(InheritedConfigs.replicaBrokers(topic, Set.of())));
-        all.removeAll(pins.settingsBefore().keySet());
-        return all;
     }
 
     /**

@@ -30,8 +30,8 @@ import org.apache.kafka.common.config.ConfigResource;
  * <p>Plans compute the pins to show them, and the code that writes log defaults sends them together with the change. This class writes
  * nothing. If the change removes a key that needs a pin, the pin is written instead, because the removal would trigger the bug too.
  *
- * <p>A change of the cluster's defaults pins the longest time of any broker as a cluster default, which also protects brokers that are down
- * or join later. Brokers with a shorter time get their own pin. For example, if the files of brokers 1 and 2 have a retention of 30 days and
+ * <p>A change of the cluster's defaults pins the longest time of any broker as a cluster default, which also reaches brokers that join later
+ * or are down (see {@link BlindPin}). Brokers with a shorter time get their own pin. For example, if the files of brokers 1 and 2 have a retention of 30 days and
  * that of broker 3 has 14, broker 3 gets a pin of 14 days, and the cluster one of 30. {@code LogDefaultWrites} decides the order of the
  * writes.
  *

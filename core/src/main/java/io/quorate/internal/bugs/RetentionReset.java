@@ -108,6 +108,11 @@ public final class RetentionReset {
                 .isPresent();
     }
 
+    /** Formats a broker's configured retention, which must be a number, for a message. */
+    static String describeRetention(BrokerSettings broker) {
+        return describeRetention(configuredMillis(broker, RETENTION_KEY).orElseThrow());
+    }
+
     /** Formats a retention in milliseconds for a message. */
     public static String describeRetention(long millis) {
         return millis < 0 ? "unlimited" : Text.duration(Duration.ofMillis(millis));

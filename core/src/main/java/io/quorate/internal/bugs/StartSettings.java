@@ -79,6 +79,20 @@ public final class StartSettings {
         return fileOnly.withEdits(Source.DYNAMIC_CLUSTER_DEFAULT, worseDefaults);
     }
 
+    /** Returns a clause that says why the {@code used} settings delete records which the {@code configured} ones keep; empty if they do not. */
+    static Optional<String> describeLoss(BrokerSettings configured, BrokerSettings used) {
+        if (RetentionReset.retainsShorterThan(used, configured)) {
+            return Optional.of("its retention falls from " + RetentionReset.describeRetention(configured) + " to "
+                    + RetentionReset.describeRetention(used));
+        }
+        if (sizeLimit(used) < sizeLimit(configured)) {
+            return Optional.of("its " + RETENTION_BYTES + " falls to " + sizeLimit(used));
+        }
+        return cleanupPolicies(configured).containsAll(cleanupPolicies(used))
+                ? Optional.empty()
+                : Optional.of("its " + CLEANUP_POLICY + " becomes " + String.join(",", cleanupPolicies(used)));
+    }
+
     /** Returns the settings without the values that these keys have at one level. */
     public static BrokerSettings withoutValuesAt(BrokerSettings broker, Source level, Collection<String> keys) {
         Map<String, Optional<ConfigValue>> removals = new HashMap<>();

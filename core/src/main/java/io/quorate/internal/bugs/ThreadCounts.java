@@ -2,6 +2,7 @@
 package io.quorate.internal.bugs;
 
 import io.quorate.cluster.ConfigValue;
+import io.quorate.internal.config.BrokerRelease;
 import io.quorate.internal.config.BrokerSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,8 +14,8 @@ import java.util.Optional;
  * configs as one change to the values in its file. So it rejects a count that was reached in several steps, such as 8 to 16 to 32, and the
  * other dynamic configs with it.
  *
- * <p>Config plans warn of such a count, and upgrades check for it before they restart a broker. Otherwise the broker would start without
- * its dynamic retention or {@code min.insync.replicas}.
+ * <p>Config plans and restores ask for consent to such a count if the broker would then delete records, and upgrades check for it before
+ * they restart a broker. Otherwise the broker would start without its dynamic retention or {@code min.insync.replicas}.
  */
 public final class ThreadCounts {
     public static final String BUG = "KAFKA-20890";
@@ -97,6 +98,43 @@ public final class ThreadCounts {
             }
         }
         return jumps;
+    }
+
+    /** Like {@link #rejectedAtStart}, but only for a KRaft broker, and without the counts that its release is known not to check. */
+    public static List<Jump> rejectedAtNextStart(BrokerSettings broker) {
+        // Only KRaft brokers have process.roles.
+        if (broker.strongestValue("process.roles")
+                .filter(roles -> !roles.value().isBlank())
+                .isEmpty()) {
+            return List.of();
+        }
+        boolean isBefore40 = BrokerRelease.mayRunLineBetween(broker, "2.1", "3.9");
+        return rejectedAtStart(broker).stream()
+                .filter(jump -> !isBefore40 || jump.isCheckedBy(3, 9))
+                .toList();
+    }
+
+    /**
+     * Returns why a change makes a broker delete records at its next start, if the written key is a count that is then rejected. A broker
+     * that already rejects a count is judged by what it loses in addition, so that the count can be taken back in steps.
+     */
+    public static Optional<String> lossAtNextStart(String key, BrokerSettings before, BrokerSettings after) {
+        return rejectedAtNextStart(after).stream()
+                .filter(jump -> jump.key().equals(key))
+                .findFirst()
+                .flatMap(jump -> {
+                    BrokerSettings started = StartSettings.worstCaseAfterRejection(after);
+                    boolean isNewLoss = rejectedAtNextStart(before).isEmpty()
+                            || StartSettings.describeLoss(StartSettings.worstCaseAfterRejection(before), started)
+                                    .isPresent();
+                    return StartSettings.describeLoss(after, started)
+                            .filter(loss -> isNewLoss)
+                            .map(loss ->
+                                    "at its next start, the broker can reject this count together with its other dynamic configs ("
+                                            + BUG + "), and delete records, because " + loss + ". First put " + key
+                                            + "=" + jump.dynamic()
+                                            + " into the broker's file, and restart it");
+                });
     }
 
     /** Returns 0 if the value is missing or is not a plain number. */

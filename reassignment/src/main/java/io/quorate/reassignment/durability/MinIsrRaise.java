@@ -3,10 +3,13 @@ package io.quorate.reassignment.durability;
 
 import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.bugs.BlindPin;
 import io.quorate.internal.bugs.LogDefaultNotes;
 import io.quorate.internal.bugs.MinIsrReplay;
 import io.quorate.internal.bugs.RetentionPins;
+import io.quorate.internal.text.Text;
 import io.quorate.reassignment.durability.internal.DefaultMinIsr;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,18 +52,25 @@ record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
             if (!harmed.isEmpty()) {
                 advice.add(new DurabilityAdvice.DefaultMinIsrKept(lowest.getAsInt(), wanted, harmed));
             } else if (ConfigAdvice.whyDefaultMinIsrMustWait(policy, state).isEmpty()) {
-                steps.add(new DurabilityStep.RaiseDefaultMinIsr(lowest.getAsInt(), wanted));
+                BlindPin.find(pinsOfDefault(wanted, state), state)
+                        .ifPresentOrElse(
+                                pin -> advice.add(adviceToPostpone(pin)),
+                                () -> steps.add(new DurabilityStep.RaiseDefaultMinIsr(lowest.getAsInt(), wanted)));
             }
         }
         return new MinIsrRaise(steps, advice);
     }
 
-    /** Why the default must wait, or the pins and Kafka bugs that come with raising it. A run raises a broker's own value on that broker. */
-    List<String> notes(DurabilityPolicy policy, ClusterState state) {
-        if (steps.stream().noneMatch(DurabilityStep.RaiseDefaultMinIsr.class::isInstance)) {
-            return ConfigAdvice.whyDefaultMinIsrMustWait(policy, state).stream().toList();
-        }
-        int wanted = policy.minInSyncReplicas();
+    private static DurabilityAdvice adviceToPostpone(BlindPin pin) {
+        return new DurabilityAdvice.NotChecked(new Gap(
+                "the retention of " + Text.named("broker", pin.brokers()),
+                Gap.Kind.UNREACHABLE,
+                "the default min.insync.replicas is not raised yet. Otherwise " + pin.describe()
+                        + ", and then run a new durability plan"));
+    }
+
+    /** Returns the pins that come with raising the default. A run raises a broker's own value on that broker. */
+    private static RetentionPins pinsOfDefault(int wanted, ClusterState state) {
         Map<String, Map<String, String>> writes = new HashMap<>();
         state.brokerConfigs().orElse(Map.of()).forEach((nodeId, configs) -> {
             if (configs.intValue(ElrImpact.CONFIG).orElse(0) < wanted) {
@@ -69,8 +79,16 @@ record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
                         Map.of(ElrImpact.CONFIG, String.valueOf(wanted)));
             }
         });
+        return RetentionPins.of(state, writes);
+    }
+
+    /** Why the default must wait, or the pins and Kafka bugs that come with raising it. */
+    List<String> notes(DurabilityPolicy policy, ClusterState state) {
+        if (steps.stream().noneMatch(DurabilityStep.RaiseDefaultMinIsr.class::isInstance)) {
+            return ConfigAdvice.whyDefaultMinIsrMustWait(policy, state).stream().toList();
+        }
         List<String> notes =
-                new ArrayList<>(LogDefaultNotes.describePinsAndBugs(RetentionPins.of(state, writes), state));
+                new ArrayList<>(LogDefaultNotes.describePinsAndBugs(pinsOfDefault(policy.minInSyncReplicas(), state)));
         MinIsrReplay.warningIfAffected(state)
                 .ifPresent(note -> notes.add("A restart may be unsafe, because " + note + "."));
         return notes;

@@ -19,10 +19,14 @@ import io.quorate.cluster.Observed;
 import io.quorate.reassignment.durability.DurabilityAdvice.DefaultMinIsrKept;
 import io.quorate.reassignment.durability.DurabilityStep.RaiseDefaultMinIsr;
 import io.quorate.reassignment.durability.DurabilityStep.RaiseMinIsr;
+import io.quorate.reassignment.plan.States;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class MinIsrRaiseTest {
@@ -37,6 +41,32 @@ class MinIsrRaiseTest {
 
         assertThat(MinIsrRaise.plan(POLICY, state).steps())
                 .containsExactly(new RaiseMinIsr("a", idOf("a"), 1, 2), new RaiseDefaultMinIsr(1, 2));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"336, true", "168, false", "-1, false"})
+    void onlyADefaultThatPinsTheRetentionWaitsForABrokerThatIsDown(String hours, boolean waits) {
+        ClusterState state = withTopic(States.fence(cluster(1, 2, 3, 4), 4), "orders", List.of(1));
+        state = withTopic(state, "other", List.of(2));
+        Map<Integer, ConfigSet> read = new HashMap<>(state.brokerConfigs().orElse(Map.of()));
+        read.remove(4);
+        state = state.toBuilder().brokerConfigs(Observed.present(read)).build();
+        for (int node = 1; node <= 3; node++) {
+            state = withBrokerConfig(state, node, "inter.broker.protocol.version", "3.8-IV0");
+            state = withBrokerConfig(state, node, "log.retention.hours", hours);
+        }
+
+        DurabilityPlan plan = DurabilityPlanner.targeting(POLICY)
+                .plan(States.reassigning(state, new TopicPartition("orders", 0), List.of(2, 4), List.of()));
+
+        assertThat(plan.problems()).isEmpty();
+        assertThat(plan.steps())
+                .hasAtLeastOneElementOfType(DurabilityStep.GrowReplicas.class)
+                .contains(new RaiseMinIsr("orders", idOf("orders"), 1, 2));
+        assertThat(plan.steps().contains(new RaiseDefaultMinIsr(1, 2))).isEqualTo(!waits);
+        assertThat(plan.advice().stream().anyMatch(advice -> advice.describe().contains("start broker 4")))
+                .isEqualTo(waits);
+        assertThat(DurabilityPlanner.targeting(POLICY).plan(state).steps()).contains(new RaiseDefaultMinIsr(1, 2));
     }
 
     /** Three brokers before Kafka 3.7, of which the first has one more setting. */
