@@ -3,6 +3,7 @@ package io.quorate.backup.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.backup.plan.BrokerDefaultsBackup;
 import io.quorate.backup.plan.RestoreOptions;
 import io.quorate.backup.plan.RestorePlan;
 import io.quorate.backup.plan.RestorePlanner;
@@ -41,6 +42,22 @@ class ConfigWriteGuardTest {
                 .topics(Observed.present(topics))
                 .build();
 
+        assertThat(new ConfigWriteGuard(plan, given.target()).findObjections(plan.writes(), () -> now))
+                .hasSize(objections);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2160, true, 1", "2160, false, 0", "336, true, 0"})
+    void aBrokerThatHasFailedSinceThePlanGetsNoShorterPin(String hours, boolean hasFailed, int objections) {
+        BrokerDefaultsBackup given =
+                BrokerDefaultsBackup.create(Map.of("log.index.interval.bytes", "8192"), Map.of(1, "336", 2, hours));
+        RestorePlan plan = given.plan(RestoreOptions.defaults());
+        ClusterState before = given.target().state();
+        ClusterState now = before.toBuilder()
+                .brokers(Observed.present(before.brokers().orElse(List.of()).subList(0, hasFailed ? 1 : 2)))
+                .build();
+
+        assertThat(plan.writes()).hasSize(1);
         assertThat(new ConfigWriteGuard(plan, given.target()).findObjections(plan.writes(), () -> now))
                 .hasSize(objections);
     }

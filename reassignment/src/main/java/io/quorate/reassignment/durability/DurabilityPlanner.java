@@ -46,6 +46,8 @@ import org.apache.kafka.common.TopicPartition;
  *       rejects all {@code acks=all} writes. On those versions, the run therefore does not raise the cluster-wide min ISR if a topic
  *       created later would have too few replicas. That is the case if the new value exceeds {@code default.replication.factor}. It is also
  *       the case if {@code __consumer_offsets} does not exist yet and the new value exceeds {@code offsets.topic.replication.factor}.
+ *       On Kafka 2.6 to 3.8, the plan also leaves out the cluster's default, with advice, if that write would pin the retention while a
+ *       broker with replicas is down.
  *   <li>If the policy was built with {@link DurabilityPolicy.Builder#exactly()}, the run lowers any {@code min.insync.replicas} above the
  *       policy's value. The run removes extra replicas only afterwards, because the reverse order would block producers.
  *   <li>Preferred leaders are spread over the brokers and then elected.

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.backup.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.backup.ConfigScope;
+import io.quorate.topic.Risk;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Cluster defaults that make a broker delete records when it next starts. */
+class RestoredBrokerDefaultsTest {
+    private static final String INTERVAL = "log.index.interval.bytes";
+
+    @Test
+    void aPinForABrokerThatIsDownNeedsConsentAndOtherDefaultsAreRestored() {
+        Map<String, String> defaults = Map.of(INTERVAL, "8192", "log.cleaner.backoff.ms", "9000");
+        BrokerDefaultsBackup outage = BrokerDefaultsBackup.create(defaults, Map.of(1, "336"));
+        RestoreItem item =
+                new RestoreItem.OfConfigs(ConfigScope.BROKER, ConfigScope.EVERY_BROKER, Optional.of(INTERVAL));
+
+        RestorePlan refused = outage.plan(RestoreOptions.defaults());
+        assertThat(refused.describe()).contains("start broker 2", "DATA_LOSS");
+        assertThat(written(refused)).containsOnlyKeys("log.cleaner.backoff.ms");
+        assertThat(written(outage.plan(RestoreOptions.builder()
+                        .consent(item.subject(), Risk.DATA_LOSS)
+                        .build())))
+                .isEqualTo(defaults);
+        assertThat(written(BrokerDefaultsBackup.create(defaults, Map.of(1, "336", 2, "2160"))
+                        .plan(RestoreOptions.defaults())))
+                .isEqualTo(defaults);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"24, 2592000000, false", "16, 2592000000, true", "24, 604800000, true"})
+    void aCountThatCostsABrokerItsLongerRetentionIsNotRestored(String count, String retention, boolean isRestored) {
+        RestorePlan plan = BrokerDefaultsBackup.create(
+                        Map.of("num.io.threads", count, "log.retention.ms", retention), Map.of(1, "168", 2, "168"))
+                .plan(RestoreOptions.defaults());
+
+        assertThat(written(plan)).containsKey("log.retention.ms");
+        assertThat(written(plan).containsKey("num.io.threads")).isEqualTo(isRestored);
+    }
+
+    private static Map<String, String> written(RestorePlan plan) {
+        assertThat(plan.writes()).as(plan.describe()).hasSize(1);
+        return ((RestoreStep.SetConfigs) plan.writes().get(0)).values();
+    }
+}
