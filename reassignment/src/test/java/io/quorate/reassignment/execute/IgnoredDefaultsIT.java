@@ -15,6 +15,7 @@ import io.quorate.reassignment.throttle.DataRate;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.distribution.KafkaDistribution;
+import io.quorate.topic.Risk;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,7 @@ class IgnoredDefaultsIT {
                 Quorate quorate = Quorate.connect(cluster.clientConfig())) {
             assertThat(set(quorate, "log.retention.ms", "2592000000")).doesNotContain(BUG);
             assertThat(set(quorate, FETCHERS, "2")).doesNotContain(BUG);
-            assertThat(set(quorate, FETCHERS, "4")).contains(BUG);
+            assertThat(set(quorate, FETCHERS, "4", Risk.DATA_LOSS)).contains(BUG);
             writeOldRecord(cluster);
             assertThat(quorate.health().findingIds()).doesNotContain(FINDING);
             Reassignments moves = Reassignments.of(quorate).throttle(DataRate.ofMegabytesPerSecond(50));
@@ -68,9 +69,9 @@ class IgnoredDefaultsIT {
         }
     }
 
-    private static String set(Quorate quorate, String key, String value) {
+    private static String set(Quorate quorate, String key, String value, Risk... accepted) {
         var plan = quorate.configs().plan(ConfigUpdate.of(Configs.cluster()).set(key, value));
-        quorate.configs().apply(plan).requireSuccess();
+        quorate.configs().apply(plan, accepted).requireSuccess();
         return plan.describe();
     }
 

@@ -9,6 +9,7 @@ import io.quorate.config.Configs;
 import io.quorate.fixture.OldRecords;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestClusterBuilder;
+import io.quorate.topic.Risk;
 import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.journal.FileUpgradeJournal;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -93,7 +94,7 @@ class DynamicDefaultsIT {
                 Quorate quorate = Quorate.connect(cluster.clientConfig())) {
             Upgrades upgrades = upgrades(cluster, quorate);
             apply(quorate, update.set(RETENTION, THIRTY_DAYS).set(key, String.valueOf(2 * inFile)));
-            apply(quorate, update.set(key, String.valueOf(4 * inFile)));
+            apply(quorate, update.set(key, String.valueOf(4 * inFile)), Risk.DATA_LOSS);
             assertThat(upgrades.start(upgrades.plan(restart().build()))
                             .await(LIMIT)
                             .describe())
@@ -108,7 +109,7 @@ class DynamicDefaultsIT {
 
             apply(quorate, update.set(key, String.valueOf(8 * inFile)));
             assertThat(upgrades.plan(restart().build()).isExecutable()).isTrue();
-            apply(quorate, update.set(key, String.valueOf(8 * inFile + 1)));
+            apply(quorate, update.set(key, String.valueOf(8 * inFile + 1)), Risk.DATA_LOSS);
             assertThat(upgrades.plan(restart().build()).describe())
                     .contains("data-loss FAILED", OldRecords.TOPIC, "KAFKA-20890", key);
         }
@@ -135,8 +136,8 @@ class DynamicDefaultsIT {
                 .canarySoak(Duration.ZERO);
     }
 
-    private static void apply(Quorate quorate, ConfigUpdate update) {
-        quorate.configs().apply(quorate.configs().plan(update)).requireSuccess();
+    private static void apply(Quorate quorate, ConfigUpdate update, Risk... accepted) {
+        quorate.configs().apply(quorate.configs().plan(update), accepted).requireSuccess();
     }
 
     private static Optional<String> pin(TestCluster cluster) throws Exception {
