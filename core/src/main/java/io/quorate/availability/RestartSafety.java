@@ -40,7 +40,7 @@ import java.util.stream.Stream;
  * <p>Partitions without a replica on the nodes to be stopped are ignored, whatever their state. If a partition has a replica on those nodes
  * and is already under min ISR, the stop is unsafe, because it would delay the partition's recovery.
  *
- * <p>The check handles six other situations as follows:
+ * <p>The check handles seven other situations as follows:
  *
  * <ul>
  *   <li><b>Another broker is fenced</b>, or is more than 5 s behind in fetching the metadata log: the stop is unsafe, even if that broker
@@ -54,6 +54,10 @@ import java.util.stream.Stream;
  *   <li><b>The active controller has just changed</b>, and does not know yet how far behind another broker is: that broker counts as down
  *       if it did not respond to the request for its configs or its log dirs. A denied request is a response. If the state includes
  *       neither section, the broker counts as running until Kafka fences it.
+ *   <li><b>Another broker does not respond, but fetches the metadata log</b>: it is starting again after a crash, or this client has no
+ *       route to it. The observer reads the brokers and the ISRs again after it has waited for that broker, and they decide. If that read
+ *       fails, the stop is unsafe. Keep the call timeout above {@code broker.session.timeout.ms}, as the defaults are, so that Kafka has
+ *       fenced a crashed broker by then.
  *   <li><b>One of five voters is 30 s behind</b>: brokers can be stopped, but the other voters cannot. Stopping another voter would leave
  *       only three caught up, so one more failure during the restart would lose the quorum. The lagging voter either catches up within
  *       seconds or needs attention. {@link AvailabilityPolicy.QuorumRule#MAJORITY} accepts a bare majority in any quorum.

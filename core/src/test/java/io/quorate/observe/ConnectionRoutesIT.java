@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.Quorate;
+import io.quorate.availability.RestartSafety;
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
 import io.quorate.health.probe.BrokerProbe;
 import io.quorate.records.RecordQuery;
 import io.quorate.testkit.cluster.TestCluster;
@@ -17,6 +20,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -58,6 +62,29 @@ class ConnectionRoutesIT {
     void closeRoutes() {
         first.close();
         second.close();
+    }
+
+    @Test
+    @Tag("full")
+    void aHealthyBrokerThatThisClientCannotReachIsNoReasonAgainstAStop() throws Exception {
+        first.open(port(1), Map.of(port(1), first.port(), port(2), second.port()));
+        write(0, 60);
+        try (Quorate direct = Quorate.connect(cluster.clientConfig());
+                Quorate blocked =
+                        Quorate.connector().callTimeout(Duration.ofSeconds(3)).connect(settings())) {
+            ClusterState state = blocked.observe();
+
+            assertThat(state.logDirs().gaps()).extracting(Gap::subject).containsExactly("log dirs of broker 2");
+            assertThat(state.topics().isComplete()).isTrue();
+            // Partitions with one replica make every stop unsafe, whoever asks.
+            assertThat(kindsOfReasons(state)).isEqualTo(kindsOfReasons(direct.observe()));
+        }
+    }
+
+    private static List<String> kindsOfReasons(ClusterState state) {
+        return RestartSafety.check(state, Set.of(1)).reasons().stream()
+                .map(reason -> reason.getClass().getSimpleName())
+                .toList();
     }
 
     @Test

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.availability.FailureImpact;
+import io.quorate.availability.RestartSafety;
+import io.quorate.availability.UnsafeReason;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
@@ -101,7 +103,6 @@ class DeadBrokersIT {
         live.await(Live.offline(3));
         ClusterState fenced = ClusterWatch.using(live.observer()).await(Live.offline(3), Live.LONG_ENOUGH);
 
-        assertThat(justDead.onlineBrokers()).as("nobody has noticed yet").contains(3);
         assertThat(observing).as("Kafka's client by itself waits for a minute").isLessThan(Duration.ofSeconds(30));
         assertThat(justDead.logDirs().gaps()).extracting(Gap::subject).containsExactly("log dirs of broker 3");
         assertThat(justDead.logDirs().gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.UNREACHABLE);
@@ -132,6 +133,23 @@ class DeadBrokersIT {
         assertThat(Duration.ofNanos(Time.system().nanos() - asked))
                 .as("who asks a dead broker waits for the whole time-out")
                 .isGreaterThan(Duration.ofMillis(2900));
+    }
+
+    @Test
+    void aBrokerThatIsFencedWhileTheObserverWaitsForItIsSeenAsFencedAndOutOfSync() {
+        live.topic("shared", List.of(List.of(2, 3)), Live.minIsr(1));
+
+        cluster.kill(3);
+        ClusterState state = ClusterObserver.using(live.admin()).observe();
+
+        assertThat(state.logDirs().gaps())
+                .as("it was online when the observation began")
+                .extracting(Gap::subject)
+                .containsExactly("log dirs of broker 3");
+        assertThat(state.onlineBrokers()).containsExactly(1, 2);
+        assertThat(Live.partition(state, "shared").isr()).containsExactly(2);
+        assertThat(RestartSafety.check(state, Set.of(2)).reasons())
+                .contains(new UnsafeReason.PartitionOffline(new TopicPartition("shared", 0), List.of(2)));
     }
 
     @Test
