@@ -64,7 +64,18 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
         /** Brokers would reject a declared quota. */
         INVALID_LIMIT(Risk.IMPOSSIBLE),
         /** The host of an ACL is a CIDR range, and the cluster is not known to support CIDR hosts. A plan never creates this ACL. */
-        UNSUPPORTED_HOST(Risk.IMPOSSIBLE);
+        UNSUPPORTED_HOST(Risk.IMPOSSIBLE),
+        /**
+         * An undeclared ALLOW ACL on {@code *} or on a prefix matches both owned and other names. This is not a violation, and a plan never
+         * removes the ACL. {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} are not reported. For a declared principal, the kind is
+         * {@link #OTHER_RIGHT}.
+         */
+        WIDER_RIGHT(Risk.NONE),
+        /**
+         * An owned user for whom no access is declared has an ALLOW ACL on a resource that the policy does not own. This is not a
+         * violation, and a plan never removes the ACL. {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} are not reported.
+         */
+        OWNED_USER_RIGHT(Risk.NONE);
 
         private final Risk risk;
 

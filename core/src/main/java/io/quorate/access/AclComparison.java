@@ -3,6 +3,7 @@ package io.quorate.access;
 
 import io.quorate.access.AccessDrift.Kind;
 import io.quorate.access.AccessState.WithoutAcls;
+import io.quorate.topic.Ownership;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -15,6 +16,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Finds the ACL drifts for {@link AccessComparison}: first the declared ACLs that are missing, then the existing ACLs that are not
@@ -23,6 +27,9 @@ import org.apache.kafka.common.acl.AclOperation;
  */
 final class AclComparison {
     private static final String ANYBODY = "User:*";
+    private static final String USER_PREFIX = "User:";
+    private static final Set<ResourceType> OWNABLE_TYPES =
+            Set.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID);
 
     private final AccessPolicy policy;
     private final Set<AclBinding> seen;
@@ -204,7 +211,40 @@ final class AclComparison {
                     "undeclared ACL on a resource that this policy does not own: " + AclText.of(acl),
                     "no action needed if it is managed elsewhere",
                     List.of()));
+        } else if (allowsMoreThanDescribing(acl) && alsoMatchesOwnedNames(acl.pattern())) {
+            drifts.add(new AccessDrift(
+                    Kind.WIDER_RIGHT,
+                    principal,
+                    "undeclared ACL that also applies to names that this policy owns: " + AclText.of(acl),
+                    "declare it if it is intended, or ask its owner to narrow it; this policy does not own all that it matches",
+                    List.of()));
+        } else if (allowsMoreThanDescribing(acl) && isOwnedUser(principal)) {
+            drifts.add(new AccessDrift(
+                    Kind.OWNED_USER_RIGHT,
+                    principal,
+                    "undeclared ACL of an owned user on a resource that this policy does not own: " + AclText.of(acl),
+                    "if the user should no longer have this access, ask the resource's owner to remove the ACL",
+                    List.of()));
         }
+    }
+
+    private static boolean allowsMoreThanDescribing(AclBinding acl) {
+        AclOperation operation = acl.entry().operation();
+        return AclRules.allows(acl) && operation != AclOperation.DESCRIBE && operation != AclOperation.DESCRIBE_CONFIGS;
+    }
+
+    /** Whether a pattern that is not owned as a whole matches some owned topics, groups or transactional ids. */
+    private boolean alsoMatchesOwnedNames(ResourcePattern pattern) {
+        boolean isPrefixed = pattern.patternType() == PatternType.PREFIXED;
+        return OWNABLE_TYPES.contains(pattern.resourceType())
+                && (isPrefixed || pattern.name().equals(ResourcePattern.WILDCARD_RESOURCE))
+                && policy.owned()
+                        .overlap(Ownership.of((isPrefixed ? pattern.name() : "") + "*"))
+                        .isPresent();
+    }
+
+    private boolean isOwnedUser(String principal) {
+        return principal.startsWith(USER_PREFIX) && policy.owned().owns(principal.substring(USER_PREFIX.length()));
     }
 
     /**
