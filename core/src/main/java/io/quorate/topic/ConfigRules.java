@@ -279,19 +279,19 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
         if (beginsToExpire()) {
             return expiry();
         }
+        if (before.compacts() && !after.compacts() && after.mayExpireBySize()) {
+            // Compaction may be all that keeps the log below its size limit.
+            return risk(
+                    Risk.DATA_LOSS,
+                    after.expiresBySize()
+                            ? DROPS_COMPACTION
+                            : "a config is unknown, so retention by size may apply; " + DROPS_COMPACTION);
+        }
         if (before.is(CLEANUP_POLICY, "compact")) {
             return warning((after.is(CLEANUP_POLICY, "") ? NO_CLEANUP + "; " : "") + LEAVES_COMPACT);
         }
         if (after.is(CLEANUP_POLICY, "") && !before.is(CLEANUP_POLICY, "")) {
             return warning(NO_CLEANUP);
-        }
-        if (before.compacts() && !after.compacts()) {
-            if (after.expiresBySize()) {
-                return warning(DROPS_COMPACTION);
-            }
-            if (after.limit("retention.bytes").orElse(0) != EffectiveConfigs.UNLIMITED) {
-                return warning("a config is unknown, so retention by size may apply; " + DROPS_COMPACTION);
-            }
         }
         return safe("no currently retained record is deleted");
     }

@@ -71,6 +71,10 @@ record EffectiveConfigs(Map<String, String> values) {
         return expires() && limit("retention.bytes").orElse(UNLIMITED) != UNLIMITED;
     }
 
+    boolean mayExpireBySize() {
+        return mayExpire() && limit("retention.bytes").orElse(0) != UNLIMITED;
+    }
+
     boolean retainsForever() {
         return limit("retention.ms").orElse(0) == UNLIMITED
                 && limit("retention.bytes").orElse(0) == UNLIMITED;

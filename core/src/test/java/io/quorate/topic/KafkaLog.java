@@ -49,6 +49,7 @@ final class KafkaLog {
         Set<Risk> risks = EnumSet.noneOf(Risk.class);
         boolean beginsToCompact = after.compact && !before.compact;
         if (beginsToCompact
+                || (before.compact && !after.compact && kept(after, after.retentionSize) < Long.MAX_VALUE)
                 || kept(after, after.retentionMs) < kept(before, before.retentionMs)
                 || kept(after, after.retentionSize) < kept(before, before.retentionSize)
                 || (after.compact && after.deleteRetentionMs < before.deleteRetentionMs)

@@ -185,7 +185,11 @@ class RiskByEffectTest {
 
     @Test
     void aPlanWarnsOfAnEmptyCleanupPolicy() {
-        Seen seen = new Seen().topic("a", 1, Map.of("cleanup.policy", Seen.set("compact,delete")));
+        Seen seen = new Seen()
+                .topic(
+                        "a",
+                        1,
+                        Map.of("cleanup.policy", Seen.set("compact,delete"), "retention.bytes", Seen.inherited(-1)));
         for (String topic : List.of("a", "missing")) {
             for (String policy : List.of("", "delete")) {
                 TopicReport report = TopicValidationTest.report(

@@ -49,7 +49,8 @@ class RiskTableTest {
             on a compacted topic | DATA_LOSS | cleanup.policy=compact,delete retention.bytes=9000000 max.compaction.lag.ms=5 > max.compaction.lag.ms=4 | cleanup.policy=compact,delete retention.bytes=9000000 max.compaction.lag.ms=5 > max.compaction.lag.ms=6
             on a compacted topic | DATA_LOSS | cleanup.policy=compact,delete retention.bytes=9000000 > max.compaction.lag.ms=1 segment.ms=999999999 | retention.bytes=9000000 > max.compaction.lag.ms=1
             on a compacted topic | DATA_LOSS | cleanup.policy=compact,delete retention.bytes=0 > max.compaction.lag.ms=1 | cleanup.policy=compact retention.bytes=0 > max.compaction.lag.ms=1
-            cleanup.policy from | SAFE | cleanup.policy=compact,delete retention.bytes=9000000 > cleanup.policy=delete | cleanup.policy=compact,delete > cleanup.policy=delete
+            cleanup.policy from | DATA_LOSS | cleanup.policy=compact,delete retention.bytes=9000000 > cleanup.policy=delete retention.bytes=9000001 | cleanup.policy=compact,delete retention.bytes=9000000 > cleanup.policy=compact,delete retention.bytes=-1
+            cleanup.policy from | DATA_LOSS | cleanup.policy=compact,delete retention.bytes=9000000 > cleanup.policy=delete | cleanup.policy=compact,delete > cleanup.policy=delete
             cleanup.policy gains delete | DATA_LOSS | cleanup.policy=compact > cleanup.policy=delete | cleanup.policy=compact retention.ms=-1 > cleanup.policy=delete
             cleanup.policy gains compact | DATA_LOSS PRODUCER_BREAK | > cleanup.policy=compact | cleanup.policy=compact,delete > cleanup.policy=compact
             remote.storage.enable off | DATA_LOSS | remote.storage.enable=true > remote.storage.enable=false remote.log.delete.on.disable=true | remote.storage.enable=true > remote.log.delete.on.disable=true

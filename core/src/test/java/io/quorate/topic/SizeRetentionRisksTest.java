@@ -30,7 +30,7 @@ class SizeRetentionRisksTest {
     }
 
     @Test
-    void droppingCompactionWarnsOnlyUnderRetentionBySize() {
+    void droppingCompactionNeedsConsentOnlyUnderRetentionBySize() {
         String warning = "the log may grow to retention.bytes";
         for (int limit : List.of(-1, 6_000_000)) {
             for (String to : List.of("delete", "compact")) {
@@ -39,26 +39,54 @@ class SizeRetentionRisksTest {
                 TopicReport report = TopicValidationTest.report(
                         new Seen().topic("a", 1, found).state(),
                         TopicPolicy.named("a").config("cleanup.policy", to));
-                TopicChanges plan = plan(report);
+                boolean losesRecords = limit > 0 && to.equals("delete");
+                TopicChanges plan = report.plan(Mode.RECONCILE, Set.of(new TopicConsent("a", Risk.DATA_LOSS)));
 
+                assertThat(plan(report).steps()).hasSize(losesRecords ? 0 : 1);
                 assertThat(plan.leftOut()).isEmpty();
                 assertThat(List.of(
                                 plan.describe(),
-                                plan.explain(report).describe(),
+                                report.violations().toString(),
                                 plan.findings().toString()))
-                        .allMatch(text -> text.contains(warning) == (limit > 0 && to.equals("delete")));
+                        .allMatch(text -> text.contains(warning) == losesRecords);
             }
         }
     }
 
     @Test
-    void anUnknownRetentionBySizeIsAWarningForChangesOfCompaction() {
+    void anUnknownRetentionBySizeIsALossWithoutCompactionAndAWarningWithAShorterLag() {
         var topic = new Seen().topic("a", 1, Map.of()).state().topic("a").orElseThrow();
 
-        assertThat(List.of(
-                        ConfigRisk.of(topic, "cleanup.policy", "compact,delete", "delete"),
-                        ConfigRisk.of(topic, "max.compaction.lag.ms", "1000", "100")))
-                .allMatch(risk -> risk.risk() == Risk.SAFE && risk.warning().isPresent());
+        assertThat(ConfigRisk.of(topic, "cleanup.policy", "compact,delete", "delete")
+                        .risk())
+                .isEqualTo(Risk.DATA_LOSS);
+        assertThat(ConfigRisk.of(topic, "max.compaction.lag.ms", "1000", "100"))
+                .matches(risk -> risk.risk() == Risk.SAFE && risk.warning().isPresent());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6000000, -1, SAFE", "-1, 6000000, DATA_LOSS"})
+    void droppingCompactionIsJudgedByTheSizeLimitAfterTheChange(String from, String to, Risk risk) {
+        var topic = new Seen().topic("a", 1, Map.of()).state().topic("a").orElseThrow();
+
+        assertThat(ConfigRisk.between(
+                        topic,
+                        "cleanup.policy",
+                        Map.of("cleanup.policy", "compact,delete", "retention.bytes", from),
+                        Map.of("cleanup.policy", "delete", "retention.bytes", to)))
+                .map(ConfigRisk::risk)
+                .containsExactly(risk);
+    }
+
+    @Test
+    void droppingCompactionDependsOnTheUnlimitedSizeThatMakesItHarmless() {
+        Map<String, ConfigValue> found =
+                Map.of("cleanup.policy", Seen.set("compact,delete"), "retention.bytes", Seen.set(-1));
+        TopicReport report = TopicValidationTest.report(
+                new Seen().topic("a", 1, found).state(), TopicPolicy.named("a").config("cleanup.policy", "delete"));
+
+        assertThat(((TopicStep.AlterConfigs) plan(report).steps().get(0)).before())
+                .containsEntry("retention.bytes", "-1");
     }
 
     @ParameterizedTest
@@ -91,7 +119,7 @@ class SizeRetentionRisksTest {
     }
 
     @Test
-    void droppingCompactionWarnsIfOnlyOneBrokerRetainsBySize() {
+    void droppingCompactionNeedsConsentIfOnlyOneBrokerRetainsBySize() {
         Seen seen = new Seen()
                 .topic(
                         "a",
@@ -102,7 +130,8 @@ class SizeRetentionRisksTest {
         TopicReport report =
                 TopicValidationTest.report(seen.state(), TopicPolicy.named("a").config("cleanup.policy", "delete"));
 
-        assertThat(plan(report).explain(report).describe()).contains("the log may grow to retention.bytes");
+        assertThat(plan(report).steps()).isEmpty();
+        assertThat(report.violations().toString()).contains("the log may grow to retention.bytes");
     }
 
     private static TopicChanges plan(TopicReport report) {

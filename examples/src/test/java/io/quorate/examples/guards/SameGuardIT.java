@@ -212,29 +212,68 @@ class SameGuardIT {
 
     @Order(5)
     @ParameterizedTest
-    @CsvSource({"6000000, true", "-1, false"})
-    void droppingCompactionWarnsOnlyUnderRetentionBySize(String limit, boolean warns) throws Exception {
+    @CsvSource({"6000000, DATA_LOSS", "-1,"})
+    void droppingCompactionNeedsConsentOnlyUnderRetentionBySize(String limit, @Nullable String names) throws Exception {
         String topic = create(Map.of("cleanup.policy", "compact,delete", "retention.bytes", limit));
-        ConfigPlan update =
-                quorate.configs().plan(ConfigUpdate.of(Configs.topic(topic)).set("cleanup.policy", "delete"));
-        Map<String, ConfigBackup> saved = Map.of(topic, ConfigBackup.of(Map.of("cleanup.policy", "delete")));
-        RestorePlan restore = quorate.restore()
-                .plan(
-                        empty.toBuilder()
-                                .configs(ConfigScope.TOPIC, Observed.present(saved))
-                                .build(),
-                        RestoreOptions.defaults());
-        TopicChanges changes = quorate.topics()
-                .plan(
-                        quorate.topics()
-                                .observe(declared(TopicPolicy.named(topic).cleanupPolicy("delete"))),
-                        Mode.RECONCILE_SAFE);
+        TopicPolicy.Builder policy = TopicPolicy.named(topic).cleanupPolicy("delete");
 
-        assertThat(List.of(update.describe(), restore.describe(), changes.describe()))
-                .allMatch(text -> text.contains("the log may grow to retention.bytes") == warns);
-        assertThat(update.risks()).isEmpty();
-        assertThat(restore.writes()).hasSize(1);
-        assertThat(quorate.topics().applyPlan(changes).isSuccess()).isTrue();
+        assertVerdict(ConfigScope.TOPIC, topic, "cleanup.policy", "delete", risks(names));
+        assertThat(quorate.topics().apply(declared(policy), Mode.RECONCILE_SAFE).isSuccess())
+                .isEqualTo(names == null);
+
+        quorate.topics()
+                .require(declared(policy.config("retention.bytes", "-1")), Mode.RECONCILE_SAFE, Duration.ofSeconds(60));
+    }
+
+    @Order(6)
+    @Test
+    void droppingCompactionFromTheDefaultsNeedsConsentOnlyUnderRetentionBySize() {
+        String key = "log.cleanup.policy";
+        try (TestCluster compacting = TestCluster.builder()
+                        .nodes(1)
+                        .property(key, "compact,delete")
+                        .start();
+                Quorate client = Quorate.connect(compacting.clientConfig())) {
+            for (boolean isLimited : List.of(false, true)) {
+                String topic = isLimited ? "limited" : "unlimited";
+                client.topics()
+                        .require(
+                                declared(TopicPolicy.named(topic)
+                                        .partitions(1)
+                                        .replicationFactor(1)
+                                        .config("retention.bytes", isLimited ? "6000000" : "-1")),
+                                Mode.CREATE_MISSING,
+                                Duration.ofSeconds(60));
+                client.records().send(topic, "quiet", "its only value").requireSuccess();
+                Map<String, ConfigBackup> saved =
+                        Map.of(ConfigScope.EVERY_BROKER, ConfigBackup.of(Map.of(key, "delete")));
+
+                assertThat(client.configs()
+                                .plan(ConfigUpdate.of(Configs.cluster()).set(key, "delete"))
+                                .risks())
+                        .isEqualTo(isLimited ? Set.of(Risk.DATA_LOSS) : Set.of());
+                assertThat(client.restore()
+                                .plan(
+                                        empty.toBuilder()
+                                                .configs(ConfigScope.BROKER, Observed.present(saved))
+                                                .build(),
+                                        RestoreOptions.defaults())
+                                .steps(RestoreStep.Outcome.REFUSED))
+                        .filteredOn(step -> step.toString().contains("the log may grow to retention.bytes"))
+                        .hasSize(isLimited ? 1 : 0);
+                UpgradePlan restart = Upgrades.of(
+                                client, new TestClusterLifecycle(compacting), new MemoryUpgradeJournal())
+                        .plan(UpgradeRequest.restart()
+                                .policy(new RestartPolicy(
+                                        SafetyLevel.NONE, 0, RestartPolicy.QuorumRule.MAY_BE_LOST, Set.of()))
+                                .change(ConfigChange.setting(key, "delete"))
+                                .build());
+                assertThat(restart.preflight().blocking())
+                        .as(restart.describe())
+                        .map(PreflightFinding::check)
+                        .isEqualTo(isLimited ? List.of(PreflightCheck.DATA_LOSS) : List.of());
+            }
+        }
     }
 
     private static void assertVerdict(ConfigScope scope, String name, String key, String value, Set<Risk> risks) {
