@@ -3,6 +3,7 @@ package io.quorate.config;
 
 import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ConfigValue;
+import io.quorate.internal.config.ControllerElections;
 import io.quorate.internal.config.OfflineTopics;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonTree;
@@ -29,6 +30,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
@@ -37,6 +40,8 @@ import org.jspecify.annotations.Nullable;
 /** The planned changes to one resource's configs, with risks such as data loss. No method shows a sensitive value. Immutable. */
 public final class ConfigPlan implements Plan {
     private static final int SHOWN = 10;
+    private static final String UNREAD_BROKERS_FIELD = "unreadBrokers";
+    private static final Pattern FACT_OF_BROKER = Pattern.compile("effective \\S+ of broker (\\d+)");
 
     private final ConfigPlanBasis basis;
     private final List<Effect> effects;
@@ -239,7 +244,8 @@ public final class ConfigPlan implements Plan {
      * {@code subject}, {@code key}, {@code before}, {@code after} and {@code risks}. An effect's {@code risks} field maps each risk to its
      * reason. The fields {@code before} and {@code after} each contain a {@code value} and a {@code source}. They are omitted if the value
      * is absent or unknown. The effect on eligible leader replicas also has {@code offlineTopics}, the affected topics that have a
-     * partition without a leader. Later releases may add fields. A plan cannot be restored from this JSON.
+     * partition without a leader. A change of the cluster's defaults has {@code unreadBrokers} if brokers were down or did not respond.
+     * Later releases may add fields. A plan cannot be restored from this JSON.
      *
      * @return one JSON object
      */
@@ -254,6 +260,9 @@ public final class ConfigPlan implements Plan {
                         .put("risks", risks())
                         .put("refusals", refusals)
                         .put("notes", notes)
+                        .put(
+                                UNREAD_BROKERS_FIELD,
+                                Optional.of(basis.unreadBrokers()).filter(all -> !all.isEmpty()))
                         .put("effects", effects.stream().map(ConfigPlan::json).toList()));
     }
 
@@ -288,7 +297,7 @@ public final class ConfigPlan implements Plan {
 
     @Override
     public void requireSameAs(String approvedJson) {
-        Plan.super.requireSameAs(approvedJson);
+        PlanChangedException.throwIfAny(differencesOfFacts(approvedJson));
         // Read the approved risks from the effects, because the tickets of every release contain those.
         Map<String, Set<String>> shown = new HashMap<>();
         List<String> added = new ArrayList<>();
@@ -312,13 +321,45 @@ public final class ConfigPlan implements Plan {
                 }));
         for (Effect effect : effects) {
             String scope = effect.key() + " of " + effect.subject();
-            // A topic that was created since may share a risk that was approved for the others.
-            Set<String> approved = shown.getOrDefault(scope, shown.getOrDefault(effect.key(), Set.of()));
+            // A topic that was created since may share a risk that was approved for the others. But an unclean election
+            // loses records only of a topic that is offline, so the approver must have seen that very topic.
+            Set<String> shared = new HashSet<>(shown.getOrDefault(effect.key(), Set.of()));
+            if (effect.key().equals(ControllerElections.CONFIG)) {
+                shared.remove(Risk.DATA_LOSS.name());
+            }
+            Set<String> approved = shown.getOrDefault(scope, shared);
             effect.risks().keySet().stream()
                     .filter(risk -> !approved.contains(risk.name()))
                     .forEach(risk -> added.add("risk " + risk + " of " + scope + ": not in the approved plan"));
         }
         PlanChangedException.throwIfAny(added);
+    }
+
+    /**
+     * Compares the facts, except those of a broker that either plan did not read. Such a fact only repeats the change of the cluster's
+     * default, which has a fact of its own. The risks that come with the broker's absence are still compared.
+     */
+    private List<String> differencesOfFacts(String approvedJson) {
+        SortedMap<String, String> facts = facts();
+        Approval approval = new Approval();
+        if (resource().equals(Resources.CLUSTER)) {
+            List<Integer> unreadWhenFiled = StoredPlanJson.read(approvedJson, stored -> stored.get(UNREAD_BROKERS_FIELD)
+                    .mapIfPresent(all -> all.list(JsonTree::integer))
+                    .orElse(List.of()));
+            approval.tolerating((subject, approved) -> {
+                Matcher broker = FACT_OF_BROKER.matcher(subject);
+                if (broker.matches()) {
+                    String nodeId = broker.group(1);
+                    return !basis.hasReadBroker(nodeId)
+                            || unreadWhenFiled.stream().map(String::valueOf).anyMatch(nodeId::equals);
+                }
+                // The fact about unobserved topics only collects the values in the facts of all brokers.
+                return subject.endsWith(" of " + TopicEffects.UNOBSERVED_TOPICS)
+                        && approved.isPresent()
+                        && facts.containsKey(subject);
+            });
+        }
+        return approval.differences(facts, approvedJson);
     }
 
     private static String value(Optional<ConfigValue> value) {

@@ -5,6 +5,7 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.bugs.RetentionPins;
 import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.config.Redaction;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.text.Reasons;
@@ -31,6 +32,8 @@ final class ConfigPlanBasis {
     private final Map<String, Optional<String>> writes = new TreeMap<>();
     private final Set<String> secrets = new TreeSet<>();
     private final Set<String> reloads = new TreeSet<>();
+    private final Set<Integer> readBrokers = new TreeSet<>();
+    private final Set<Integer> unreadBrokers = new TreeSet<>();
     private final RetentionPins pins;
 
     ConfigPlanBasis(ObservedConfigs seen, ConfigUpdate change) {
@@ -63,6 +66,17 @@ final class ConfigPlanBasis {
                 brokers.put(nodeId, broker.settings());
             }
         });
+        readBrokers.addAll(brokers.keySet());
+        if (change.resource().equals(Resources.CLUSTER)) {
+            unreadBrokers.addAll(seen.brokers().keySet());
+            // kafka-clients before 4.0 do not list a broker that is down, so only its replicas show it.
+            seen.state()
+                    .topics()
+                    .orElse(Map.of())
+                    .values()
+                    .forEach(topic -> unreadBrokers.addAll(InheritedConfigs.replicaBrokers(topic, Set.of())));
+            unreadBrokers.removeAll(readBrokers);
+        }
         this.pins = RetentionPins.of(brokers, Map.of(change.resource().name(), writes));
     }
 
@@ -96,6 +110,16 @@ final class ConfigPlanBasis {
                 && pinsOfResource.entrySet().stream()
                         .allMatch(pin -> Values.certainlyEquals(
                                 before.getOrDefault(pin.getKey(), Optional.empty()), Optional.of(pin.getValue())));
+    }
+
+    /** Whether the change is one of broker configs, and this broker's were read. */
+    boolean hasReadBroker(String nodeId) {
+        return readBrokers.stream().map(String::valueOf).anyMatch(nodeId::equals);
+    }
+
+    /** The known brokers that a change of the cluster's defaults reaches, but that were down or did not respond. */
+    Set<Integer> unreadBrokers() {
+        return Collections.unmodifiableSet(unreadBrokers);
     }
 
     ConfigUpdate change() {

@@ -29,6 +29,9 @@ import java.util.function.Function;
  * Each replica inherits the defaults of its own broker, so one key of a topic can have several effects.
  */
 final class TopicEffects {
+    /** The subject of the effects on topics that were not seen. Facts contain it, so it is a stored format. */
+    static final String UNOBSERVED_TOPICS = "hidden or unreadable topics";
+
     private final Set<ConfigPlan.Effect> effects = new LinkedHashSet<>();
     private final Set<String> refusals = new LinkedHashSet<>();
     private final Set<String> warnings = new LinkedHashSet<>();
@@ -125,7 +128,7 @@ final class TopicEffects {
         String topic = inherited.topic().name();
         String key = inherited.key();
         String subject = inherited.isOfUnobservedTopics()
-                ? "hidden or unreadable topics"
+                ? UNOBSERVED_TOPICS
                 : "topic " + topic + (inherited.areOverridesKnown() ? "" : " (its configs could not be read)");
         ConfigPlan.Effect effect = addEffect(subject, key, inherited.before(), inherited.after(), inherited.risks());
         if (key.equals(ControllerElections.CONFIG) && !effect.risks().isEmpty()) {

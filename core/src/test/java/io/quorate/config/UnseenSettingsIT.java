@@ -127,11 +127,19 @@ class UnseenSettingsIT {
             assertThat(harmless.notes()).anyMatch(note -> note.contains("the controller decides"));
             configs.apply(harmless).throwIfFailed();
             configs.apply(configs.planUndo(harmless)).throwIfFailed();
+            ConfigUpdate gzip = ConfigUpdate.of(Configs.cluster()).set("compression.type", "gzip");
+            String filedBefore = configs.plan(gzip).toJson();
             cluster.stop(2);
             live.await(Live.offline(2));
 
+            ConfigPlan inOutage = configs.plan(gzip);
+            inOutage.requireSameAs(filedBefore);
+
             assertThat(configs.apply(configs.plan(update)).describe())
                     .contains("no consent", "DATA_LOSS", "topic elsewhere");
+
+            cluster.start(2);
+            configs.plan(gzip).requireSameAs(inOutage.toJson());
         }
     }
 
