@@ -5,12 +5,14 @@ import io.quorate.access.AccessDrift.Kind;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.gap.FailedLogins;
+import io.quorate.internal.text.EncodedUserNames;
 import io.quorate.internal.text.Reasons;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Finds the drifts for {@link AccessPolicy#validate}. Compares SCRAM users itself, ACLs through {@link AclComparison} and quotas through
@@ -85,7 +87,8 @@ final class AccessComparison {
 
     private void addUserDrifts(Map<String, Map<String, Integer>> seen) {
         policy.users().forEach((name, mechanisms) -> {
-            Set<String> there = seen.getOrDefault(name, Map.of()).keySet();
+            Set<String> there = seen.getOrDefault(EncodedUserNames.resolveStoredName(name, seen.keySet()), Map.of())
+                    .keySet();
             // A user that is declared without mechanisms may have a password of any mechanism.
             boolean isThere = mechanisms.isEmpty() ? !there.isEmpty() : there.containsAll(mechanisms);
             if (!isThere) {
@@ -98,8 +101,11 @@ final class AccessComparison {
                         List.of()));
             }
         });
+        Set<String> declared = policy.users().keySet().stream()
+                .map(name -> EncodedUserNames.resolveStoredName(name, seen.keySet()))
+                .collect(Collectors.toSet());
         seen.forEach((name, mechanisms) -> {
-            if (!policy.users().containsKey(name) && policy.owned().owns(name)) {
+            if (!declared.contains(name) && policy.owned().owns(name)) {
                 drifts.add(new AccessDrift(
                         Kind.UNDECLARED_USER,
                         "user " + name,

@@ -209,8 +209,7 @@ public final class AccessOperations {
     }
 
     /**
-     * Lists the SCRAM users. Changes nothing. Older brokers with ZooKeeper, such as 3.3, report percent-encoded names, for example
-     * {@code ops%40corp}. Pass the plain name, {@code ops@corp}, to the other methods.
+     * Lists the SCRAM users, by the names with which they log in. Changes nothing.
      *
      * @return the mechanisms and their iteration counts, by user name
      * @throws io.quorate.error.ClusterReadException if they could not be read
@@ -258,6 +257,10 @@ public final class AccessOperations {
     /**
      * Deletes a SCRAM credential. Open connections and ACLs are unaffected. The deletion is refused if the credential belongs to the caller
      * or to a {@linkplain #brokersLogInAs broker}. Every deletion is refused until you name the caller with {@link #as}.
+     *
+     * <p>A KRaft node without a metadata snapshot can lose all users of the mechanism at its first start after a deletion. So if another
+     * user has the mechanism, and the cluster is visibly younger than its {@code metadata.log.max.snapshot.interval.ms} (one hour by
+     * default), the deletion needs consent to {@link Risk#AVAILABILITY}. If the age or the interval cannot be read, it needs none.
      *
      * @param user the name, without {@code User:}
      * @param mechanism the mechanism

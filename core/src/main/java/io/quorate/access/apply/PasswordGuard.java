@@ -5,13 +5,15 @@ import io.quorate.access.Caller;
 import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.text.NearestName;
 import io.quorate.internal.text.Reasons;
+import io.quorate.internal.text.Text;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
-/** Keeps a change of a SCRAM password from locking out the caller or the brokers. */
+/** Keeps a change of a SCRAM password from locking out the caller, the brokers or other users. */
 record PasswordGuard(Caller caller, Set<String> brokerUsers) {
     /**
      * Why an existing password must not be replaced without consent.
@@ -68,6 +70,17 @@ record PasswordGuard(Caller caller, Set<String> brokerUsers) {
                                 : "not all of " + new TreeSet<>(brokerUsers) + " have such a password; ")
                         + "name their users with brokersLogInAs(...), or consent to AVAILABILITY",
                 ConsentRequiredException::new));
+    }
+
+    /** Why no password should be deleted before the {@linkplain FirstSnapshot first metadata snapshot}. */
+    static String objectionInYoungCluster(Duration snapshotInterval) {
+        return Reasons.typed(
+                "the cluster is younger than its " + FirstSnapshot.SNAPSHOT_INTERVAL + " ("
+                        + Text.duration(snapshotInterval)
+                        + "), so a bug in Kafka can make a node lose all other users of this mechanism at its next start;"
+                        + " give the user a random password with setPassword(...) and delete it once every node has run for"
+                        + " that long, or consent to AVAILABILITY and restart no node for that long",
+                ConsentRequiredException::new);
     }
 
     private Optional<String> callerName() {

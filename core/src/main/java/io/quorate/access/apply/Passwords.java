@@ -12,8 +12,6 @@ import io.quorate.internal.text.NearestName;
 import io.quorate.internal.text.Reasons;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +23,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -64,22 +63,6 @@ final class Passwords {
         return users;
     }
 
-    /**
-     * Lists the users, with the plain names of this user and of the brokers' users. Older brokers, such as 3.3, list the percent-encoded names
-     * that they store in ZooKeeper, so an existing password of {@code ops@corp} would seem new, and would be replaced without consent. Other
-     * names stay as they are, because on newer brokers a percent sign is part of the name.
-     */
-    private Map<String, List<ScramCredentialInfo>> usersWithDecodedNames(String user) {
-        Map<String, List<ScramCredentialInfo>> users = users();
-        Stream.concat(Stream.of(user), guard.brokerUsers().stream()).forEach(name -> {
-            String encoded = URLEncoder.encode(name, StandardCharsets.UTF_8)
-                    .replace("*", "%2A")
-                    .replace("+", "%20");
-            Optional.ofNullable(users.get(encoded)).ifPresent(credentials -> users.putIfAbsent(name, credentials));
-        });
-        return users;
-    }
-
     /** Returns the users that have a password of the mechanism, each with its iteration count. */
     private static Map<String, Integer> iterationsByUser(
             Map<String, List<ScramCredentialInfo>> users, ScramMechanism mechanism) {
@@ -105,14 +88,14 @@ final class Passwords {
                 "from " + MIN_ITERATIONS + " to " + MAX_ITERATIONS + " iterations, found " + number));
         Map<String, Integer> holders;
         try {
-            holders = iterationsByUser(usersWithDecodedNames(user), mechanism);
+            holders = iterationsByUser(users(), mechanism);
         } catch (KafkaException e) {
             return WriteOutcome.refused("set " + subject, unreadable(e));
         }
         Optional<Integer> before = Optional.ofNullable(holders.get(user));
         Optional<String> objection = before.isEmpty() || consent
                 ? Optional.empty()
-                : guard.againstReplacing(user, holders.keySet(), () -> brokersMayUse(mechanism));
+                : guard.againstReplacing(user, holders.keySet(), () -> brokersMayUse(mechanism, readBrokerConfigs()));
         if (objection.isPresent()) {
             return WriteOutcome.refused(
                     "replace " + subject, Reasons.typed(objection.get(), ConsentRequiredException::new));
@@ -140,7 +123,7 @@ final class Passwords {
         String what = "delete " + subject;
         Map<String, List<ScramCredentialInfo>> users;
         try {
-            users = usersWithDecodedNames(user);
+            users = users();
         } catch (KafkaException e) {
             return WriteOutcome.refused(what, unreadable(e));
         }
@@ -156,17 +139,15 @@ final class Passwords {
                             ResourceNotFoundException::new));
         }
         Optional<String> objection = guard.againstDeleting(user, users.keySet())
-                .or(() -> consent
-                        ? Optional.empty()
-                        : guard.objectionIfBrokersMayUseIt(holders, () -> brokersMayUse(mechanism)));
+                .or(() -> consent ? Optional.empty() : risksOfDeleting(mechanism, holders));
         if (objection.isPresent()) {
             return WriteOutcome.refused(what, objection.get());
         }
         try {
             AdminCalls.writeAndRecheck(
                     () -> calls.access().alterScramCredential(new UserScramCredentialDeletion(user, mechanism)),
-                    () -> Recheck.appliedIf(!iterationsByUser(usersWithDecodedNames(user), mechanism)
-                            .containsKey(user)));
+                    () -> Recheck.appliedIf(
+                            !iterationsByUser(users(), mechanism).containsKey(user)));
         } catch (KafkaException e) {
             return WriteOutcome.failed(what, e);
         }
@@ -176,6 +157,18 @@ final class Passwords {
                 .map(other -> " (it can still log in with " + other.mechanism().mechanismName() + ")")
                 .collect(Collectors.joining());
         return awaitConfirmation("Deleted " + subject + others, user, mechanism, Optional.empty());
+    }
+
+    /** Names both risks if both apply, because one consent accepts them together. */
+    private Optional<String> risksOfDeleting(ScramMechanism mechanism, Set<String> holders) {
+        List<Config> brokerConfigs = readBrokerConfigs();
+        Optional<String> toOtherUsers = holders.size() > 1
+                ? FirstSnapshot.intervalNotReached(calls, brokerConfigs).map(PasswordGuard::objectionInYoungCluster)
+                : Optional.empty();
+        Optional<String> toBrokers =
+                guard.objectionIfBrokersMayUseIt(holders, () -> brokersMayUse(mechanism, brokerConfigs));
+        return Stream.concat(toOtherUsers.stream(), toBrokers.stream())
+                .reduce((first, second) -> Reasons.concat(first, "; also, ", second));
     }
 
     private static String unreadable(KafkaException error) {
@@ -190,8 +183,8 @@ final class Passwords {
             String done, String user, ScramMechanism mechanism, Optional<Integer> iterations) {
         Supplier<String> doubt = () -> {
             try {
-                return iterations.equals(Optional.ofNullable(iterationsByUser(usersWithDecodedNames(user), mechanism)
-                                .get(user)))
+                return iterations.equals(Optional.ofNullable(
+                                iterationsByUser(users(), mechanism).get(user)))
                         ? ""
                         : "they still report the previous state";
             } catch (KafkaException e) {
@@ -213,22 +206,29 @@ final class Passwords {
     /**
      * Whether nodes may log in to each other with the mechanism. False only if brokers report their mechanisms, and none reports this one.
      */
-    private boolean brokersMayUse(ScramMechanism mechanism) {
-        List<String> used = new ArrayList<>();
+    private static boolean brokersMayUse(ScramMechanism mechanism, List<Config> brokerConfigs) {
+        List<String> used = brokerConfigs.stream()
+                .flatMap(config -> Stream.of(
+                                "sasl.mechanism.inter.broker.protocol", "sasl.mechanism.controller.protocol")
+                        .flatMap(key -> Optional.ofNullable(config.get(key)).map(ConfigEntry::value).stream()))
+                .toList();
+        return used.isEmpty() || used.stream().anyMatch(mechanism.mechanismName()::equalsIgnoreCase);
+    }
+
+    /** Leaves out the brokers whose configs cannot be read. */
+    private List<Config> readBrokerConfigs() {
+        List<Config> configs = new ArrayList<>();
         try {
             List<Integer> brokers = calls.cluster().describe().get().nodes().stream()
                     .map(Node::id)
                     .toList();
             calls.configs()
                     .describe(brokers, ConfigCalls::brokerResource, (nodeId, config) -> config)
-                    .forEachValueCollectingGaps(String::valueOf, (nodeId, config) -> Stream.of(
-                                    "sasl.mechanism.inter.broker.protocol", "sasl.mechanism.controller.protocol")
-                            .flatMap(key -> Optional.ofNullable(config.get(key)).map(ConfigEntry::value).stream())
-                            .forEach(used::add));
+                    .forEachValueCollectingGaps(String::valueOf, (nodeId, config) -> configs.add(config));
         } catch (KafkaException e) {
-            return true;
+            return List.of();
         }
-        return used.isEmpty() || used.stream().anyMatch(mechanism.mechanismName()::equalsIgnoreCase);
+        return configs;
     }
 
     private static String validateAndDescribe(String user, ScramMechanism mechanism) {

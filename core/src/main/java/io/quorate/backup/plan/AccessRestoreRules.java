@@ -9,6 +9,7 @@ import io.quorate.backup.AccessBackup;
 import io.quorate.backup.QuotaBackup;
 import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.acl.FirstAcls;
+import io.quorate.internal.text.EncodedUserNames;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.topic.Risk;
@@ -232,7 +233,8 @@ final class AccessRestoreRules {
         steps.observedOrRefuse(section, target.scramUsers()).ifPresent(there -> saved.get()
                 .forEach((user, byMechanism) -> byMechanism.forEach((mechanism, any) -> {
                     RestoreItem item = new RestoreItem.OfScramUser(user, mechanism);
-                    if (there.getOrDefault(user, Map.of()).containsKey(mechanism)) {
+                    String name = EncodedUserNames.resolveStoredName(user, there.keySet());
+                    if (there.getOrDefault(name, Map.of()).containsKey(mechanism)) {
                         steps.addSame(item);
                     } else if (steps.confirmAbsentOrRefuse(item, target.scramUsers())) {
                         steps.addNotPossible(

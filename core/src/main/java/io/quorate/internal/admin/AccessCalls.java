@@ -3,9 +3,14 @@ package io.quorate.internal.admin;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.internal.text.EncodedUserNames;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterClientQuotasOptions;
 import org.apache.kafka.clients.admin.AlterUserScramCredentialsOptions;
@@ -57,10 +62,48 @@ public final class AccessCalls {
                 .needsClusterAcl(AclOperation.DESCRIBE_CONFIGS));
     }
 
+    /** Reads all SCRAM users, by the names with which they log in. */
     public Reply<Map<String, UserScramCredentialsDescription>> describeScramUsers() {
+        return describeScramUsers(List.of()).map(this::withPlainNames);
+    }
+
+    /**
+     * Decodes the names if the broker has listed them in their {@linkplain EncodedUserNames encoded form}. On newer brokers a percent sign
+     * is part of the name, and no response tells the release. But every broker looks a single user up by its plain name, so the list is
+     * encoded if one of its users is found only by the decoded name. That second request is sent only if a name could be encoded.
+     */
+    private Map<String, UserScramCredentialsDescription> withPlainNames(
+            Map<String, UserScramCredentialsDescription> listed) {
+        Map<String, String> decodedNames = new TreeMap<>();
+        listed.keySet().forEach(name -> EncodedUserNames.decode(name)
+                .filter(decoded -> !decoded.equals(name))
+                .ifPresent(decoded -> decodedNames.put(name, decoded)));
+        if (decodedNames.isEmpty()) {
+            return listed;
+        }
+        Set<String> bothForms = new TreeSet<>(decodedNames.keySet());
+        bothForms.addAll(decodedNames.values());
+        Set<String> found = describeScramUsers(List.copyOf(bothForms)).get().values().stream()
+                .filter(user -> !user.credentialInfos().isEmpty())
+                .map(UserScramCredentialsDescription::name)
+                .collect(Collectors.toSet());
+        if (decodedNames.entrySet().stream()
+                .noneMatch(forms -> !found.contains(forms.getKey()) && found.contains(forms.getValue()))) {
+            return listed;
+        }
+        Map<String, UserScramCredentialsDescription> users = new TreeMap<>();
+        listed.forEach((name, user) -> {
+            String plainName = decodedNames.getOrDefault(name, name);
+            users.put(plainName, new UserScramCredentialsDescription(plainName, user.credentialInfos()));
+        });
+        return users;
+    }
+
+    /** An empty list asks for all users. A named user that does not exist is described without credentials. */
+    private Reply<Map<String, UserScramCredentialsDescription>> describeScramUsers(List<String> names) {
         return calls.read(
                 Call.withoutKeys("DescribeUserScramCredentials", timeoutMs -> admin.describeUserScramCredentials(
-                                        List.of(), new DescribeUserScramCredentialsOptions().timeoutMs(timeoutMs))
+                                        names, new DescribeUserScramCredentialsOptions().timeoutMs(timeoutMs))
                                 .all())
                         .readsZooKeeper(key -> true, (client, keys) -> probeWithScramUserRead(client))
                         .needsClusterAcl(AclOperation.DESCRIBE));

@@ -112,6 +112,11 @@ public final class NodeProperties {
         zooKeeper.filter(endpoint -> node.isController()).ifPresent(endpoint -> addMigrationProperties(endpoint, all));
         security.ifPresent(clusterSecurity ->
                 all.putAll(clusterSecurity.nodeProperties(cluster.clientListener(), CONTROLLER_LISTENER)));
+        if (security.filter(ClusterSecurity::keepsUsersInMetadata).isPresent()) {
+            // Without a snapshot, a KRaft node that starts after the deletion of one SCRAM user can lose all of them.
+            // A ZooKeeper broker gets the key too, because it keeps its properties in a migration.
+            all.put("metadata.log.max.snapshot.interval.ms", "2000");
+        }
         if (zooKeeper.isPresent() && !node.isController()) {
             // The security properties name KRaft's authorizer, which a ZooKeeper broker cannot use.
             all.computeIfPresent(AUTHORIZER, (key, ofKraft) -> releases.authorizerWithZooKeeper(node.nodeId()));
