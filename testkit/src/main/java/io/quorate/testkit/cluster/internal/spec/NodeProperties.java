@@ -114,8 +114,9 @@ public final class NodeProperties {
                 all.putAll(clusterSecurity.nodeProperties(cluster.clientListener(), CONTROLLER_LISTENER)));
         if (security.filter(ClusterSecurity::keepsUsersInMetadata).isPresent()) {
             // Without a snapshot, a KRaft node that starts after the deletion of one SCRAM user can lose all of them.
+            // With an interval of 2 s, a test that deleted a user right after the start still lost them.
             // A ZooKeeper broker gets the key too, because it keeps its properties in a migration.
-            all.put("metadata.log.max.snapshot.interval.ms", "2000");
+            all.put("metadata.log.max.snapshot.interval.ms", "100");
         }
         if (zooKeeper.isPresent() && !node.isController()) {
             // The security properties name KRaft's authorizer, which a ZooKeeper broker cannot use.
