@@ -3,6 +3,7 @@ package io.quorate.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.architecture.Await;
 import io.quorate.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +15,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -99,6 +108,37 @@ class ValidateTopicsIT {
                     .isEqualTo(Files.readString(saved));
             assertThat(exported).content().contains("rules:");
         }
+    }
+
+    @Test
+    @Tag("full")
+    void aPlanNamesAclsThatAreNotTheFilesToRemoveAndStillPasses() throws Exception {
+        Path policies = file("owns: [shop.*]\n");
+        try (TestCluster cluster = TestCluster.builder()
+                .nodes(1)
+                .property("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
+                .property("super.users", "User:ANONYMOUS")
+                .start()) {
+            List<AclBinding> acls = List.of(mayRead("User:intern", "*"), mayRead("User:shop.leaver", "bank.payments"));
+            cluster.admin().createAcls(acls).all().get();
+            Await.until(() -> assertThat(cluster.admin()
+                            .describeAcls(AclBindingFilter.ANY)
+                            .values()
+                            .get())
+                    .containsAll(acls));
+            String servers = String.valueOf(cluster.clientConfig().get("bootstrap.servers"));
+
+            Examples.Ended planned = validate(servers, policies, "reconcile", "--plan", "--detailed-exitcode");
+
+            assertThat(planned.exitCode()).as(planned.out()).isZero();
+            assertThat(planned.out()).contains("2 remarks", "User:intern", "User:shop.leaver");
+        }
+    }
+
+    private static AclBinding mayRead(String principal, String topic) {
+        return new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
+                new AccessControlEntry(principal, "*", AclOperation.READ, AclPermissionType.ALLOW));
     }
 
     @Test
