@@ -39,6 +39,7 @@ public final class ClusterState {
     private final Observed<Map<String, ConfigSet>> topicConfigs;
     private final Observed<Map<Integer, ConfigSet>> brokerConfigs;
     private final Map<Integer, ConfigSet> staticLogDefaults;
+    private final Map<Integer, ConfigSet> describedTopicDefaults;
     private final Observed<ConfigSet> clusterDefaults;
     private final Observed<List<OngoingReassignment>> reassignments;
     private final Observed<Map<Integer, List<LogDir>>> logDirs;
@@ -57,6 +58,7 @@ public final class ClusterState {
         this.topicConfigs = builder.topicConfigs;
         this.brokerConfigs = builder.brokerConfigs;
         this.staticLogDefaults = builder.staticLogDefaults;
+        this.describedTopicDefaults = builder.describedTopicDefaults;
         this.clusterDefaults = builder.clusterDefaults;
         this.reassignments = builder.reassignments;
         this.logDirs = builder.logDirs;
@@ -145,6 +147,15 @@ public final class ClusterState {
      */
     public Map<Integer, ConfigSet> staticLogDefaults() {
         return staticLogDefaults;
+    }
+
+    /**
+     * {@return the values that topics inherit, as each broker has described them, by node id} The keys are those of topic configs. Only a
+     * plan that could delete records reads them, from the brokers whose {@link #brokerConfigs()} it lacks. A broker that was asked in vain
+     * has no values. These defaults are not part of {@link #toJson()}.
+     */
+    public Map<Integer, ConfigSet> describedTopicDefaults() {
+        return describedTopicDefaults;
     }
 
     /** {@return the dynamic cluster-wide broker defaults} */
@@ -267,6 +278,7 @@ public final class ClusterState {
         builder.topicConfigs = topicConfigs;
         builder.brokerConfigs = brokerConfigs;
         builder.staticLogDefaults = staticLogDefaults;
+        builder.describedTopicDefaults = describedTopicDefaults;
         builder.clusterDefaults = clusterDefaults;
         builder.reassignments = reassignments;
         builder.logDirs = logDirs;
@@ -302,6 +314,7 @@ public final class ClusterState {
         private Observed<Map<String, ConfigSet>> topicConfigs = notAsked("topic configs");
         private Observed<Map<Integer, ConfigSet>> brokerConfigs = notAsked("broker configs");
         private Map<Integer, ConfigSet> staticLogDefaults = Map.of();
+        private Map<Integer, ConfigSet> describedTopicDefaults = Map.of();
         private Observed<ConfigSet> clusterDefaults = notAsked("cluster-wide defaults");
         private Observed<List<OngoingReassignment>> reassignments = notAsked("reassignments");
         private Observed<Map<Integer, List<LogDir>>> logDirs = notAsked("log dirs");
@@ -392,6 +405,17 @@ public final class ClusterState {
          */
         public Builder staticLogDefaults(Map<Integer, ConfigSet> configs) {
             this.staticLogDefaults = Sorted.copyOf(configs);
+            return this;
+        }
+
+        /**
+         * Sets the values that topics inherit, as each broker has described them. If not set, no broker was asked.
+         *
+         * @param configs the topic configs by node id; the builder sorts them
+         * @return this builder
+         */
+        public Builder describedTopicDefaults(Map<Integer, ConfigSet> configs) {
+            this.describedTopicDefaults = Sorted.copyOf(configs);
             return this;
         }
 

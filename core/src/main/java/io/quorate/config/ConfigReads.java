@@ -3,19 +3,24 @@ package io.quorate.config;
 
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
+import io.quorate.cluster.Topic;
 import io.quorate.error.ClusterReadException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.MissingTopics;
+import io.quorate.internal.admin.TopicDefaultsReader;
 import io.quorate.internal.client.ClientFeature;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.config.change.InheritedChange;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
+import io.quorate.topic.ReplicaDefaults;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -110,13 +115,19 @@ final class ConfigReads {
         } else if (Resources.isBrokers(resource)) {
             brokers.put(Integer.valueOf(resource.name()), BrokerValues.of(config));
         } else if (Resources.isTopic(resource)) {
+            Set<Integer> online = state.onlineBrokers();
             Set<Integer> hosts = new TreeSet<>(state.topic(resource.name())
-                    .map(topic -> InheritedConfigs.replicaBrokers(topic, state.onlineBrokers()))
+                    .map(topic -> InheritedConfigs.replicaBrokers(topic, online))
                     .orElse(Set.of()));
             unreachable.addAll(hosts);
             hosts.retainAll(state.onlineBrokers());
             List<Gap> gaps = readBrokers(hosts, brokers);
             unreachable.removeIf(nodeId -> hosts.contains(nodeId) && !isUnreachable(nodeId, gaps));
+            hosts.removeAll(brokers.keySet());
+            hosts.removeAll(unreachable);
+            if (!hosts.isEmpty()) {
+                state = withDescribedDefaults(state, change, config, gaps);
+            }
             // An empty value is a removal, after which the topic inherits the defaults of these brokers.
             if (change.edits().containsValue(Optional.<String>empty())) {
                 gaps.stream().findFirst().ifPresent(gap -> notes.add("a default is unknown: " + gap.describe()));
@@ -132,6 +143,16 @@ final class ConfigReads {
                     .ifPresent(gap -> notes.add("could not read " + gap.describe()));
         }
         return new ObservedConfigs(resource, config, state, brokers, notes, unreachable);
+    }
+
+    /** Asks the brokers of the topic for their defaults, if the change could delete records. The gaps are those of their configs. */
+    private ClusterState withDescribedDefaults(ClusterState state, ConfigUpdate change, Config config, List<Gap> gaps) {
+        Map<String, ConfigValue> described = new HashMap<>();
+        config.entries().forEach(entry -> Values.of(entry).ifPresent(value -> described.put(entry.name(), value)));
+        List<Topic> atRisk = state.topic(change.resource().name()).stream()
+                .filter(topic -> new ReplicaDefaults(topic, described, change.edits()).mayDeleteRecords())
+                .toList();
+        return new TopicDefaultsReader(calls).readInto(state, atRisk, gaps);
     }
 
     /**

@@ -206,10 +206,16 @@ final class ConfigEffects {
         if (mayTurnOnElections(edit) && risks.stream().noneMatch(ConfigEffects::isRiskOfElection)) {
             risks.add(ConfigRisk.ofElectionByController(topic));
         }
-        // A start-up check does not ask for defaults, and so does not warn of them. describeDefaults names a broker
-        // that is down.
-        if (hasOfflinePartitionOnUnreadBroker()
-                || state.brokerConfigs().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.DENIED)) {
+        Map<String, Optional<String>> values = new HashMap<>();
+        allEdits.forEach(other -> values.put(other.key(), other.value()));
+        values.put(edit.key(), edit.value());
+        ReplicaDefaults replicaDefaults = new ReplicaDefaults(topic, observedConfigs, values);
+        risks.addAll(replicaDefaults.furtherRisks(state, edit.key(), risks));
+        // A start-up check warns only of the defaults that it has asked for. describeDefaults names a broker that is
+        // down.
+        boolean wasAskedInVain = replicaDefaults.hasUnansweredBroker(state)
+                || state.brokerConfigs().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.DENIED);
+        if (hasOfflinePartitionOnUnreadBroker() || (wasAskedInVain && !replicaDefaults.areKnown(state, edit.key()))) {
             risks.addAll(
                     ConfigRisk.ofUnreadDefaults(topic, inherited.readBrokers(), risks, worstRisks(edit, allEdits)));
         }

@@ -64,7 +64,14 @@ final class StepReview {
         Map<Integer, ConfigSet> defaults = new HashMap<>(planned.brokerConfigs().orElse(Map.of()));
         defaults.keySet().retainAll(now.onlineBrokers());
         defaults.putAll(now.brokerConfigs().orElse(Map.of()));
+        Map<Integer, ConfigSet> described = new HashMap<>(planned.describedTopicDefaults());
+        now.describedTopicDefaults().forEach((broker, configs) -> {
+            if (!configs.values().isEmpty()) {
+                described.put(broker, configs);
+            }
+        });
         return now.toBuilder()
+                .describedTopicDefaults(described)
                 .topicConfigs(planned.topicConfigs())
                 .brokerConfigs(Observed.present(defaults))
                 .features(now.features().value().isPresent() ? now.features() : planned.features())

@@ -73,10 +73,7 @@ class QuietClustersIT {
                             .run(KafkaVersion.of(KafkaDistribution.CURRENT)),
                     new Expected(
                             "reset-offsets WARNING: the group may have more commits",
-                            "Kafka hides the commits in topics that the principal may not describe"),
-                    new Expected(
-                            "apply-topics WARNING: retention.ms: the defaults of a broker of the topic could not be read",
-                            "a broker may keep records longer, which only DESCRIBE_CONFIGS on the cluster would show"));
+                            "Kafka hides the commits in topics that the principal may not describe"));
         }
     }
 

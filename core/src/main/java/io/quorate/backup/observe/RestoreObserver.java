@@ -9,11 +9,14 @@ import io.quorate.backup.plan.OffsetRestore;
 import io.quorate.backup.plan.RestoreOptions;
 import io.quorate.backup.plan.RestoreSection;
 import io.quorate.backup.plan.RestoreTarget;
+import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.TopicDefaultsReader;
 import io.quorate.records.Records;
 import io.quorate.time.Time;
 import io.quorate.topic.ConfigRisk;
+import io.quorate.topic.ReplicaDefaults;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -101,13 +104,22 @@ public final class RestoreObserver {
         var times = new TimeMatches(backup, seen.state(), new RecordWindows(calls, records, time));
         boolean restoresAcls = options.sections().contains(RestoreSection.ACLS)
                 && !backup.access().acls().orElse(List.of()).isEmpty();
+        boolean restoresConfigs = options.sections().contains(RestoreSection.CONFIGS);
+        ClusterState state = restoresAcls || restoresConfigs
+                ? calls.configs().readBrokerValuesInto(seen.state(), key -> true)
+                : seen.state();
         return new RestoreTarget(
-                restoresAcls || options.sections().contains(RestoreSection.CONFIGS)
-                        ? calls.configs().readBrokerValuesInto(seen.state(), key -> true)
-                        : seen.state(),
+                restoresConfigs ? withDescribedDefaults(state, backup) : state,
                 seen.backup(),
                 ranges,
                 options.offsets() == OffsetRestore.BY_TIMESTAMP ? times.find(logs, offsets, ranges) : Map.of());
+    }
+
+    /** Asks the brokers whose configs were not read for their defaults, if a saved value could delete records of an existing topic. */
+    private ClusterState withDescribedDefaults(ClusterState state, ClusterBackup backup) {
+        Map<String, Map<String, String>> values = new HashMap<>();
+        backup.configs(ConfigScope.TOPIC).orElse(Map.of()).forEach((topic, saved) -> values.put(topic, saved.values()));
+        return new TopicDefaultsReader(calls).readInto(state, ReplicaDefaults.topicsAtRisk(state, values));
     }
 
     /** Returns the saved offsets of all groups, for the partitions that exist at the target. */

@@ -17,6 +17,7 @@ import io.quorate.internal.config.ControllerElections;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.config.OfflineTopics;
 import io.quorate.topic.ConfigRisk;
+import io.quorate.topic.ReplicaDefaults;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -98,7 +99,12 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
     private void addRisksOfUnreadDefaults(Topic topic, String key, List<ConfigRisk> risks) {
         Set<Integer> readBrokers =
                 target.state().brokerConfigs().orElse(Map.of()).keySet();
-        if (!readBrokers.containsAll(InheritedConfigs.replicaBrokers(topic, Set.of()))) {
+        ReplicaDefaults replicaDefaults =
+                ReplicaDefaults.ofValues(target.state(), topic, plannedWrites(TOPIC, topic.name()));
+        risks.addAll(replicaDefaults.furtherRisks(target.state(), key, risks));
+        if (!readBrokers.containsAll(InheritedConfigs.replicaBrokers(topic, Set.of()))
+                && (InheritedConfigs.hasOfflinePartitionOnUnreadBroker(topic, readBrokers)
+                        || !replicaDefaults.areKnown(target.state(), key))) {
             Map<String, String> before = InheritedConfigs.withoutInheritedValues(
                     effectiveTopicConfigs(topic, Map.of()),
                     currentOverrides(TOPIC, topic.name()).keySet());

@@ -97,7 +97,7 @@
  *       stores), {@link ClientFailures} (secrets).
  *   <li>Certificates: {@link BrokerCertificates} and {@link TlsGreeting} read them without a Kafka client.
  *   <li>Requests by subject: the other {@code ...Calls} classes, and helpers that features share, such as {@link ListingVisibility},
- *       {@link OffsetQuery}, {@link UsableReplicas} and {@link VisibleConfigWrites}.
+ *       {@link OffsetQuery}, {@link TopicDefaultsReader}, {@link UsableReplicas} and {@link VisibleConfigWrites}.
  * </ul>
  *
  * <h2>4. What a change must not break</h2>

@@ -84,7 +84,8 @@ final class Premises {
                 // accepted. A default that is gone because its broker has stopped is no change.
                 acceptedValues.addAll(List.of(OR.split(plannedDefaults, -1)));
             }
-            if (!isDone && !isAmong(key, value, acceptedValues)) {
+            boolean isAnotherBrokersView = !isOverride && !isRemoved && areDescribedDefaults(key, planned, value);
+            if (!isDone && !isAnotherBrokersView && !isAmong(key, value, acceptedValues)) {
                 changes.add("expected " + key + "=" + planned + ", found " + value);
             } else if (plannedDefaults != null && !isRemoved && !isOverride) {
                 // The topic was described by one broker, so also check the defaults of the others.
@@ -97,6 +98,18 @@ final class Premises {
             }
         });
         return changes.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", changes) + "; plan again");
+    }
+
+    /**
+     * Whether both values are defaults that brokers have described. The difference then only shows that another broker has answered, and
+     * the planner's rules judge the step under each of those defaults.
+     */
+    private boolean areDescribedDefaults(String key, String planned, String present) {
+        List<String> defaults = now.describedTopicDefaults().values().stream()
+                .flatMap(configs -> Optional.ofNullable(configs.values().get(key)).stream())
+                .map(ConfigValue::value)
+                .toList();
+        return hasPlannerRules && isAmong(key, planned, defaults) && isAmong(key, present, defaults);
     }
 
     /**

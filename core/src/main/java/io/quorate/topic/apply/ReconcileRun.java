@@ -13,6 +13,7 @@ import io.quorate.topic.TopicStep;
 import io.quorate.topic.apply.ReplicaSteps.Occasion;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -36,16 +37,18 @@ record ReconcileRun(TopicReads reads, ReplicaSteps replicas, Time time, Duration
         if (changes.steps().isEmpty()) {
             return new ReconcileResult(before, changes, List.of(), before);
         }
-        TopicChangeRun run = new TopicChangeRun(reads, changes);
+        TopicChangeRun run =
+                new TopicChangeRun(reads, changes, Optional.of(before.state().describedTopicDefaults()));
         ClusterState after =
                 applyAndAwaitUsable(run, () -> reads.state(policies), reads.configsOf(policies)).toBuilder()
                         .brokerConfigs(before.state().brokerConfigs())
+                        .describedTopicDefaults(before.state().describedTopicDefaults())
                         .build();
         return new ReconcileResult(before, changes, run.results(), reads.validate(policies, after));
     }
 
     List<StepResult> apply(TopicChanges changes) {
-        TopicChangeRun run = new TopicChangeRun(reads, changes);
+        TopicChangeRun run = new TopicChangeRun(reads, changes, Optional.empty());
         applyAndAwaitUsable(run, () -> reads.state(changes.steps()), topic -> true);
         return run.results();
     }

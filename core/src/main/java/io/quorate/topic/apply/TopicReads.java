@@ -7,6 +7,7 @@ import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.TopicDefaultsReader;
 import io.quorate.internal.config.ControllerElections;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.planning.PlannedSteps;
@@ -18,6 +19,8 @@ import io.quorate.observe.Section;
 import io.quorate.time.Time;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Mode;
+import io.quorate.topic.ReplicaDefaults;
+import io.quorate.topic.Risk;
 import io.quorate.topic.TopicDrift;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicReport;
@@ -112,7 +115,7 @@ final class TopicReads {
 
     /**
      * Reads the topics, and compares them with the policies. What only some drifts need is read afterwards, if there is such a drift:
-     * further configs and the features (in a start-up check), broker defaults, and the groups that read a topic.
+     * further configs and the features (in a start-up check), the defaults of each broker, and the groups that read a topic.
      */
     TopicReport report(TopicPolicies policies, Mode mode) {
         TopicReport report = validate(policies, state(policies));
@@ -122,11 +125,48 @@ final class TopicReads {
                 .collect(Collectors.toSet());
         // A start-up check has read only what was declared, so it reads again if a risk depends on more.
         TopicReport full = !declaredOnly || risky.isEmpty() ? report : validate(policies, state(policies, risky));
-        return withReaders(
-                full.violations().stream().anyMatch(drift -> needsBrokerDefaults(drift, mode))
-                        ? policies.validate(withBrokerDefaults(full.state()))
-                        : full,
-                mode);
+        TopicReport judged = full.violations().stream().anyMatch(drift -> needsBrokerDefaults(drift, mode))
+                ? policies.validate(withBrokerDefaults(full.state()))
+                : full;
+        if (declaredOnly && mode.compareTo(Mode.RECONCILE_SAFE) < 0) {
+            return withReaders(judged, mode);
+        }
+        ClusterState asked = withDescribedDefaults(judged.state(), valuesToSet(judged));
+        return withReaders(asked.describedTopicDefaults().isEmpty() ? judged : policies.validate(asked), mode);
+    }
+
+    /** The values that would fix the config drifts, by topic. A change that is known to lose records needs no further evidence. */
+    private static Map<String, Map<String, String>> valuesToSet(TopicReport report) {
+        Map<String, Map<String, String>> values = new HashMap<>();
+        for (TopicDrift drift : report.drifts()) {
+            if (drift.severity() == TopicDrift.Severity.REMARK
+                    || !drift.isFixableOnline()
+                    || drift.risk() == Risk.DATA_LOSS) {
+                continue;
+            }
+            if (drift instanceof TopicDrift.Config config) {
+                values.computeIfAbsent(drift.topic(), none -> new HashMap<>()).put(config.key(), config.declared());
+            } else if (drift instanceof TopicDrift.Inherited pin) {
+                values.computeIfAbsent(drift.topic(), none -> new HashMap<>())
+                        .put(pin.key(), pin.seen().value());
+            }
+        }
+        return values;
+    }
+
+    ClusterState withDescribedDefaults(ClusterState state, List<TopicStep> steps) {
+        Map<String, Map<String, String>> values = new HashMap<>();
+        for (TopicStep step : steps) {
+            if (step instanceof TopicStep.AlterConfigs alteration) {
+                values.put(step.topic(), alteration.set());
+            }
+        }
+        return withDescribedDefaults(state, values);
+    }
+
+    /** Asks the brokers of each topic whose new values could delete records for their defaults, unless the state has their configs. */
+    private ClusterState withDescribedDefaults(ClusterState state, Map<String, Map<String, String>> valuesByTopic) {
+        return new TopicDefaultsReader(calls()).readInto(state, ReplicaDefaults.topicsAtRisk(state, valuesByTopic));
     }
 
     /** Adds the broker configs that topics inherit. Without DESCRIBE_CONFIGS on the cluster they stay unknown. */
@@ -170,7 +210,7 @@ final class TopicReads {
                 topics);
     }
 
-    /** Unless it removes an override, a start-up check goes by the inherited values that came with the topic, and asks no other broker. */
+    /** A start-up check reads the configs of brokers only to remove an override, because applications rarely have the ACL for that. */
     private boolean needsBrokerDefaults(TopicDrift drift, Mode mode) {
         if (declaredOnly) {
             return drift instanceof TopicDrift.UndeclaredOverride && mode.compareTo(Mode.RECONCILE) >= 0;

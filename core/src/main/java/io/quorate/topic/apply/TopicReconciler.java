@@ -93,8 +93,9 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>A stopped broker is assumed to have the defaults of the other brokers. However, if all replicas of a partition are on stopped
  *       brokers, the reconciler assumes the worst case: the unknown default has the value that makes the planned change riskiest.
- *   <li>In a start-up check, or without {@code DESCRIBE_CONFIGS} on the cluster, the reconciler does not read each broker's defaults. It
- *       relies on the inherited values in the topic's configs, which come from a single broker.
+ *   <li>In a start-up check, or without {@code DESCRIBE_CONFIGS} on the cluster, the reconciler does not read the brokers' configs. Before a
+ *       change that could delete records, it has each broker of the topic describe the topic, through a short-lived client. If a broker
+ *       is silent for up to 5 s, or the {@code Admin} is your own and may not read the brokers' configs, the change gets a warning.
  *   <li>If a step removes an override, the topic falls back to the broker default. For this step, even a start-up check tries to read the
  *       default on all brokers that host the topic. If that fails, the reconciler assumes the worst case.
  * </ul>

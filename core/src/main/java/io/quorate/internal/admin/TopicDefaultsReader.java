@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.admin;
+
+import io.quorate.cluster.Broker;
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Topic;
+import io.quorate.internal.config.InheritedConfigs;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.common.KafkaException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks each broker of some topics which defaults they inherit from it, with no ACL but {@code DESCRIBE_CONFIGS} on those topics. Topic
+ * declarations, config changes and restores use it before a change that could delete records under another broker's default.
+ *
+ * <p>A topic's description has the defaults of the broker that answers, and {@code Admin} cannot address that request. But it prefers a
+ * broker to which it has an idle connection. So each broker gets a short-lived client that connects to no other.
+ */
+public final class TopicDefaultsReader {
+    private static final Logger LOG = LoggerFactory.getLogger(TopicDefaultsReader.class);
+
+    /** The brokers are asked concurrently, so this is the most that silent ones cost together. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(5);
+
+    /** How long a client gets to close after its calls have ended. */
+    private static final Duration CLOSE_WAIT = Duration.ofMillis(500);
+
+    private static final ConfigSet NO_ANSWER = new ConfigSet(Map.of());
+
+    private final AdminCalls calls;
+
+    public TopicDefaultsReader(AdminCalls calls) {
+        this.calls = calls;
+    }
+
+    /**
+     * Returns the state with the {@linkplain ClusterState#describedTopicDefaults() defaults} of the online brokers of these topics. It
+     * leaves out a broker whose configs the state has, or that has just failed to respond. Without topics, it sends no request.
+     */
+    public ClusterState readInto(ClusterState state, Collection<Topic> topics) {
+        return readInto(state, topics, state.brokerConfigs().gaps());
+    }
+
+    /** The same for a caller that has read the brokers' configs apart from the state, with these gaps. */
+    public ClusterState readInto(ClusterState state, Collection<Topic> topics, List<Gap> brokerConfigGaps) {
+        Map<Integer, List<String>> topicsByBroker = new TreeMap<>();
+        for (Topic topic : topics) {
+            InheritedConfigs.replicaBrokers(topic, state.onlineBrokers()).stream()
+                    .filter(broker -> needsAsking(state, broker, brokerConfigGaps))
+                    .forEach(broker -> topicsByBroker
+                            .computeIfAbsent(broker, none -> new ArrayList<>())
+                            .add(topic.name()));
+        }
+        if (topicsByBroker.isEmpty()) {
+            return state;
+        }
+        // Most of the caller's time is left for the change itself.
+        Duration limit = Collections.min(
+                List.of(MAX_WAIT, calls.callTimeout(), calls.timeLeft().dividedBy(4)));
+        Map<Integer, ConfigSet> defaults = new TreeMap<>();
+        topicsByBroker.keySet().forEach(broker -> defaults.put(broker, NO_ANSWER));
+        defaults.putAll(AdminConnection.of(calls.admin())
+                .map(connection -> askWithNewClients(connection, state, topicsByBroker, limit))
+                .orElseGet(() -> readBrokerConfigs(topicsByBroker.keySet(), brokerConfigGaps, limit)));
+        return state.toBuilder().describedTopicDefaults(defaults).build();
+    }
+
+    private static boolean needsAsking(ClusterState state, int broker, List<Gap> brokerConfigGaps) {
+        return state.broker(broker).filter(Broker::isOnline).isPresent()
+                && !state.brokerConfigs().orElse(Map.of()).containsKey(broker)
+                && brokerConfigGaps.stream()
+                        .noneMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE
+                                && gap.subject().equals("configs of broker " + broker));
+    }
+
+    /** The settings of an application's own client are unknown, so no other can be created. Its principal may have the cluster's ACL. */
+    private Map<Integer, ConfigSet> readBrokerConfigs(
+            Collection<Integer> brokers, List<Gap> earlierGaps, Duration limit) {
+        if (earlierGaps.stream().anyMatch(gap -> gap.kind() == Gap.Kind.DENIED)) {
+            return Map.of();
+        }
+        return calls.withoutRetries()
+                .within(limit)
+                .configs()
+                .describeBrokersWithSynonyms(
+                        brokers,
+                        config -> new ConfigSet(InheritedConfigs.topicDefaultsWithSources(
+                                ConfigCalls.valuesInUse(config, InheritedConfigs.brokerKeys()::contains))))
+                .observed(broker -> "configs of broker " + broker)
+                .orElse(Map.of());
+    }
+
+    private static Map<Integer, ConfigSet> askWithNewClients(
+            AdminConnection connection, ClusterState state, Map<Integer, List<String>> topicsByBroker, Duration limit) {
+        Deadline deadline = Deadline.after(limit);
+        Map<Integer, CompletableFuture<ConfigSet>> answers = new TreeMap<>();
+        topicsByBroker.forEach((nodeId, topics) -> answers.put(
+                nodeId,
+                SharedWork.start(() -> ask(connection, state.broker(nodeId).orElseThrow(), topics, deadline))));
+        // Creating a client can block in a login. Its thread still closes it if this one has stopped waiting.
+        Deadline waitEnd = Deadline.after(limit.plus(CLOSE_WAIT));
+        Map<Integer, ConfigSet> defaults = new TreeMap<>();
+        answers.forEach((nodeId, answer) -> {
+            if (SharedWork.endsWithin(answer, waitEnd.timeLeft())) {
+                defaults.put(nodeId, answer.join());
+            }
+        });
+        return defaults;
+    }
+
+    private static ConfigSet ask(AdminConnection connection, Broker broker, List<String> topics, Deadline deadline) {
+        try {
+            Admin client = connection.createClientOf(broker.endpoint());
+            try {
+                return describeAt(client, broker.nodeId(), topics, deadline);
+            } finally {
+                client.close(Duration.ZERO);
+            }
+        } catch (KafkaException e) {
+            LOG.debug("Could not ask broker {} for the defaults of its topics", broker.nodeId(), e);
+            return NO_ANSWER;
+        }
+    }
+
+    private static ConfigSet describeAt(Admin client, int nodeId, List<String> topics, Deadline deadline) {
+        Duration left = deadline.timeLeft();
+        AdminCalls direct = new AdminCalls(client, left).withoutRetries().within(left);
+        // This request opens the connection that the client then prefers. A denial does that too.
+        Optional<KafkaException> silence = direct.cluster().ping(nodeId).error().filter(AdminErrors::isTransient);
+        if (silence.isPresent()) {
+            throw silence.get();
+        }
+        Map<String, ConfigValue> defaults = new HashMap<>();
+        direct.configs()
+                .describe(topics, ConfigCalls::topicResource, (topic, config) -> inheritedValues(config))
+                .observed(Gap::topicSubject)
+                .orElse(Map.of())
+                .values()
+                .forEach(defaults::putAll);
+        return hasUsedAnotherBroker(client, nodeId) ? NO_ANSWER : new ConfigSet(defaults);
+    }
+
+    private static Map<String, ConfigValue> inheritedValues(Config topic) {
+        Map<String, ConfigValue> values = new HashMap<>();
+        topic.entries().forEach(entry -> ConfigCalls.toConfigValue(entry, entry.value(), entry.source())
+                .filter(value -> value.source() != ConfigValue.Source.DYNAMIC_TOPIC)
+                .ifPresent(value -> values.put(entry.name(), value)));
+        values.keySet().retainAll(InheritedConfigs.topicKeys());
+        return values;
+    }
+
+    /**
+     * A client whose connection breaks turns to another broker, whose answer must not be taken for this one's. It has metrics for each node
+     * that it has used, in which a bootstrap server has a negative id.
+     */
+    private static boolean hasUsedAnotherBroker(Admin client, int nodeId) {
+        return client.metrics().keySet().stream()
+                .map(metric -> metric.tags().getOrDefault("node-id", ""))
+                .anyMatch(node -> node.matches("node-\\d+") && !node.equals("node-" + nodeId));
+    }
+}
