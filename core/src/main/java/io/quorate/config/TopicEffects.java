@@ -11,6 +11,7 @@ import io.quorate.internal.config.change.InheritedChange;
 import io.quorate.internal.config.change.InheritedChange.Defaults;
 import io.quorate.internal.topic.InternalTopics;
 import io.quorate.topic.ConfigRisk;
+import io.quorate.topic.ReplicaDefaults;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -147,7 +148,8 @@ final class TopicEffects {
     /**
      * Compares the topic's effective configs before and after a change of its overrides, once for each distinct set of defaults among the
      * brokers of its replicas. An empty set of defaults stands for a broker that was not read. Its effect shows the
-     * described values, because the facts of stored plans contain those, and also has the risks of the worst case.
+     * described values, because the facts of stored plans contain those, and also has the risks under the defaults that the
+     * brokers have described, or else those of the worst case.
      */
     static TopicEffects ofTopicChange(ObservedConfigs observed, ConfigPlanBasis basis) {
         Topic topic = observed.topic().orElseThrow();
@@ -157,6 +159,9 @@ final class TopicEffects {
         Map<String, ConfigValue> overrides = InheritedChange.overrides(described);
 
         TopicEffects all = new TopicEffects(basis.change());
+        Map<String, Optional<String>> writes = new HashMap<>();
+        basis.redactedWrites().forEach((key, value) -> writes.put(key, value.map(ConfigValue::value)));
+        ReplicaDefaults replicaDefaults = new ReplicaDefaults(topic, described, writes);
         List<Map<String, ConfigValue>> distinctBrokerDefaults =
                 InheritedConfigs.replicaBrokers(topic, observed.brokers().keySet()).stream()
                         .map(nodeId -> Optional.ofNullable(observed.brokers().get(nodeId))
@@ -190,6 +195,12 @@ final class TopicEffects {
                     risks.add(ConfigRisk.ofElectionByController(topic));
                 }
                 if (brokerDefaults.isEmpty()) {
+                    risks.addAll(replicaDefaults.furtherRisks(observed.state(), key, risks));
+                }
+                if (brokerDefaults.isEmpty()
+                        && (InheritedConfigs.hasOfflinePartitionOnUnreadBroker(
+                                        topic, observed.brokers().keySet())
+                                || !replicaDefaults.areKnown(observed.state(), key))) {
                     List<ConfigRisk> worst = InheritedChange.assessRisks(
                             topic,
                             key,

@@ -124,7 +124,8 @@ class ReplicaDefaultsIT {
         create("shop.longer", Map.of());
         try (Quorate quorate = Quorate.connect(application)) {
             Set<Thread> before = clientThreads();
-            TopicReport report = quorate.topics().observe(declare(TopicPolicy.named("shop.longer").retention(Duration.ofDays(60))));
+            TopicReport report = quorate.topics()
+                    .observe(declare(TopicPolicy.named("shop.longer").retention(Duration.ofDays(60))));
             TopicChanges plan = quorate.topics().plan(report, Mode.RECONCILE_SAFE);
 
             assertThat(explainSafePlan(report)).doesNotContain(WARNING);
@@ -201,7 +202,8 @@ class ReplicaDefaultsIT {
     void anApplicationsOwnClientKeepsTheWarning() throws Exception {
         create("shop.own", Map.of());
         try (Admin own = Admin.create(application)) {
-            TopicReport report = TopicReconciler.using(own).observe(declare(TopicPolicy.named("shop.own").retention(Duration.ofDays(60))));
+            TopicReport report = TopicReconciler.using(own)
+                    .observe(declare(TopicPolicy.named("shop.own").retention(Duration.ofDays(60))));
 
             assertThat(report.plan(Mode.RECONCILE_SAFE, Set.of()).steps()).hasSize(1);
             assertThat(explainSafePlan(report)).contains(WARNING);
@@ -243,10 +245,11 @@ class ReplicaDefaultsIT {
                 assertThat(defaults)
                         .hasEntrySatisfying(2, one -> assertThat(one.values()).isEmpty());
                 Await.until(() -> assertThat(clientThreads()).isSubsetOf(before));
-                assertThat(explainSafePlan(declare(TopicPolicy.named("shop.silent").retention(Duration.ofDays(60)))
-                                .validate(state.toBuilder()
-                                        .describedTopicDefaults(defaults)
-                                        .build())))
+                assertThat(explainSafePlan(
+                                declare(TopicPolicy.named("shop.silent").retention(Duration.ofDays(60)))
+                                        .validate(state.toBuilder()
+                                                .describedTopicDefaults(defaults)
+                                                .build())))
                         .contains(WARNING);
             } finally {
                 cluster.resume(2);
