@@ -25,7 +25,7 @@ record StaleIsrRecheck(AdminCalls calls) {
     /** A starting broker may answer just before the timeout, and then leaves no gap. Healthy brokers answer much sooner than this. */
     private static final Duration LONG_WAIT = Duration.ofSeconds(2);
 
-    /** Whether the ISRs are too old, given how long the observation went on after the topics and their configs had arrived. */
+    /** Whether the ISRs are too old, given how long the observation went on after the topics had arrived. */
     static boolean isNeeded(ClusterState state, Duration waited) {
         return !state.topics().orElse(Map.of()).isEmpty()
                 && (waited.compareTo(LONG_WAIT) > 0
