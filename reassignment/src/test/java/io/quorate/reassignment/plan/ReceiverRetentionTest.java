@@ -92,6 +92,22 @@ class ReceiverRetentionTest {
         assertFinds(plan(REPLACE), problems, warnings);
     }
 
+    /** The log may be below its limit only because it is compacted, so its size proves nothing. */
+    @ParameterizedTest
+    @CsvSource({"1000000, 1", "-1, 0"})
+    void aReceiverThatDoesNotCompactNeedsConsentOnlyUnderASizeLimit(String limit, int problems) {
+        List.of(1, 2, 3).forEach(broker -> set(broker, "log.retention.bytes=" + limit));
+        List.of(1, 3).forEach(broker -> set(broker, "log.cleanup.policy=compact,delete"));
+
+        assertFinds(plan(REPLACE), problems, 0);
+        assertFinds(
+                plan(ReassignmentRequest.builder(REPLACE.goal())
+                        .allowDataLossOn(Set.of(2))
+                        .build()),
+                0,
+                problems);
+    }
+
     @Test
     void theLocalSizeOfATieredLogProvesNothing() {
         set(2, "log.retention.bytes=1000");
