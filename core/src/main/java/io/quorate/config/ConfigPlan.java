@@ -322,9 +322,12 @@ public final class ConfigPlan implements Plan {
         for (Effect effect : effects) {
             String scope = effect.key() + " of " + effect.subject();
             // A topic that was created since may share a risk that was approved for the others. But an unclean election
-            // loses records only of a topic that is offline, so the approver must have seen that very topic.
+            // loses records only of a topic that is offline, so the approver must have seen that very topic. Likewise,
+            // a
+            // loss on a broker depends on that broker's own file.
             Set<String> shared = new HashSet<>(shown.getOrDefault(effect.key(), Set.of()));
-            if (effect.key().equals(ControllerElections.CONFIG)) {
+            if (effect.key().equals(ControllerElections.CONFIG)
+                    || effect.subject().startsWith("broker ")) {
                 shared.remove(Risk.DATA_LOSS.name());
             }
             Set<String> approved = shown.getOrDefault(scope, shared);

@@ -180,6 +180,25 @@ class RetentionPinsTest {
         assertThat(scene.plan(update).risks()).isEmpty();
     }
 
+    @Test
+    void aTicketForAPinCoversOnlyTheUnreadBrokersThatItShowed() {
+        ConfigUpdate update = ConfigUpdate.of(Configs.cluster()).set("log.index.interval.bytes", "8192");
+        ConfigEntry interval = inFile("log.index.interval.bytes", "4096");
+        scene.withBroker(1, release(3, 8, hours(336), interval))
+                .withBroker(3, release(3, 8, hours(2160), interval))
+                .withTopic("orders", Map.of(), 1, 2)
+                .withTopic("archive", Map.of(), 1, 3);
+        String ticket = scene.plan(update).toJson();
+        scene.plan(update).requireSameAs(ticket);
+
+        scene.brokers.remove(3);
+        assertThatThrownBy(() -> scene.plan(update).requireSameAs(ticket))
+                .hasMessageContaining("risk DATA_LOSS of log.retention.ms of broker 3");
+
+        scene.withBroker(2, release(3, 8, hours(336), interval)).withBroker(3, release(3, 8, hours(2160), interval));
+        scene.plan(update).requireSameAs(ticket);
+    }
+
     @ParameterizedTest
     @CsvSource({"log.retention.hours, 336, 1", "log.retention.hours, -1, 2", "log.roll.hours, 1, 2"})
     void aPinThatCannotShortenTheRetentionOfReplicasNeedsNoConsent(String key, String value, int host) {

@@ -74,6 +74,8 @@ final class ConfigRestoreRules {
         } while (refused.size() > refusedBefore);
         judged.keySet().removeAll(refused.keySet());
         judged.forEach(steps::addAcceptedRisks);
+        BlindPin.find(RetentionPins.of(target.state(), brokerWrites()), target.state())
+                .ifPresent(pin -> pin.brokers().forEach(steps::addBlindlyPinnedBroker));
         offlineTopics.forEach(steps::putOfflineTopics);
         planAllScopes(steps);
         warnOfBrokerConfigs(steps);

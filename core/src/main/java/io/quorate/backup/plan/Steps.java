@@ -158,6 +158,11 @@ final class Steps {
         risks.forEach(risk -> terms.add("risk " + risk.name() + " for " + item.subject()));
     }
 
+    /** Records a broker whose unread file a retention pin overrides, as a term, so that a ticket covers no other broker. */
+    void addBlindlyPinnedBroker(int nodeId) {
+        terms.add("risk " + Risk.DATA_LOSS.name() + " for the retention pin on broker " + nodeId);
+    }
+
     /** Records the offline topics that a config write may cost records, whether or not it has its consent. */
     void putOfflineTopics(RestoreItem item, List<String> topics) {
         offlineTopics.put(item.subject(), topics);

@@ -2,9 +2,11 @@
 package io.quorate.backup.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.backup.ConfigScope;
 import io.quorate.topic.Risk;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -32,6 +34,38 @@ class RestoredBrokerDefaultsTest {
         assertThat(written(BrokerDefaultsBackup.create(defaults, Map.of(1, "336", 2, "2160"))
                         .plan(RestoreOptions.defaults())))
                 .isEqualTo(defaults);
+    }
+
+    @Test
+    void aRetentionThatIsRefusedDoesNotHideThePinOfAnotherDefault() {
+        RestorePlan plan = BrokerDefaultsBackup.create(
+                        Map.of(INTERVAL, "8192", "log.retention.ms", "1000"), Map.of(1, "336"))
+                .plan(RestoreOptions.defaults());
+
+        assertThat(plan.writes()).as(plan.describe()).isEmpty();
+    }
+
+    @Test
+    void aTicketForAPinCoversOnlyTheUnreadBrokersThatItShowed() {
+        Map<String, String> defaults = Map.of(INTERVAL, "8192");
+        RestoreItem item =
+                new RestoreItem.OfConfigs(ConfigScope.BROKER, ConfigScope.EVERY_BROKER, Optional.of(INTERVAL));
+        RestoreOptions consent =
+                RestoreOptions.builder().consent(item.subject(), Risk.DATA_LOSS).build();
+        BrokerDefaultsBackup outage = BrokerDefaultsBackup.create(defaults, Map.of(1, "2160"));
+
+        for (RestoreOptions whenFiled : List.of(consent, RestoreOptions.defaults())) {
+            String ticket = outage.plan(whenFiled).toJson();
+
+            outage.plan(consent).requireSameAs(ticket);
+            BrokerDefaultsBackup.create(defaults, Map.of(1, "2160", 2, "336"))
+                    .plan(consent)
+                    .requireSameAs(ticket);
+            assertThatThrownBy(() -> BrokerDefaultsBackup.create(defaults, Map.of(2, "336"))
+                            .plan(consent)
+                            .requireSameAs(ticket))
+                    .hasMessageContaining("retention pin on broker 1");
+        }
     }
 
     @ParameterizedTest
