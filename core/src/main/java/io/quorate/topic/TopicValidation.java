@@ -6,6 +6,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.topic.InternalTopics;
@@ -174,15 +175,14 @@ final class TopicValidation {
 
     /**
      * The risk of adding partitions, which sends a key's new records to another partition. It counts as DATA_LOSS if the topic is declared
-     * as keyed, is compacted, or is co-partitioned.
+     * as keyed, is compacted on any broker, or is co-partitioned.
      */
     private Risk growthRisk(TopicPolicy policy, Topic topic) {
         if (StreamsApplications.isStreamsInternalTopic(topic.name())) {
             return Risk.IMPOSSIBLE;
         }
         boolean compacted = configs(topic)
-                .flatMap(configs -> configs.value("cleanup.policy"))
-                .filter(value -> value.contains("compact"))
+                .filter(new InheritedConfigs(state)::isCompactedOnAnyBroker)
                 .isPresent();
         boolean coPartitioned = !CoPartitioning.partners(topic.name(), policies).isEmpty();
         return policy.isKeyed() || compacted || coPartitioned ? Risk.DATA_LOSS : Risk.ORDERING;

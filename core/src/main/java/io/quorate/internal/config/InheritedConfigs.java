@@ -57,11 +57,17 @@ public final class InheritedConfigs {
 
     private final List<Map<String, String>> distinctDefaults;
 
+    /** Whether a broker has described a topic that inherits compaction from it. */
+    private final boolean hasDescribedCompaction;
+
     public InheritedConfigs(ClusterState state) {
         state.brokerConfigs()
                 .orElse(Map.of())
                 .forEach((broker, configs) -> defaultsByBroker.put(broker, topicDefaults(configs)));
         this.distinctDefaults = defaultsByBroker.values().stream().distinct().toList();
+        this.hasDescribedCompaction = state.describedTopicDefaults().values().stream()
+                .map(defaults -> defaults.values().get("cleanup.policy"))
+                .anyMatch(policy -> policy != null && policy.value().contains("compact"));
     }
 
     private static Map<String, List<String>> buildSynonymTable() {
@@ -266,8 +272,9 @@ public final class InheritedConfigs {
         return policy != null
                 && (policy.value().contains("compact")
                         || (policy.source() != ConfigValue.Source.DYNAMIC_TOPIC
-                                && brokersByDefaultValue(key).keySet().stream()
-                                        .anyMatch(value -> value.contains("compact"))));
+                                && (hasDescribedCompaction
+                                        || brokersByDefaultValue(key).keySet().stream()
+                                                .anyMatch(value -> value.contains("compact")))));
     }
 
     /** Returns the value that a topic config has without an override, given one of the {@link #possibleDefaults}; empty if it is unknown. */

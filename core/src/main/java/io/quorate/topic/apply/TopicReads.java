@@ -2,6 +2,8 @@
 package io.quorate.topic.apply;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
@@ -32,6 +34,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -131,8 +134,27 @@ final class TopicReads {
         if (declaredOnly && mode.compareTo(Mode.RECONCILE_SAFE) < 0) {
             return withReaders(judged, mode);
         }
-        ClusterState asked = withDescribedDefaults(judged.state(), valuesToSet(judged));
+        Set<Topic> atRisk = new LinkedHashSet<>(ReplicaDefaults.topicsAtRisk(judged.state(), valuesToSet(judged)));
+        if (!declaredOnly || mode.compareTo(Mode.RECONCILE) >= 0) {
+            atRisk.addAll(growingTopicsThatMayBeCompacted(judged));
+        }
+        ClusterState asked = new TopicDefaultsReader(calls()).readInto(judged.state(), atRisk);
         return withReaders(asked.describedTopicDefaults().isEmpty() ? judged : policies.validate(asked), mode);
+    }
+
+    /** The topics that lack partitions, and that inherit no compaction from the broker that described them, but may from another. */
+    private static List<Topic> growingTopicsThatMayBeCompacted(TopicReport report) {
+        Map<String, ConfigSet> configs = report.state().topicConfigs().orElse(Map.of());
+        return report.violations().stream()
+                .filter(drift -> drift instanceof TopicDrift.TooFewPartitions && drift.isFixableOnline())
+                .map(TopicDrift::topic)
+                .filter(topic -> Optional.ofNullable(configs.get(topic))
+                        .map(described -> described.values().get("cleanup.policy"))
+                        .filter(policy -> policy.source() != ConfigValue.Source.DYNAMIC_TOPIC
+                                && !policy.value().contains("compact"))
+                        .isPresent())
+                .flatMap(topic -> report.state().topic(topic).stream())
+                .toList();
     }
 
     /** The values that would fix the config drifts, by topic. A change that is known to lose records needs no further evidence. */
@@ -154,6 +176,7 @@ final class TopicReads {
         return values;
     }
 
+    /** Asks the brokers of each topic whose new values could delete records for their defaults, unless the state has their configs. */
     ClusterState withDescribedDefaults(ClusterState state, List<TopicStep> steps) {
         Map<String, Map<String, String>> values = new HashMap<>();
         for (TopicStep step : steps) {
@@ -161,12 +184,7 @@ final class TopicReads {
                 values.put(step.topic(), alteration.set());
             }
         }
-        return withDescribedDefaults(state, values);
-    }
-
-    /** Asks the brokers of each topic whose new values could delete records for their defaults, unless the state has their configs. */
-    private ClusterState withDescribedDefaults(ClusterState state, Map<String, Map<String, String>> valuesByTopic) {
-        return new TopicDefaultsReader(calls()).readInto(state, ReplicaDefaults.topicsAtRisk(state, valuesByTopic));
+        return new TopicDefaultsReader(calls()).readInto(state, ReplicaDefaults.topicsAtRisk(state, values));
     }
 
     /** Adds the broker configs that topics inherit. Without DESCRIBE_CONFIGS on the cluster they stay unknown. */

@@ -151,6 +151,38 @@ class ReplicaDefaultsIT {
     }
 
     @Test
+    void morePartitionsNeedConsentToDataLossOnlyIfABrokerCompactsTheTopic() throws Exception {
+        create("shop.grown", Map.of());
+        try (Quorate quorate = Quorate.connect(application)) {
+            TopicPolicies policies = declare(TopicPolicy.named("shop.grown").partitions(2));
+            TopicConsent ordering = new TopicConsent("shop.grown", Risk.ORDERING);
+            TopicConsent dataLoss = new TopicConsent("shop.grown", Risk.DATA_LOSS);
+            for (String broker : List.of("1", "2")) {
+                alterCleanupPolicy(broker, AlterConfigOp.OpType.SET, "compact");
+                try {
+                    assertThat(quorate.topics()
+                                    .plan(policies, Mode.RECONCILE, ordering)
+                                    .steps())
+                            .as("broker %s compacts", broker)
+                            .isEmpty();
+                    assertThat(quorate.topics().observe(policies).describe()).contains("or consent to DATA_LOSS");
+                    assertThat(quorate.topics()
+                                    .plan(policies, Mode.RECONCILE, dataLoss)
+                                    .steps())
+                            .hasSize(1);
+                } finally {
+                    alterCleanupPolicy(broker, AlterConfigOp.OpType.DELETE, "delete");
+                }
+            }
+
+            TopicReport report = quorate.topics().observe(policies);
+            assertThat(report.state().describedTopicDefaults()).containsOnlyKeys(1, 2);
+            assertThat(quorate.topics().plan(report, Mode.RECONCILE, ordering).steps())
+                    .hasSize(1);
+        }
+    }
+
+    @Test
     void aConfigChangeNeedsConsentForEitherBroker() throws Exception {
         create("shop.config", Map.of());
         ConfigUpdate update = ConfigUpdate.of(Configs.topic("shop.config"));
@@ -260,6 +292,18 @@ class ReplicaDefaultsIT {
     /** The time is shorter only on broker 1, and the size only on broker 2. */
     private static TopicPolicy.Builder shorterOnOneBroker(String topic) {
         return TopicPolicy.named(topic).retention(Duration.ofDays(14)).config("retention.bytes", TWO_GIGABYTES);
+    }
+
+    private static void alterCleanupPolicy(String broker, AlterConfigOp.OpType operation, String result)
+            throws Exception {
+        var resource = new ConfigResource(ConfigResource.Type.BROKER, broker);
+        var policy = new ConfigEntry("log.cleanup.policy", result);
+        cluster.admin()
+                .incrementalAlterConfigs(Map.of(resource, List.of(new AlterConfigOp(policy, operation))))
+                .all()
+                .get();
+        Await.until(() -> assertThat(describe(resource))
+                .anyMatch(entry -> entry.name().equals(policy.name()) && result.equals(entry.value())));
     }
 
     private static String explainSafePlan(TopicReport report) {
