@@ -150,8 +150,12 @@ public final class ReplicaDefaults {
                                 && inheritedFrom(state, broker).keySet().containsAll(needed));
     }
 
-    /** Whether a broker of the topic was asked for its defaults, and gave none. */
-    boolean hasUnansweredBroker(ClusterState state) {
+    /**
+     * {@return whether a broker of the topic was asked for its defaults, and gave none}
+     *
+     * @param state the state with the described defaults
+     */
+    public boolean hasUnansweredBroker(ClusterState state) {
         return InheritedConfigs.replicaBrokers(topic, state.onlineBrokers()).stream()
                 .map(state.describedTopicDefaults()::get)
                 .anyMatch(defaults -> defaults != null && defaults.values().isEmpty());

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Topic;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.planning.PlannedSteps;
@@ -11,6 +13,7 @@ import io.quorate.result.OperationResult;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.PlanReport.Decision;
 import io.quorate.topic.PlanReport.Status;
+import io.quorate.topic.ReplicaDefaults;
 import io.quorate.topic.TopicChanges;
 import io.quorate.topic.TopicDrift;
 import io.quorate.topic.TopicReport;
@@ -127,6 +130,22 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                 PlannedSteps.withTopicBasis(steps, Set.of(), Map.of(), PlannedSteps.TopicReview.NONE, warnings);
         return new ReconcileResult(
                 before, new TopicChanges(changes.clusterId(), both, next.changes.leftOut()), all, next.after);
+    }
+
+    /** Names the topics that got a value which could delete records under the default of a broker that was asked in vain. */
+    Stream<String> unreadDefaultsWarnings() {
+        ClusterState state = before.state();
+        return results.stream()
+                .filter(StepResult::isSuccess)
+                .flatMap(result -> result.step() instanceof TopicStep.AlterConfigs step
+                        ? state.topic(step.topic()).stream().filter(topic -> {
+                            ReplicaDefaults defaults = ReplicaDefaults.ofValues(state, topic, step.set());
+                            return defaults.hasUnansweredBroker(state) && defaults.mayDeleteRecords();
+                        })
+                        : Stream.<Topic>empty())
+                .map(topic -> "warning: " + topic.name()
+                        + " was changed, but the defaults of a broker of the topic could not be read;"
+                        + " if that broker kept more records than the others, it may delete them now");
     }
 
     /** Names the Kafka Streams applications that the added partitions may have stopped. */

@@ -232,6 +232,7 @@ public final class StartUpResult implements OperationResult {
         return Stream.of(
                         describeSteps(false),
                         details.streamsWarnings(),
+                        details.unreadDefaultsWarnings(),
                         unchecked,
                         singleReplicaWarning(state).stream())
                 .flatMap(Function.identity())

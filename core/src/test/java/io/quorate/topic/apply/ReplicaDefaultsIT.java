@@ -243,6 +243,25 @@ class ReplicaDefaultsIT {
     }
 
     @Test
+    void aStartUpWarnsOnlyIfItCouldNotLearnABrokersDefaults() throws Exception {
+        create("shop.unasked", Map.of());
+        create("shop.asked", Map.of());
+        Duration longer = Duration.ofDays(60);
+        try (Admin own = Admin.create(application);
+                Quorate quorate = Quorate.connect(application)) {
+            StartUpResult unasked = TopicReconciler.using(own)
+                    .require(
+                            declare(TopicPolicy.named("shop.unasked").retention(longer)), Mode.RECONCILE_SAFE, TIMEOUT);
+            StartUpResult asked = quorate.topics()
+                    .require(declare(TopicPolicy.named("shop.asked").retention(longer)), Mode.RECONCILE_SAFE, TIMEOUT);
+
+            assertThat(unasked.describe()).contains(WARNING);
+            assertThat(unasked.hasWarnings()).isTrue();
+            assertThat(asked.hasWarnings()).isFalse();
+        }
+    }
+
+    @Test
     void aStartUpWithAnAdministratorsOwnClientReadsTheBrokersConfigs() throws Exception {
         create("shop.administered", Map.of());
         try (Admin own = Admin.create(cluster.clientConfig())) {
