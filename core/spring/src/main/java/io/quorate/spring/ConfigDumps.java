@@ -9,7 +9,7 @@ import org.springframework.boot.logging.LoggingSystem;
 
 /**
  * Suppresses the dump of all settings, some eighty lines, that Kafka logs whenever it parses a client's configuration. Used for the audit
- * and for the short-lived clients of the start-up check.
+ * and for the first client of each connection of the start-up check. Clients that the connection creates later still log their settings.
  */
 final class ConfigDumps {
     private ConfigDumps() {}
