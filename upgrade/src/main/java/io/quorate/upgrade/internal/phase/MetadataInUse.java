@@ -55,6 +55,25 @@ public record MetadataInUse(RunContext context) {
     }
 
     /**
+     * Whether the rollback installs a release that is known to support every feature level in use. It then does not matter that a level
+     * was raised after the plan was made, as by the finalization of the previous upgrade.
+     */
+    static boolean isKnownToSupportLevels(Rollback rollback, Optional<ClusterState> state) {
+        return UpgradeRollback.undoRollOf(rollback)
+                .flatMap(Roll::version)
+                .filter(release ->
+                        ReleaseTable.builtIn().release(release.line()).isPresent())
+                .filter(release -> !hasUnsupportedLevel(release, state))
+                .isPresent();
+    }
+
+    /** Whether the release is known not to support a feature level in use. */
+    static boolean hasUnsupportedLevel(KafkaVersion release, Optional<ClusterState> state) {
+        return MetadataSupport.kraftObstacle(release, finalizedLevels(state), ReleaseTable.builtIn())
+                .isPresent();
+    }
+
+    /**
      * Explains why the brokers of a ZooKeeper cluster cannot return to the release; empty if no reason is known.
      *
      * <p>If the plan's run is unfinished and some brokers still use the old protocol, this only warns. The others may have ignored the

@@ -74,6 +74,10 @@ public final class UpgradeRollback {
 
     /** Chooses between the plan's rollbacks before and after the finalization, or refuses both. */
     private static Rollback chooseRollback(UpgradePlan plan, RunJournal journal, Optional<ClusterState> state) {
+        Rollback beforeFinalization = rollbackBeforeFinalization(plan, journal);
+        if (!hasBegunFinalization(journal) && MetadataInUse.isKnownToSupportLevels(beforeFinalization, state)) {
+            return beforeFinalization;
+        }
         int metadataVersion = state.flatMap(observed -> observed.features().value())
                 .map(features -> features.level(ReleaseTable.METADATA_VERSION).orElse(0))
                 .orElse(0);
@@ -84,12 +88,12 @@ public final class UpgradeRollback {
             return new Rollback.Refused(List.of("metadata.version was raised to " + metadataVersion
                     + " outside this plan, so the previous release may not start. Plan a downgrade to check that."));
         }
-        // A level that was raised outside this run counts as a finalization too.
+        // Any other level that was raised outside this run counts as a finalization too.
         boolean isAnyLevelRaised = state.filter(
                         observed -> plan.finalization().stream().anyMatch(step -> isRaised(step, observed)))
                 .isPresent();
         if (!isAnyLevelRaised && !hasBegunFinalization(journal)) {
-            return rollbackBeforeFinalization(plan, journal);
+            return beforeFinalization;
         }
         // The steps after a finalization lower the levels for one release, which must be the one in the journal.
         Rollback afterFinalization = plan.rollbackAfterFinalization();
