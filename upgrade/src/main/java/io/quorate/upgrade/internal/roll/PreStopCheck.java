@@ -6,6 +6,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
+import io.quorate.upgrade.internal.roll.AgreeingPolls.Decision;
 import io.quorate.upgrade.internal.roll.StorageCheck.Basis;
 import io.quorate.upgrade.internal.run.ClusterIdCheck;
 import io.quorate.upgrade.internal.run.PollSettings;
@@ -99,11 +100,10 @@ final class PreStopCheck {
     /** Counts the consecutive polls that agree, during one wait for a wave. */
     private final class Agreement {
         private final Stopwatch waited = new Stopwatch(context.time());
-        private Optional<Poll> previousPoll = Optional.empty();
+        private final AgreeingPolls agreeingPolls =
+                new AgreeingPolls(context.settings().polling());
         /** Whether every poll so far has allowed the same stop at the expected epoch. Once false, the polls stay slow for this wait. */
         private boolean isCalm = true;
-
-        private int agreeingPolls;
 
         /** Polls once. Returns the wave if enough polls agree on it, or empty to go on waiting. Ends the run at the timeout. */
         Optional<AdmittedWave> poll(Roll roll, Set<Integer> excludedNodes) {
@@ -111,7 +111,7 @@ final class PreStopCheck {
             if (context.signals().isPaused()) {
                 context.signals().pauseOrEndIfRequested(context.tracker());
                 waited.restart();
-                agreeingPolls = 0;
+                agreeingPolls.restart();
             }
             context.signals().pauseOrEndIfRequested(context.tracker());
             int loginWaitsBefore = context.signals().loginWait().pauseCount();
@@ -119,30 +119,28 @@ final class PreStopCheck {
             // The same holds if the read had to wait for a login.
             if (loginWaitsBefore != context.signals().loginWait().pauseCount()) {
                 waited.restart();
-                agreeingPolls = 0;
+                agreeingPolls.restart();
             }
-            Optional<Poll> disagreeingPoll = previousPoll.filter(earlier -> !poll.agreesWith(earlier));
+            Decision decision = poll.decision();
+            Optional<GateReason> disagreement = agreeingPolls.add(decision);
             isCalm &= poll.allowsStop()
-                    && disagreeingPoll.isEmpty()
-                    && expectedQuorumEpoch.orElse(poll.quorumEpoch()) == poll.quorumEpoch();
-            // A disagreement restarts the count. While all is calm, the polls that the previous wave's checks made
-            // count too. They are then forgotten, so that they count only once.
-            agreeingPolls = 1
-                    + (disagreeingPoll.isPresent() ? 0 : agreeingPolls)
-                    + (isCalm ? countAgreeingRecentPolls(poll, roll, excludedNodes) : 0);
+                    && disagreement.isEmpty()
+                    && expectedQuorumEpoch.orElse(decision.quorumEpoch()) == decision.quorumEpoch();
+            // While all is calm, the polls that the previous wave's checks made count too. They are then forgotten, so
+            // that they count only once.
+            if (isCalm) {
+                agreeingPolls.addEarlierPolls(countAgreeingRecentPolls(poll, roll, excludedNodes));
+            }
             recentPolls.forget();
-            if (poll.allowsStop()
-                    && agreeingPolls >= context.settings().polling().agreeingPolls()) {
+            if (agreeingPolls.allowStop()) {
                 context.tracker().setControl(RunControl.RUNNING, "");
                 return Optional.of(new AdmittedWave(
                         poll.next().wave().orElseThrow(), poll.state().orElseThrow()));
             }
             // If two polls each allow a stop but disagree, the disagreement is the reason to wait.
-            GateVerdict verdict = disagreeingPoll
-                    .filter(earlier -> earlier.allowsStop() && poll.allowsStop())
-                    .map(poll::disagreementWith)
+            GateVerdict verdict = disagreement
+                    .map(reason -> new GateVerdict(List.of(reason)))
                     .orElse(poll.next().verdict());
-            previousPoll = Optional.of(poll);
             // The timeout applies only while there is a reason to wait, not while agreeing polls are being collected.
             if (!poll.allowsStop() || !verdict.isSafe()) {
                 context.tracker().setControl(RunControl.AT_GATE, verdict.describe());
@@ -166,7 +164,8 @@ final class PreStopCheck {
                     .topics(earlier.topics())
                     .quorum(earlier.quorum())
                     .build();
-            agreeingPolls = selectWave(merged, roll, excludedNodes).agreesWith(poll) ? agreeingPolls + 1 : 0;
+            agreeingPolls =
+                    selectWave(merged, roll, excludedNodes).decision().equals(poll.decision()) ? agreeingPolls + 1 : 0;
         }
         return agreeingPolls;
     }
@@ -294,25 +293,8 @@ final class PreStopCheck {
             return next.wave().isPresent();
         }
 
-        int quorumEpoch() {
-            return state.flatMap(observed -> observed.quorum().value())
-                    .map(quorum -> quorum.leadership().epoch())
-                    .orElse(-1);
-        }
-
-        /** Compares the epoch as well as the nodes, because a quorum that elects again and again is not healthy. */
-        boolean agreesWith(Poll other) {
-            return nodes().equals(other.nodes()) && quorumEpoch() == other.quorumEpoch();
-        }
-
-        /** The reason why nothing is stopped although each of the two polls alone would allow it. */
-        GateVerdict disagreementWith(Poll other) {
-            return new GateVerdict(List.of(new GateReason(
-                    GateReason.Kind.QUORUM,
-                    "cluster",
-                    "changed between polls: next nodes " + other.nodes() + " at quorum epoch " + other.quorumEpoch()
-                            + ", then nodes " + nodes() + " at epoch " + quorumEpoch() + ".",
-                    "Wait until the cluster is stable, or find out what keeps changing it.")));
+        Decision decision() {
+            return Decision.of(nodes(), state);
         }
 
         private Set<Integer> nodes() {

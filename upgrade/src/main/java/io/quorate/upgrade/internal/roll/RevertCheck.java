@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.text.Reasons;
+import io.quorate.upgrade.internal.roll.AgreeingPolls.Decision;
 import io.quorate.upgrade.internal.roll.StorageCheck.Basis;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -24,7 +25,8 @@ import java.util.Set;
  * the quorum is lost. A failed node that still runs may hold replicas or a vote that the cluster cannot spare, so an unchecked revert could
  * cause an outage.
  *
- * <p>Normally the gate decides, as for every stop: several polls in a row must allow it, and no topic may be known to be hidden.
+ * <p>Normally the gate decides, as for every stop: enough {@link AgreeingPolls} must allow it, and no topic may be known to be hidden.
+ * Elections hold up the revert of a controller only for a while, because that controller may be their cause.
  * The other nodes of the wave count as down until they are back. The exception is a
  * <em>blind</em> stop: if the node locks the run's client out, and the lifecycle reports every other node as running, what cannot be read
  * does not hold up the stop. What can be read still does, and an objection stands until a later read shows that it has passed. In both
@@ -34,6 +36,9 @@ final class RevertCheck {
     /** How long the other brokers get to describe the cluster. */
     private static final Duration WAIT_BEFORE_BLIND_STOP = Duration.ofSeconds(20);
 
+    /** How long elections hold up the revert of a controller. */
+    private static final Duration WAIT_FOR_STABLE_QUORUM = Duration.ofSeconds(30);
+
     private final RunContext context;
     private final int node;
     private final List<NodeStep> othersOfWave;
@@ -42,6 +47,7 @@ final class RevertCheck {
     private final PreStopCheck preStopCheck;
     private final LastKnownState lastKnownState;
     private final Stopwatch waited;
+    private final AgreeingPolls agreeingPolls;
 
     /** The reasons against the stop, other than gaps, as of the latest poll that read anything. They rule out a blind stop. */
     private List<GateReason> objections = List.of();
@@ -56,8 +62,8 @@ final class RevertCheck {
 
     private boolean isBlindStop;
 
-    /** How many polls in a row the gate has allowed the stop. */
-    private int agreeingPolls;
+    /** What the latest poll read; empty if it could not read the cluster. */
+    private Optional<ClusterState> latestState = Optional.empty();
 
     /** Whether the latest poll allowed the stop, but too few before it did. Neither the timeout nor an abort ends the wait then. */
     private boolean isAwaitingAgreement;
@@ -81,6 +87,7 @@ final class RevertCheck {
         this.preStopCheck = new PreStopCheck(context, new RecentPolls(context));
         this.lastKnownState = new LastKnownState(context);
         this.waited = new Stopwatch(context.time());
+        this.agreeingPolls = new AgreeingPolls(context.settings().polling());
     }
 
     /**
@@ -128,13 +135,9 @@ final class RevertCheck {
             storageObstacle = storage.obstacleToStop(basisWithoutGate);
             return Optional.empty();
         }
-        Optional<String> reasonToWait = pollForObstacle();
-        agreeingPolls = reasonToWait.isPresent() ? 0 : agreeingPolls + 1;
+        Optional<String> reasonToWait = pollAndCount();
         if (reasonToWait.isEmpty() && !isBlindStop) {
-            isAwaitingAgreement = agreeingPolls < context.settings().polling().agreeingPolls();
-            reasonToWait = isAwaitingAgreement
-                    ? Optional.of("too few polls in a row have allowed it.")
-                    : describeHiddenTopics();
+            reasonToWait = describeHiddenTopics();
         }
         if (reasonToWait.isPresent()) {
             return reasonToWait;
@@ -146,13 +149,29 @@ final class RevertCheck {
         // The check of the storage takes time, so the gate is asked once more, as in a normal restart. If the stop has
         // only just become blind or a repair, the storage must also pass the stricter rules for that.
         boolean wasFollowerRepair = isFollowerRepair;
-        reasonToWait = pollForObstacle();
-        if (reasonToWait.isPresent()) {
-            agreeingPolls = 0;
-        } else if (!wasFollowerRepair && (isBlindStop || isFollowerRepair)) {
+        reasonToWait = pollAndCount();
+        if (reasonToWait.isEmpty() && !wasFollowerRepair && (isBlindStop || isFollowerRepair)) {
             storageObstacle = checkStorage(basisWithoutGate);
         }
         return reasonToWait;
+    }
+
+    /** Polls once. Returns the reason to wait, unless enough polls agree on the stop or the stop is blind. */
+    private Optional<String> pollAndCount() {
+        Optional<String> obstacle = pollForObstacle();
+        boolean isController = new LostQuorum(context).controllerIds().contains(node);
+        boolean ignoresElections = isController && (waited.hasLasted(WAIT_FOR_STABLE_QUORUM) || isTimedOutOrAborted());
+        Optional<GateReason> disagreement = agreeingPolls.add(
+                obstacle.isPresent()
+                        ? Decision.REFUSAL
+                        : Decision.of(Set.of(node), ignoresElections ? Optional.empty() : latestState));
+        if (obstacle.isPresent() || isBlindStop || agreeingPolls.allowStop()) {
+            return obstacle;
+        }
+        // The wait for a controller needs no timeout here, because it ends up ignoring the elections.
+        isAwaitingAgreement = disagreement.isEmpty() || isController;
+        disagreement.ifPresent(why -> reportWaitingFor("a safe stop of node " + node + ": " + why.describe()));
+        return Optional.of(disagreement.map(GateReason::describe).orElse("too few polls in a row have allowed it."));
     }
 
     /** Only topics that are known to be hidden count, and only if the failed node cannot be the one that hides them. */
@@ -179,6 +198,7 @@ final class RevertCheck {
     private Optional<String> pollForObstacle() {
         PreStopCheck.LastPoll lastPoll = preStopCheck.pollBeforeStop(Set.of(node), this::updateAlreadyDown);
         isFollowerRepair = lastPoll.isRepair();
+        latestState = lastPoll.state();
         List<GateReason> reasons = lastPoll.verdict().reasons();
         lastPoll.state().ifPresent(state -> updateObjections(state, reasons));
         isOwnLoginFailing = reasons.stream().map(GateReason::saw).anyMatch(Reasons::isOfFailedLogin)
