@@ -69,6 +69,7 @@ import java.util.stream.Collectors;
  *
  * <p>To continue means to keep the run and its journal entries, and to enter the call's {@link Mode}. A call that the table allows can
  * still be refused, for example by the plan's preflight, or by {@link UpgradeRollback#availableRollback}, which judges every rollback.
+ * A rollback returns to what preceded the {@link EarlierUpgrade}, if there is one.
  * {@link #outcomeIfAlreadyComplete} is asked before {@link #open}, and answers a repeated call that has nothing left to do.
  */
 final class RunOpening {
@@ -92,12 +93,16 @@ final class RunOpening {
         this.journal = context.journal();
         this.secrets = Changes.secrets(plan.request());
         this.key = journalKey(plan);
-        this.isSamePlan = hasSameGoal()
+        this.isSamePlan = isRunOfPlan(journal);
+    }
+
+    private boolean isRunOfPlan(RunJournal run) {
+        return hasSameGoal(run)
                 && PlanKeys.isSameChange(
                         key,
                         Changes.allWithScopePrefixes(plan.request()).set(),
                         PlanDigestCache.of(plan),
-                        journal::runValue);
+                        run::runValue);
     }
 
     /** The text by which a journal recognizes a plan; {@code PlanKeys} reads it. */
@@ -156,12 +161,13 @@ final class RunOpening {
     }
 
     void open(Mode mode) {
+        Map<String, String> details = new TreeMap<>(Map.of(PlanKeys.SAVED_PLAN, planAsJson()));
         switch (mode) {
             case ROLL -> openRoll();
             case FINALIZE -> openFinalization();
-            case ROLL_BACK -> openRollback();
+            case ROLL_BACK -> details.putAll(openRollback());
         }
-        journal.enterMode(mode, Map.of(PlanKeys.SAVED_PLAN, planAsJson()));
+        journal.enterMode(mode, details);
     }
 
     private void openRoll() {
@@ -249,27 +255,34 @@ final class RunOpening {
         requireInterruptedNodesKnown(FINALIZE);
     }
 
-    private void openRollback() {
+    /** Returns the run values that the rollback's first record must hold. */
+    private Map<String, String> openRollback() {
         if (!isSamePlan && !journal.isSettled() && !changedNothing()) {
             throw otherPlanRefusal(ROLL_BACK);
         }
         // The journal's run, even a finished one, is the one to roll back if it has the same plan. A run of another
         // plan says nothing about this one, so an empty journal stands in for it.
-        RunJournal journalOfPlan = isSamePlan ? journal : new RunJournal(List.of(), context.time());
+        Optional<EarlierUpgrade> earlier = EarlierUpgrade.find(plan, journal, this::isRunOfPlan);
+        RunJournal journalOfPlan =
+                isSamePlan ? journal.runsNewestFirst().get(0) : new RunJournal(List.of(), context.time());
+        earlier.ifPresent(upgrade -> journalOfPlan.assumePreviousRelease(upgrade.previousRelease()));
+        boolean isRunUnfinished = isSamePlan && !journal.isSettled();
         Optional<ClusterState> state = RequiredReads.tryOnce(
                         () -> Observed.present(context.gateway().observe()))
                 .value();
         Rollback rollback = UpgradeRollback.availableRollback(plan, journalOfPlan, state);
+        if (earlier.isPresent()) {
+            rollback = earlier.get().refuseIfFinalizationIsIgnored(rollback, plan, isSamePlan);
+        }
         if (rollback instanceof Rollback.Refused refused) {
             List<String> reasons = new ArrayList<>(refused.reasons());
-            if (!journalOfPlan.isSettled()) {
+            if (isRunUnfinished) {
                 reasons.add("Complete the run, or call abandon(reason).");
             }
             throw new UpgradeRefusedException(ROLL_BACK, reasons);
         }
         Optional<KafkaVersion> previous = UpgradeRollback.undoRollOf(rollback).flatMap(Roll::version);
         previous.ifPresent(this::requireOnlyThisPlansReleases);
-        boolean isRunUnfinished = !journalOfPlan.isSettled();
         previous.flatMap(release -> new MetadataInUse(context).protocolObstacleToRollback(release, isRunUnfinished))
                 .ifPresent(obstacle -> {
                     throw refusal(
@@ -290,9 +303,30 @@ final class RunOpening {
         }
         if (isSamePlan) {
             requireInterruptedNodesKnown(ROLL_BACK);
-        } else {
-            beginRun();
         }
+        return takeOverFromEarlierRun(earlier);
+    }
+
+    /** Gives the rollback's run what preceded the upgrade, and begins that run if necessary. Returns the run values to record. */
+    private Map<String, String> takeOverFromEarlierRun(Optional<EarlierUpgrade> earlier) {
+        // A run that directly repeats a plan has inherited the previous settings already.
+        boolean lacksPreviousSettings = plan.request().changesSettings()
+                && earlier.map(upgrade -> !upgrade.otherRuns().isEmpty()).orElse(!isSamePlan);
+        Optional<EarlierUpgrade> source =
+                earlier.filter(upgrade -> lacksPreviousSettings && upgrade.canRestoreSettings(context));
+        Map<String, String> values = new TreeMap<>();
+        earlier.ifPresent(upgrade -> values.put(RunJournal.PREVIOUS_RELEASE, upgrade.previousRelease()));
+        if (lacksPreviousSettings && source.isEmpty()) {
+            values.put(RunJournal.SETTINGS_REMAIN, "true");
+        }
+        if (isSamePlan) {
+            source.ifPresent(upgrade -> upgrade.copyPreviousSettingsTo(journal, plan));
+        } else {
+            Map<String, String> inherited = new TreeMap<>(values);
+            source.ifPresent(upgrade -> inherited.putAll(upgrade.encodePreviousSettings(plan)));
+            beginRun(inherited);
+        }
+        return values;
     }
 
     /** The plan of another upgrade would install a release that the nodes did not have before. */
@@ -369,14 +403,14 @@ final class RunOpening {
      * not taken over, because its owner may mean to continue it.
      */
     private boolean isCorrectable() {
-        return hasSameGoal()
+        return hasSameGoal(journal)
                 && mode() == Mode.ROLL
                 && (journal.outcome().equals(Optional.of(Outcome.BLOCKED))
                         || !context.stoppedNodesOfRun().isEmpty());
     }
 
-    private boolean hasSameGoal() {
-        return PlanKeys.goal(key).equals(PlanKeys.goal(journal.runValue(PlanKeys.PLAN_KEY)));
+    private boolean hasSameGoal(RunJournal run) {
+        return PlanKeys.goal(key).equals(PlanKeys.goal(run.runValue(PlanKeys.PLAN_KEY)));
     }
 
     /**
@@ -418,6 +452,10 @@ final class RunOpening {
     }
 
     private void beginRun() {
+        beginRun(Map.of());
+    }
+
+    private void beginRun(Map<String, String> valuesOfEarlierRun) {
         String runId = UUID.randomUUID().toString();
         Map<String, String> values = new TreeMap<>();
         values.put("runId", runId);
@@ -448,11 +486,12 @@ final class RunOpening {
             values.putAll(journal.encodeIntentForNextRun(Action.PINS, ""));
         }
         // A run that replaces an unfinished one with the same goal keeps the approval and the soak of each roll.
-        if (hasSameGoal() && !journal.isSettled()) {
+        if (hasSameGoal(journal) && !journal.isSettled()) {
             plan.rolls()
                     .forEach(roll -> values.putAll(journal.encodeIntentForNextRun(
                             Action.PAUSES, roll.purpose().name())));
         }
+        values.putAll(valuesOfEarlierRun);
         journal.beginRun(values);
         new TreeMap<>(plan.request().overrides())
                 .forEach((check, reason) -> journal.recordOverride(check.id(), reason));

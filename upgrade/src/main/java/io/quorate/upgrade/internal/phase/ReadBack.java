@@ -5,6 +5,7 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.config.BrokerKeys;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -34,6 +35,7 @@ import org.apache.kafka.common.KafkaException;
  *
  * <p>Beside the value in effect, a broker reports the text that it read from its file when it started. That text is compared, so neither
  * Kafka's parsing nor a dynamic value causes a false difference. What cannot be compared, such as a password, only causes a warning.
+ * So do settings of the plan that a rollback could not restore.
  */
 public final class ReadBack {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
@@ -50,6 +52,9 @@ public final class ReadBack {
 
     /** For each warning that another value takes precedence over a new setting, the nodes concerned. */
     private final Map<String, Set<Integer>> nodesByOverrideWarning = new TreeMap<>();
+
+    /** For each description of settings that a rollback has not restored, the nodes concerned. */
+    private final Map<String, Set<Integer>> nodesByRemainingSettings = new TreeMap<>();
 
     /** Expects the plan's settings, or the journaled previous ones if the roll is an undo roll. */
     ReadBack(RunContext context, Roll roll) {
@@ -103,6 +108,10 @@ public final class ReadBack {
         }
         nodesByOverrideWarning.forEach(
                 (text, nodes) -> context.tracker().warn("On " + Text.named("node", nodes) + ", " + text + "."));
+        nodesByRemainingSettings.forEach((settings, nodes) -> context.tracker()
+                .warn("The rollback did not restore these settings of the plan on " + Text.named("node", nodes) + ": "
+                        + settings + ". Their previous values are unknown, or restoring them could undo a later change."
+                        + " Start a restart that sets the values that you want."));
         nodesByUnverifiedItem.forEach((item, nodes) ->
                 context.tracker().warn("Not verified on " + Text.named("node", nodes) + ": " + item + "."));
     }
@@ -119,6 +128,7 @@ public final class ReadBack {
                         nodeId, Text.and(keys) + ", because a dedicated controller cannot be asked for its settings");
             }
             noteUnknownPreviousValues(nodeId);
+            noteSettingsThatRemain(nodeId);
             differencesByNode.put(nodeId, differences);
         } catch (KafkaException e) {
             // A denied or unsupported read will not succeed later, so it only causes a warning. Any other failure,
@@ -223,6 +233,52 @@ public final class ReadBack {
             if (!keys.isEmpty()) {
                 noteUnverified(nodeId, "the restored value of " + eachOf(keys) + ", which the node does not disclose");
             }
+        }
+    }
+
+    /** After an undo roll, collects a warning for the plan's keys that it had no previous values for, with the values in use. */
+    private void noteSettingsThatRemain(int nodeId) {
+        if (roll.purpose() != Roll.Purpose.BACK || !context.plan().request().changesSettings()) {
+            return;
+        }
+        ConfigChange change = context.plan().change(nodeId);
+        Set<String> keys = Changes.keys(change);
+        boolean wasRestarted = context.journal().nodesWithStopIntent().contains(nodeId);
+        // A rollback that an earlier release began has no such mark, but it has no previous values either.
+        if (context.journal().runValue(RunJournal.SETTINGS_REMAIN).isEmpty()) {
+            PreviousSettings previous = new PreviousSettings(context, nodeId);
+            if (!wasRestarted
+                    || previous.restoreObstacle().isPresent()
+                    || !previous.knownValues().isEmpty()
+                    || !previous.unknownKeys().isEmpty()) {
+                return;
+            }
+        }
+        if (keys.isEmpty()) {
+            return;
+        }
+        Map<String, Optional<String>> reported = readIfPossible(nodeId, keys);
+        // A node that needed no restart may never have been upgraded, so it is named only for a value of the plan.
+        List<String> settings = keys.stream()
+                .filter(key -> wasRestarted
+                        || Optional.ofNullable(change.set().get(key)).equals(reported.get(key)))
+                .map(key -> reported.containsKey(key) ? describeSetting(key, reported.get(key)) : key)
+                .toList();
+        if (!settings.isEmpty()) {
+            nodesByRemainingSettings
+                    .computeIfAbsent(Text.and(settings), any -> new TreeSet<>())
+                    .add(nodeId);
+        }
+    }
+
+    /** The warning names the keys even if their values cannot be read. */
+    private Map<String, Optional<String>> readIfPossible(int nodeId, Set<String> keys) {
+        try {
+            return context.plan().brokerIds().contains(nodeId)
+                    ? context.gateway().staticSettings(nodeId, keys)
+                    : Map.of();
+        } catch (KafkaException e) {
+            return Map.of();
         }
     }
 

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -159,6 +160,15 @@ public final class RunJournal {
      */
     public static final String FIRST_CHANGE = "firstChange";
 
+    /**
+     * The name of the run value with the release that a rollback installs. The run's first record holds it. A rollback's first record
+     * replaces it if an earlier run of the plan has installed the new release.
+     */
+    public static final String PREVIOUS_RELEASE = "back";
+
+    /** The name of an optional run value from a rollback's first record: the settings from before the upgrade are not restored. */
+    public static final String SETTINGS_REMAIN = "settingsRemain";
+
     /** Marks values of a {@code RUN_BEGUN} record that hold an intent of the previous run: {@code inherited/ACTION/SUBJECT/NAME}. */
     private static final String INHERITED = "inherited";
 
@@ -211,6 +221,26 @@ public final class RunJournal {
         records.forEach(this::applyRecord);
     }
 
+    /** Replays each run of the journal by itself, into read-only instances. */
+    public synchronized List<RunJournal> runsNewestFirst() {
+        List<RunJournal> runs = new ArrayList<>();
+        for (UpgradeRecord record : Objects.requireNonNull(session).read()) {
+            if (runs.isEmpty() || record.kind() == Kind.RUN_BEGUN) {
+                runs.add(0, new RunJournal(List.of(), time));
+            }
+            runs.get(0).applyRecord(record);
+        }
+        return runs;
+    }
+
+    /** Changes the previous release of a read-only instance, so that a rollback can be judged before it is recorded. */
+    public synchronized void assumePreviousRelease(String release) {
+        if (session != null) {
+            throw new IllegalStateException("A journal that can be written changes only by its records.");
+        }
+        runValues.put(PREVIOUS_RELEASE, release);
+    }
+
     /** Applies one record to the state, whether it is replayed or has just been written. */
     private void applyRecord(UpgradeRecord record) {
         switch (record.kind()) {
@@ -237,6 +267,9 @@ public final class RunJournal {
                 // A new call begins, so the outcome of the previous call no longer applies.
                 mode = Optional.of(Mode.valueOf(record.value("mode")));
                 runValues.put(PlanKeys.SAVED_PLAN, record.value(PlanKeys.SAVED_PLAN));
+                Stream.of(PREVIOUS_RELEASE, SETTINGS_REMAIN)
+                        .filter(record.values()::containsKey)
+                        .forEach(name -> runValues.put(name, record.value(name)));
                 endValues = Map.of();
                 outcome = Optional.empty();
             }
