@@ -6,7 +6,6 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.phase.FeatureFinalizer;
 import io.quorate.upgrade.internal.phase.MetadataInUse;
-import io.quorate.upgrade.internal.phase.PreviousSettings;
 import io.quorate.upgrade.internal.phase.UpgradeRollback;
 import io.quorate.upgrade.internal.phase.UpgradeRun;
 import io.quorate.upgrade.internal.run.RequiredReads;
@@ -75,7 +74,7 @@ import java.util.stream.Collectors;
 final class RunOpening {
     private static final String START = "start the plan";
     private static final String FINALIZE = "finalize the upgrade";
-    private static final String ROLL_BACK = "roll back";
+    static final String ROLL_BACK = "roll back";
 
     private static final Set<PreflightCheck> SETTINGS_CHECKS =
             Set.of(PreflightCheck.CONFIGS, PreflightCheck.DATA_LOSS, PreflightCheck.CLIENT_BREAK);
@@ -282,7 +281,8 @@ final class RunOpening {
             throw new UpgradeRefusedException(ROLL_BACK, reasons);
         }
         Optional<KafkaVersion> previous = UpgradeRollback.undoRollOf(rollback).flatMap(Roll::version);
-        previous.ifPresent(this::requireOnlyThisPlansReleases);
+        RollbackRefusals refusals = new RollbackRefusals(context, isSamePlan);
+        previous.ifPresent(refusals::requireOnlyThisPlansReleases);
         previous.flatMap(release -> new MetadataInUse(context).protocolObstacleToRollback(release, isRunUnfinished))
                 .ifPresent(obstacle -> {
                     throw refusal(
@@ -292,14 +292,14 @@ final class RunOpening {
         // If the release stays the same, the rollback consists only of restoring settings, so they must be known for
         // every node that the run has changed.
         if (previous.equals(plan.request().target())) {
-            requirePreviousSettings(journal.nodesWithStopIntent());
+            refusals.requirePreviousSettings(journal.nodesWithStopIntent());
         } else if (isSamePlan) {
             // The release alone can be rolled back, unless the new settings may be what keeps a node out of the
             // cluster.
             Set<Integer> offline = journal.interruptedNodes();
             offline.retainAll(plan.brokerIds());
             state.ifPresent(observed -> offline.removeAll(observed.onlineBrokers()));
-            requirePreviousSettings(offline);
+            refusals.requirePreviousSettings(offline);
         }
         if (isSamePlan) {
             requireInterruptedNodesKnown(ROLL_BACK);
@@ -327,45 +327,6 @@ final class RunOpening {
             beginRun(inherited);
         }
         return values;
-    }
-
-    /** The plan of another upgrade would install a release that the nodes did not have before. */
-    private void requireOnlyThisPlansReleases(KafkaVersion previous) {
-        KafkaVersion target = plan.request().target().orElse(previous);
-        String remedy = " Roll back with the plan that started the upgrade, or plan"
-                + " again with the release that you want as the target.";
-        if (previous.equals(target) && (!isSamePlan || !plan.request().changesSettings())) {
-            throw refusal(
-                    ROLL_BACK,
-                    "This plan was made when every node ran " + target + ", so it has no previous release." + remedy);
-        }
-        for (int node : plan.nodeIds()) {
-            Optional<KafkaVersion> other =
-                    context.status(node).version().filter(found -> !found.equals(previous) && !found.equals(target));
-            if (other.isPresent()) {
-                throw refusal(
-                        ROLL_BACK,
-                        "This plan upgrades from " + previous + " to " + target + ", but node " + node + " has "
-                                + other.get() + "." + remedy);
-            }
-        }
-    }
-
-    private void requirePreviousSettings(Set<Integer> nodes) {
-        String remedy = "Start a plan that sets the previous values.";
-        if (!isSamePlan) {
-            throw refusal(
-                    ROLL_BACK,
-                    "The journal's latest run is not of this plan, so the previous settings are unknown. " + remedy);
-        }
-        List<String> reasons = new ArrayList<>();
-        nodes.stream().filter(journal::mayBeUpdated).forEach(node -> new PreviousSettings(context, node)
-                .restoreObstacle()
-                .ifPresent(reasons::add));
-        if (!reasons.isEmpty()) {
-            reasons.add(remedy);
-            throw new UpgradeRefusedException(ROLL_BACK, reasons);
-        }
     }
 
     /** Whether the unfinished run has changed nothing, or has restored what it changed. */

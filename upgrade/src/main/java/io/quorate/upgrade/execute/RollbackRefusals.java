@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.execute;
+
+import io.quorate.upgrade.internal.phase.PreviousSettings;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.version.KafkaVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Refuses a rollback that does not know what the nodes had before. {@link RunOpening} asks before it records the call.
+ *
+ * @param context the call
+ * @param isSamePlan whether the journal's latest run is of the call's plan
+ */
+record RollbackRefusals(RunContext context, boolean isSamePlan) {
+    /** The plan of another upgrade would install a release that the nodes did not have before. */
+    void requireOnlyThisPlansReleases(KafkaVersion previous) {
+        UpgradePlan plan = context.plan();
+        KafkaVersion target = plan.request().target().orElse(previous);
+        String remedy = " Roll back with the plan that started the upgrade, or plan"
+                + " again with the release that you want as the target.";
+        if (previous.equals(target) && (!isSamePlan || !plan.request().changesSettings())) {
+            throw refusal(
+                    "This plan was made when every node ran " + target + ", so it has no previous release." + remedy);
+        }
+        for (int node : plan.nodeIds()) {
+            Optional<KafkaVersion> other =
+                    context.status(node).version().filter(found -> !found.equals(previous) && !found.equals(target));
+            if (other.isPresent()) {
+                throw refusal("This plan upgrades from " + previous + " to " + target + ", but node " + node + " has "
+                        + other.get() + "." + remedy);
+            }
+        }
+    }
+
+    void requirePreviousSettings(Set<Integer> nodes) {
+        String remedy = "Start a plan that sets the previous values.";
+        if (!isSamePlan) {
+            throw refusal(
+                    "The journal's latest run is not of this plan, so the previous settings are unknown. " + remedy);
+        }
+        List<String> reasons = new ArrayList<>();
+        nodes.stream().filter(context.journal()::mayBeUpdated).forEach(node -> new PreviousSettings(context, node)
+                .restoreObstacle()
+                .ifPresent(reasons::add));
+        if (!reasons.isEmpty()) {
+            reasons.add(remedy);
+            throw new UpgradeRefusedException(RunOpening.ROLL_BACK, reasons);
+        }
+    }
+
+    private static UpgradeRefusedException refusal(String reason) {
+        return new UpgradeRefusedException(RunOpening.ROLL_BACK, List.of(reason));
+    }
+}
