@@ -24,6 +24,7 @@ final class PlanText {
         lines.add("Preflight: " + (plan.preflight().isPassed() ? "passed" : "BLOCKED"));
         plan.preflight().findings().forEach(finding -> lines.add("  " + finding.describe()));
         lines.addAll(Changes.describeScopes(plan.request()));
+        lines.addAll(plan.request().describeDroppedKeys());
         for (Roll roll : plan.rolls()) {
             lines.add("Next: " + Changes.describe(plan, roll));
             int waveNumber = 0;

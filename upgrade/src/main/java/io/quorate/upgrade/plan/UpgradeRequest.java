@@ -32,6 +32,8 @@ public final class UpgradeRequest {
     private final Set<String> optionalFeatures;
     private final Set<Integer> controllers;
     private final Map<PreflightCheck, String> overrides;
+    /** Only for the plan's text. It is no part of {@link #equals}, because it does not affect what a run does. */
+    private final List<String> droppedKeyLines;
 
     private UpgradeRequest(Builder builder) {
         this.target = builder.target;
@@ -46,6 +48,7 @@ public final class UpgradeRequest {
         this.optionalFeatures = Set.copyOf(builder.optionalFeatures);
         this.controllers = Set.copyOf(builder.controllers);
         this.overrides = Map.copyOf(builder.overrides);
+        this.droppedKeyLines = builder.droppedKeys.describe();
     }
 
     private static <K> Map<K, ConfigChange> withoutEmpty(Map<K, ConfigChange> changes) {
@@ -167,6 +170,11 @@ public final class UpgradeRequest {
         return overrides;
     }
 
+    /** A line for each scope in which a later {@code change(...)} has dropped keys of an earlier one. */
+    List<String> describeDroppedKeys() {
+        return droppedKeyLines;
+    }
+
     /** Whether the first node of each role is restarted alone, as a canary. */
     public enum CanaryRule {
         /** The first node of each role restarts alone, so a release or config that fails to start affects at most one node. */
@@ -205,6 +213,7 @@ public final class UpgradeRequest {
         private final Set<String> optionalFeatures = new TreeSet<>();
         private final Set<Integer> controllers = new TreeSet<>();
         private final Map<PreflightCheck, String> overrides = new EnumMap<>(PreflightCheck.class);
+        private final DroppedKeys droppedKeys = new DroppedKeys();
 
         private Builder(Optional<KafkaVersion> target) {
             this.target = target;
@@ -250,6 +259,7 @@ public final class UpgradeRequest {
          *
          * <p>Each call replaces the change from the previous call, whereas calls to {@link #alsoFinalize} accumulate. To change several
          * settings, put them in one change: {@code ConfigChange.of(Map.of("num.io.threads", "16", "num.network.threads", "6"), Set.of())}.
+         * {@link UpgradePlan#describe()} names the keys that a later call has dropped.
          *
          * <p>A dynamic retention or roll time that equals the one in the files would hide the change, so the run changes it too. A longer
          * time is set for the whole cluster before the first stop, and a rollback keeps it. A shorter time is set after the last restart,
@@ -259,7 +269,8 @@ public final class UpgradeRequest {
          * @return this builder
          */
         public Builder change(ConfigChange value) {
-            this.change = Objects.requireNonNull(value, "change");
+            droppedKeys.recordReplacement("all nodes", change, Objects.requireNonNull(value, "change"));
+            this.change = value;
             return this;
         }
 
@@ -276,7 +287,9 @@ public final class UpgradeRequest {
          * @return this builder
          */
         public Builder change(NodeRole role, ConfigChange value) {
-            roleChanges.put(Objects.requireNonNull(role, "role"), Objects.requireNonNull(value, "change"));
+            ConfigChange earlier =
+                    roleChanges.put(Objects.requireNonNull(role, "role"), Objects.requireNonNull(value, "change"));
+            droppedKeys.recordReplacement("the role " + role, earlier, value);
             return this;
         }
 
@@ -290,7 +303,8 @@ public final class UpgradeRequest {
          * @return this builder
          */
         public Builder change(int nodeId, ConfigChange value) {
-            nodeChanges.put(nodeId, Objects.requireNonNull(value, "change"));
+            ConfigChange earlier = nodeChanges.put(nodeId, Objects.requireNonNull(value, "change"));
+            droppedKeys.recordReplacement("node " + nodeId, earlier, value);
             return this;
         }
 
