@@ -32,6 +32,13 @@ class ProceduresTest {
     }
 
     @Test
+    void theApprovalOfAResumedRunCompiles() throws IOException {
+        Guide guide = Guide.of("upgrades");
+
+        assertCompiles(guide, guide.block("java", ".approve()"), UPGRADES);
+    }
+
+    @Test
     void aMigrationAndItsRollbackCompile() throws IOException {
         Guide guide = Guide.of("zookeeper-to-kraft");
 

@@ -367,7 +367,7 @@ public final class RollingUpgradeCoordinator {
 
         /**
          * Makes the run wait for {@link UpgradeExecution#approve()} after it has restarted the first node of each role. By default, the run
-         * continues automatically.
+         * continues automatically. A resumed run keeps waiting for approvals, even without this setting. A rollback needs none.
          *
          * @return this builder
          */

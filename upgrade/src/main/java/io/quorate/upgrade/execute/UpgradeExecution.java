@@ -63,7 +63,10 @@ public final class UpgradeExecution implements AutoCloseable {
 
     /**
      * Lets the run continue if it is waiting for approval after restarting the first node of a role, such as the first broker. Returns
-     * immediately. If the run is not waiting yet, the approval applies the next time that the run waits for approval.
+     * immediately.
+     *
+     * <p>An approval that comes before this execution's first wait counts for that wait. After that, a call has no effect unless the run is
+     * waiting, which {@link #progress()} shows as {@link RunControl#AWAITING_APPROVAL}.
      */
     public void approve() {
         control.approve();
@@ -82,14 +85,16 @@ public final class UpgradeExecution implements AutoCloseable {
      *
      * @param timeout the maximum time to wait
      * @return the result, which may be a failure: check it, for example with {@link UpgradeResult#requireSuccess()}
-     * @throws StillRunningException if the timeout expires; the run continues
+     * @throws StillRunningException if the timeout expires; the run continues. The message says if the run is waiting for
+     *     {@link #approve()}
      * @throws OperationInterruptedException if the calling thread is interrupted; the run continues
      */
     public UpgradeResult await(Duration timeout) {
         try {
             return completion.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            throw new StillRunningException(timeout, progress().describe());
+            throw new StillRunningException(
+                    timeout, control.awaitedApproval(), progress().describe());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new OperationInterruptedException("an upgrade");

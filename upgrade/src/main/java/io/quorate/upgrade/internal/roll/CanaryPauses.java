@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * approvals before the first wave and after each one.
  *
  * <p>The requested pauses and the given approvals are in the journal, so a resumed run skips neither pause, even if its coordinator was
- * built without them.
+ * built without them. A rollback waits for no approval, because the wait would leave the other nodes with the change that it is to undo.
  */
 record CanaryPauses(RunContext context, Roll roll) {
     private static final String APPROVAL = "approval";
@@ -69,7 +69,7 @@ record CanaryPauses(RunContext context, Roll roll) {
 
     /** If approvals are required, waits for one for each role whose canary is done and not approved yet, and journals it. */
     void awaitApprovals() {
-        if (!needsApproval()) {
+        if (!needsApproval() || isRollingBack()) {
             return;
         }
         for (NodeRole role : NodeRole.values()) {
@@ -92,10 +92,13 @@ record CanaryPauses(RunContext context, Roll roll) {
      * wait and see whether the change works.
      */
     private boolean hasCanary(NodeRole role) {
-        boolean isBeingUndone =
-                context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK)) && !NodeUpdate.isRollback(roll);
+        boolean isBeingUndone = isRollingBack() && !NodeUpdate.isRollback(roll);
         return !isBeingUndone
                 && roll.waves().stream().anyMatch(wave -> wave.role() == role && wave.kind() == Wave.Kind.CANARY);
+    }
+
+    private boolean isRollingBack() {
+        return context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK));
     }
 
     private List<Integer> restartedNodes(NodeRole role) {

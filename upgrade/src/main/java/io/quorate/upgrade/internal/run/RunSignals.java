@@ -10,6 +10,7 @@ import io.quorate.upgrade.state.RunControl;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
@@ -26,13 +27,13 @@ public final class RunSignals {
     /** Whether the gateway has returned a state of the cluster in this call. The run waits only for a login that has worked before. */
     final AtomicBoolean hasLoggedIn = new AtomicBoolean();
 
+    private final Approvals approvals = new Approvals();
     private final LoginWait loginWait;
     private final Time time;
     private final Duration signalPollInterval;
     private volatile boolean paused;
     private volatile boolean aborted;
     private volatile boolean detached;
-    private volatile boolean approved;
     private volatile boolean abortAndPauseDeferred;
 
     public RunSignals(Time time, Duration signalPollInterval) {
@@ -70,7 +71,12 @@ public final class RunSignals {
     }
 
     public void approve() {
-        approved = true;
+        approvals.approve();
+    }
+
+    /** What the run is waiting to have approved; empty if it is not waiting for an approval. */
+    public Optional<String> awaitedApproval() {
+        return approvals.awaitedSubject();
     }
 
     public boolean isAborted() {
@@ -124,13 +130,15 @@ public final class RunSignals {
      * down.
      */
     public void awaitApproval(ProgressTracker tracker, String subject) {
+        // The wait begins before the listener hears of it, because the listener may approve.
+        approvals.beginWait(subject);
         tracker.setControl(RunControl.AWAITING_APPROVAL, "approval of " + subject);
-        awaitSignal(() -> approved || aborted);
-        if (!approved) {
+        awaitSignal(() -> approvals.isApproved() || aborted);
+        if (!approvals.isApproved()) {
             throw new RunStoppedException(
                     Outcome.ABORTED, "The run was aborted while waiting for approval of " + subject + ".");
         }
-        approved = false;
+        approvals.endWait();
         tracker.setControl(RunControl.RUNNING, "");
     }
 
