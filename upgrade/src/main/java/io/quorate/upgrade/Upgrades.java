@@ -44,9 +44,12 @@ import org.apache.kafka.clients.admin.Admin;
  * }</pre>
  *
  * <p>A <i>run</i> executes a plan and records its progress in a durable log, the {@link UpgradeJournal}. If your process dies, start your
- * program again with the same journal. The run then continues from the current state of the cluster. If you call {@link #start},
- * {@link #finalizeUpgrade} or {@link #rollBack} again after that operation has completed, the call returns the earlier outcome and changes
- * nothing.
+ * program again with the same journal. The run then continues from the current state of the cluster.
+ *
+ * <p>If you repeat a completed {@link #finalizeUpgrade} or {@link #rollBack}, or the {@link #start} of an upgrade whose run is not finished
+ * yet, nodes that are done are not restarted. <b>If you repeat the {@link #start} of a finished rolling restart, its nodes restart
+ * again.</b> The plan of a finished upgrade can run again too, if its request changes settings. To continue a run only if it is unfinished,
+ * call {@link #resume()}.
  *
  * <p>Immutable and thread-safe: methods such as {@link #listener} return a modified copy.
  */
@@ -113,7 +116,7 @@ public final class Upgrades {
 
     /**
      * Makes a run wait for {@link UpgradeExecution#approve()} after it has restarted the first node of each role (controller, broker or
-     * combined).
+     * combined). A resumed run keeps waiting for approvals, even without this setting. A rollback needs none.
      *
      * @return a copy with this setting
      */
@@ -262,6 +265,7 @@ public final class Upgrades {
      * Resumes the unfinished run in the journal, whether it was begun by {@link #start}, {@link #finalizeUpgrade} or {@link #rollBack}. The
      * run uses the plan that is stored in the journal. This method never begins a new finalization. It also resumes a run that was blocked
      * or deliberately aborted. To resume only after a crash, first check that {@link #status()} reports no {@link UpgradeStatus#outcome()}.
+     * A run that began with {@link #awaitApproval()} still waits for the approvals that it has not got.
      *
      * <p>The journal does not store the values of secret configs, so you must pass them again. If one that the rolling phase needs is
      * missing, this method starts the nodes that the run left stopped, so that they are not down while you look for it, and then throws
