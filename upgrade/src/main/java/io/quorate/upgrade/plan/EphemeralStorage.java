@@ -7,6 +7,7 @@ import io.quorate.cluster.LogDir;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.plan.internal.PendingEdits;
+import io.quorate.upgrade.plan.internal.TopicRiskFindings;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,9 +63,7 @@ final class EphemeralStorage {
         discardedReplicas.forEach((node, replicas) -> replicas.stream()
                 .filter(replica -> !hasOtherCopy(node, replica))
                 .forEach(replica -> topicsByLoss
-                        .computeIfAbsent(
-                                "the restart of broker " + node + " discards the only copy of its records",
-                                any -> new TreeSet<>())
+                        .computeIfAbsent(TopicRiskFindings.onlyCopyLossCause(node), any -> new TreeSet<>())
                         .add(replica.topic())));
     }
 

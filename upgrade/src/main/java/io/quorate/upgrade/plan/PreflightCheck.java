@@ -65,8 +65,9 @@ public enum PreflightCheck {
     HOSTS,
     /**
      * The restarts delete no existing records and lose no replicas, whether through requested settings, pending edits or storage that is
-     * not persistent. This check is reported only if it finds a loss. An override accepts the losses that the plan shows. If it
-     * shows none, the override accepts losses that no plan could see.
+     * not persistent. This check is reported only if it finds a loss. An override accepts the losses that the plan shows. To
+     * accept a loss that no plan can show, such as one in a rollback, continue the run with a plan whose override has a reason that the run
+     * did not begin with.
      */
     DATA_LOSS,
     /**

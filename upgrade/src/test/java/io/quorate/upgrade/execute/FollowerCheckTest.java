@@ -257,8 +257,18 @@ class FollowerCheckTest {
         UpgradePlan plan = UpgradePlanner.targeting(
                         (consents ? request.override(PreflightCheck.DATA_LOSS, "scratch data") : request).build())
                 .plan(simulation.survey());
+        var surveyBeforeRun = simulation.survey();
 
         assertThat(simulation.start(plan).describe()).contains("BLOCKED", "Node 2 must not be stopped");
+        if (consents) {
+            // The plan showed no loss, so the override that the run began with covers none.
+            assertThat((rollsBack ? simulation.rollBack(plan) : simulation.start(plan)).describe())
+                    .contains("BLOCKED", "a new reason");
+            assertThat(cluster.rounds).hasSize(1);
+            plan = UpgradePlanner.targeting(request.override(PreflightCheck.DATA_LOSS, "seen, and spared")
+                            .build())
+                    .plan(surveyBeforeRun);
+        }
         cluster.losses.areExpected = consents;
         UpgradeResult next = rollsBack ? simulation.rollBack(plan) : simulation.start(plan);
 

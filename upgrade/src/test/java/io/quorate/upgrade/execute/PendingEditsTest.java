@@ -292,7 +292,9 @@ class PendingEditsTest {
         assertThat(simulation.start(plan()).throwIfFailed().describe()).contains(HOURS + "=300");
         cluster.losses.areExpected = true;
         edit(HOURS, "24");
-        assertThat(simulation.start(consenting()).throwIfFailed().describe()).contains(HOURS + "=24");
+        assertThat(simulation.start(consenting()).describe()).contains("BLOCKED", "a new reason");
+        UpgradePlan accepting = plan(UpgradeRequest.restart().override(PreflightCheck.DATA_LOSS, "seen, and spared"));
+        assertThat(simulation.start(accepting).throwIfFailed().describe()).contains(HOURS + "=24");
     }
 
     @Test

@@ -15,11 +15,9 @@ import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.PreflightReport;
 import io.quorate.upgrade.plan.Roll;
-import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.plan.internal.Changes;
-import io.quorate.upgrade.plan.internal.TopicRiskFindings;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.ReleaseTable;
@@ -180,30 +178,6 @@ record StartVerdict(List<String> losses, String remedy, Optional<PreflightFindin
         return report.findings().stream()
                 .filter(found -> found.check() == check)
                 .findFirst();
-    }
-
-    /**
-     * Whether there is no loss, or the plan overrides {@code DATA_LOSS} and shows the cause of every loss. An override covers no more than
-     * that, because a file can be edited after the review.
-     */
-    boolean isAcceptedBy(UpgradePlan plan) {
-        List<String> acceptedCauses =
-                overridesDataLoss(plan) ? TopicRiskFindings.lossCauses(plan.preflight()) : List.of();
-        return losses.stream().map(TopicRiskFindings::lossCause).allMatch(acceptedCauses::contains);
-    }
-
-    /**
-     * Like {@link #isAcceptedBy}, for a loss that no plan can show, such as one in a rollback. An override also accepts it if the plan
-     * shows no loss at all, because the override cannot be meant for anything else.
-     */
-    boolean isAcceptedAsUnplannedLossBy(UpgradePlan plan) {
-        return isAcceptedBy(plan)
-                || (overridesDataLoss(plan)
-                        && TopicRiskFindings.lossCauses(plan.preflight()).isEmpty());
-    }
-
-    private static boolean overridesDataLoss(UpgradePlan plan) {
-        return plan.request().overrides().containsKey(PreflightCheck.DATA_LOSS);
     }
 
     String describeLosses(String advice) {

@@ -49,6 +49,11 @@ public final class TopicRiskFindings {
         return line.split(": |\\. Topics: ", 2)[0];
     }
 
+    /** Returns the {@link #lossCause} of a broker whose storage does not survive its restart. */
+    public static String onlyCopyLossCause(int broker) {
+        return "the restart of broker " + broker + " discards the only copy of its records";
+    }
+
     /** Returns the cause of each loss that a plan shows. */
     public static List<String> lossCauses(PreflightReport report) {
         return report.findings().stream()

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.roll;
+
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.plan.PreflightCheck;
+import io.quorate.upgrade.plan.internal.TopicRiskFindings;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides which losses the plan's override of {@code DATA_LOSS} accepts, for {@link NextStartCheck} and {@link StorageCheck}. The override
+ * that the run began with covers only the losses that the plan shows, because nobody had seen any other when it was written. One with a
+ * new reason also covers those that no plan can show, such as the losses of a repair or a rollback.
+ */
+record LossConsent(RunContext context) {
+    /** Whether there is no loss, or the plan overrides the check and shows the cause of every loss. A file can be edited after the review. */
+    boolean coversAsPlanned(StartVerdict verdict) {
+        return plannedCauses()
+                .containsAll(verdict.losses().stream()
+                        .map(TopicRiskFindings::lossCause)
+                        .toList());
+    }
+
+    /** Like {@link #coversAsPlanned}, for losses that a new plan may be unable to show. */
+    boolean covers(StartVerdict verdict) {
+        return coversAsPlanned(verdict) || hasNewReason();
+    }
+
+    /** Whether the broker may lose the only copy of its records, where the run cannot find out which records those are. */
+    boolean coversOnlyCopyOn(int broker) {
+        return plannedCauses().contains(TopicRiskFindings.onlyCopyLossCause(broker)) || hasNewReason();
+    }
+
+    boolean isGiven() {
+        return reason().isPresent();
+    }
+
+    /** A sentence to append to a refusal, with a leading space, if the plan's override is the one that the run began with; else empty. */
+    String adviceOnNewReason() {
+        return isGiven() && !hasNewReason()
+                ? " The override that the run began with covers only the losses that its plan shows, so give a new reason."
+                : "";
+    }
+
+    private boolean hasNewReason() {
+        return reason().filter(reason -> !context.journal().beganWithOverride(PreflightCheck.DATA_LOSS.id(), reason))
+                .isPresent();
+    }
+
+    private List<String> plannedCauses() {
+        return isGiven() ? TopicRiskFindings.lossCauses(context.plan().preflight()) : List.of();
+    }
+
+    private Optional<String> reason() {
+        return Optional.ofNullable(context.plan().request().overrides().get(PreflightCheck.DATA_LOSS));
+    }
+}
