@@ -32,8 +32,10 @@
  *   <li><b>Watch them.</b> The cool-down, the {@link Soak} for the first node of a role, and the verdict of the {@link FollowerCheck}.
  *   <li><b>Verify the cluster.</b> {@link BaselineVerifier} requires that no committed offset has moved backwards, and that the canary
  *       topic, if there is one, works.
- *   <li><b>Record the restart as done</b>, and wait for an approval if {@link CanaryPauses} requires one.
+ *   <li><b>Record the restart as done</b>, and wait for an approval if {@link CanaryPauses} requires one. A rollback needs none.
  * </ol>
+ *
+ * <p>{@link LossConsent} decides which losses an override of {@code DATA_LOSS} lets these checks accept.
  *
  * <h2>What a journal entry must precede</h2>
  *

@@ -10,7 +10,7 @@
  *   <li>{@link RunJournal}: writes an <i>intent</i> before an action and a <i>result</i> after it, so that a repeated call knows what is
  *       left.
  *   <li>{@link RunSettings}, {@link PollSettings}: timeouts and intervals.
- *   <li>{@link RunSignals}: the operator's requests to pause, abort, detach or approve.
+ *   <li>{@link RunSignals}: the operator's requests to pause, abort, detach or approve. {@link Approvals} ties each approval to one wait.
  *   <li>{@link ProgressTracker}: progress, warnings and events for the operator.
  *   <li>{@link RunStoppedException}: ends a call early, with an outcome and reasons.
  * </ul>
