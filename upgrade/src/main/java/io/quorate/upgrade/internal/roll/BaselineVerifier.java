@@ -40,8 +40,8 @@ import org.apache.kafka.common.Uuid;
  *   <li>{@link #verifyAll} runs after that work, and after eligible leader replicas have been enabled.
  * </ul>
  *
- * <p>A difference from the baseline ends the run as {@code BLOCKED} once, and a repeated call accepts it. A failing canary ends the run
- * every time. The baseline also lists the replicas that were out of sync before the run, so that other checks do not blame a restart for
+ * <p>A difference from the baseline ends the run as {@code BLOCKED} once, and a repeated call accepts it. {@link CanaryTopicCheck} judges a
+ * failing canary. The baseline also lists the replicas that were out of sync before the run, so that other checks do not blame a restart for
  * them.
  */
 public final class BaselineVerifier {
@@ -56,7 +56,7 @@ public final class BaselineVerifier {
     private static final int MAX_REPORTED = 5;
 
     private final RunContext context;
-    private final Canary canary;
+    private final CanaryTopicCheck canary;
 
     /** The highest committed offset observed so far, by its key in the baseline. */
     private final Map<String, Long> highestOffsets = new TreeMap<>();
@@ -64,11 +64,9 @@ public final class BaselineVerifier {
     private final Set<String> notedGaps = new HashSet<>();
     private Map<String, String> baseline = Map.of();
 
-    private boolean isCanaryReady;
-
     public BaselineVerifier(RunContext context, Canary canary) {
         this.context = context;
-        this.canary = canary;
+        this.canary = new CanaryTopicCheck(context, canary);
     }
 
     /** Journals the baseline on the run's first call, and loads it. Repeats earlier differences as warnings, and checks the canary. */
@@ -90,18 +88,8 @@ public final class BaselineVerifier {
         if (context.stoppedNodesOfRun().isEmpty()
                 && context.journal().interruptedNodes().stream()
                         .noneMatch(node -> new LostFollowers(context, node).isInDoubt())) {
-            blockOnCanaryProblems(checkCanary());
+            canary.requireWorkingUnlessBeingRepaired();
         }
-    }
-
-    /** Writes and reads the canary topic, which it creates on first use. Returns the problems. */
-    private List<String> checkCanary() {
-        if (!isCanaryReady) {
-            context.await("the canary topic", context.settings().gateTimeout(), canary::tryCreateTopic);
-            canary.openClients();
-            isCanaryReady = true;
-        }
-        return context.signals().loginWait().repeatWhileLoginFails(canary::writeAndReadBack, problems -> problems);
     }
 
     /**
@@ -109,11 +97,7 @@ public final class BaselineVerifier {
      * {@link #verifyAfterWave} to find.
      */
     boolean writeCanary() {
-        if (canary.equals(Canary.NONE)) {
-            return false;
-        }
-        checkCanary();
-        return true;
+        return canary.write();
     }
 
     Set<String> replicasOutOfSyncBeforeRun() {
@@ -233,7 +217,7 @@ public final class BaselineVerifier {
     /** Checks the committed offsets and the canary. That is cheap enough for every wave, and shows which wave caused a problem. */
     void verifyAfterWave() {
         blockOnceOnDifferences(trackOffsetsAndFindRewinds(readCommittedOffsets()));
-        blockOnCanaryProblems(checkCanary());
+        canary.requireWorkingUnlessBeingRepaired();
     }
 
     /** Returns the offsets that are below the highest value observed, except those of recreated topics, and updates the highest values. */
@@ -291,7 +275,7 @@ public final class BaselineVerifier {
         warnOfMissingOffsets(committed);
         differences.addAll(trackOffsetsAndFindRewinds(committed));
         blockOnceOnDifferences(differences);
-        blockOnCanaryProblems(checkCanary());
+        canary.requireWorking();
     }
 
     /** A deleted or recreated topic only causes a warning. A topic that has lost its id is a difference. */
@@ -372,13 +356,5 @@ public final class BaselineVerifier {
         reasons.add("If that was intended, repeat the call: it accepts the new values and continues."
                 + (context.isPlainRestart() ? "" : " Otherwise roll back."));
         throw new RunStoppedException(Outcome.BLOCKED, reasons);
-    }
-
-    private static void blockOnCanaryProblems(List<String> problems) {
-        if (!problems.isEmpty()) {
-            List<String> reasons = new ArrayList<>(problems);
-            reasons.add("Find the cause, then repeat the call to continue.");
-            throw new RunStoppedException(Outcome.BLOCKED, reasons);
-        }
     }
 }
