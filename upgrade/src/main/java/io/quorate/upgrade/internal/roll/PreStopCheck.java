@@ -48,7 +48,8 @@ import java.util.stream.Stream;
  *
  * <p>A poll allows a stop if no partition is being reassigned, the {@link RestartGate} accepts the metadata, the other nodes show
  * {@link SignsOfLife}, and the nodes have no {@link UnfinishedCopies}. A <em>repair</em> is the restart of a broker that its followers
- * cannot reach. For that stop, the gate counts the {@link LostFollowers} as in sync.
+ * cannot reach. For that stop, the gate counts the {@link LostFollowers} as in sync. The {@link UndoGate} keeps a node that has
+ * failed with the run's change from blocking its own restart.
  *
  * <p>The polls follow each other quickly while all is well. After a refusal, a disagreement, or an election that the run did not cause,
  * they are far apart, so that the cluster has to stay healthy for a while.
@@ -56,6 +57,7 @@ import java.util.stream.Stream;
 final class PreStopCheck {
     private final RunContext context;
     private final RestartGate gate;
+    private final UndoGate undoGate;
     private final RecentPolls recentPolls;
     private final RaisedMinIsrExemption minIsrExemption;
 
@@ -77,6 +79,7 @@ final class PreStopCheck {
         this.recentPolls = recentPolls;
         this.minIsrExemption = new RaisedMinIsrExemption(context);
         this.interruptedNodes = context.journal().interruptedNodes();
+        this.undoGate = new UndoGate(context, interruptedNodes);
     }
 
     /** A wave that may be stopped, and the state of the cluster in the poll that allowed it. */
@@ -224,15 +227,30 @@ final class PreStopCheck {
                 && context.plan().request().policy().level() != SafetyLevel.NONE;
     }
 
-    /** Selects the next wave from this state: none during a reassignment, otherwise a repair that is due, otherwise a planned wave. */
+    /**
+     * Selects the next wave from this state: a failed node that is absent, otherwise none during a reassignment, otherwise a repair that is
+     * due, otherwise a planned wave.
+     */
     private Poll selectWave(ClusterState state, Roll roll, Set<Integer> excludedNodes) {
         List<GateReason> reassignmentReasons = reasonsFromReassignments(state);
         return new Poll(
-                reassignmentReasons.isEmpty()
-                        ? selectRepairWave(state, roll, excludedNodes)
-                                .orElseGet(() -> NextWave.choose(gate, roll, state, excludedNodes))
-                        : new NextWave(Optional.empty(), new GateVerdict(reassignmentReasons)),
+                undoGate.selectAbsentSuspect(state, roll, excludedNodes)
+                        .orElseGet(() -> reassignmentReasons.isEmpty()
+                                ? selectRepairWave(state, roll, excludedNodes)
+                                        .orElseGet(() -> selectPlannedWave(state, roll, excludedNodes))
+                                : new NextWave(Optional.empty(), new GateVerdict(reassignmentReasons))),
                 Optional.of(state));
+    }
+
+    /**
+     * If the planned wave is refused, selects a changed broker that is out of sync instead. It does not while a broker has lost its
+     * followers, because a follower could not rejoin before the repair of that broker.
+     */
+    private NextWave selectPlannedWave(ClusterState state, Roll roll, Set<Integer> excludedNodes) {
+        NextWave planned = NextWave.choose(gate, roll, state, excludedNodes);
+        return planned.wave().isPresent() || !timeWithoutFollowers.isEmpty()
+                ? planned
+                : undoGate.selectSuspectOutOfSync(state, roll, excludedNodes).orElse(planned);
     }
 
     /**
@@ -371,8 +389,12 @@ final class PreStopCheck {
     }
 
     private List<GateReason> reasonsFromMetadata(ClusterState state, Set<Integer> nodes, Set<Integer> alreadyDown) {
-        List<GateReason> reasons = new ArrayList<>(reasonsFromReassignments(state));
-        reasons.addAll(gate.check(state, new TreeSet<>(nodes), alreadyDown).reasons());
+        List<GateReason> reasons = new ArrayList<>();
+        // A reassignment may be waiting for the absent node.
+        if (!undoGate.areAbsentSuspects(state, nodes)) {
+            reasons.addAll(reasonsFromReassignments(state));
+        }
+        reasons.addAll(undoGate.check(state, new TreeSet<>(nodes), alreadyDown).reasons());
         return reasons;
     }
 

@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import io.quorate.upgrade.internal.run.NodeUpdate;
+import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
+import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.internal.PendingEdits;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -25,8 +29,14 @@ import java.util.Set;
  * node can change after its restart.
  */
 record RestartHistory(RunContext context, Roll roll) {
-    /** The restarts to finish: nodes that are down, and nodes that run their updated process but have not passed the checks after it. */
-    record Interrupted(List<NodeStep> stopped, List<NodeStep> started) {}
+    /**
+     * The restarts to finish.
+     *
+     * @param stopped the nodes that are down
+     * @param started the nodes that run their updated process, but have not passed the checks after it
+     * @param obstacles why other interrupted nodes cannot be finished
+     */
+    record Interrupted(List<NodeStep> stopped, List<NodeStep> started, List<String> obstacles) {}
 
     /**
      * Returns the roll with the waves of interrupted nodes first, because no other node can be stopped while one of them is not back. Only
@@ -77,25 +87,58 @@ record RestartHistory(RunContext context, Roll roll) {
 
     /**
      * Finds the interrupted restarts that can be finished without another stop. A node that was never stopped, or was started unchanged, is
-     * not among them: its restart begins again at the gate.
+     * not among them: its restart begins again at the gate. A rollback also takes every other node that it must restore and that is down.
      */
     Interrupted findInterrupted(Set<Integer> doneNodes) {
         List<NodeStep> stopped = new ArrayList<>();
         List<NodeStep> started = new ArrayList<>();
+        List<String> obstacles = new ArrayList<>();
         for (NodeStep step : roll.steps()) {
             boolean isBegun = context.journal().hasIntent(Action.STOP, restartKey(step))
                     || restartToTakeOver(step).isPresent();
-            if (doneNodes.contains(step.nodeId()) || !isBegun) {
+            if (doneNodes.contains(step.nodeId())) {
+                continue;
+            } else if (!isBegun) {
+                if (NodeUpdate.isRollback(roll)
+                        && context.status(step.nodeId()).isStopped()
+                        && !needsQuorumFirst(step)) {
+                    stopped.add(step);
+                }
                 continue;
             }
-            NodeStatus status = NodeRestart.requireKnownStatus(context, step.nodeId());
+            NodeStatus status;
+            try {
+                status = NodeRestart.requireKnownStatus(context, step.nodeId());
+            } catch (RunStoppedException unknown) {
+                if (unknown.outcome() != Outcome.BLOCKED) {
+                    throw unknown;
+                }
+                obstacles.addAll(unknown.reasons());
+                continue;
+            }
             if (status.isStopped()) {
                 stopped.add(step);
             } else if (runsUpdatedProcess(step, status)) {
                 started.add(step);
             }
         }
-        return new Interrupted(stopped, started);
+        return new Interrupted(stopped, started, obstacles);
+    }
+
+    /**
+     * Whether this is a crashed controller whose start would discard its metadata while no leader is known from which to copy it back. It is
+     * left to the gate, which waits for a quorum.
+     */
+    private boolean needsQuorumFirst(NodeStep step) {
+        return step.role().isController()
+                && new StorageCheck(context, step.nodeId())
+                        .obstacleToStop(StorageCheck.Basis.NO_QUORUM)
+                        .isPresent()
+                && RequiredReads.tryOnce(
+                                () -> context.gateway().observeReplicas().quorum())
+                        .value()
+                        .filter(quorum -> quorum.leadership().leaderId() >= 0)
+                        .isEmpty();
     }
 
     /**
