@@ -376,21 +376,21 @@ class CopyIT {
 
     @Test
     void aRecurringCopyWhoseFilterDropsRepeatsLosesNoRecordThatWaited() {
-        List.of("pay.DLT", "pay").forEach(topic -> create(topic, 1, Map.of()));
+        List.of("bill.DLT", "bill").forEach(topic -> create(topic, 1, Map.of()));
         // Only the second record is too new.
         send(IntStream.range(0, 3)
-                .mapToObj(number -> new ProducerRecord<>("pay.DLT", 0, NOW - 1 + number % 2, "k" + number, "v"))
+                .mapToObj(number -> new ProducerRecord<>("bill.DLT", 0, NOW - 1 + number % 2, "k" + number, "v"))
                 .toList());
         Set<String> replayed = new HashSet<>();
-        var once = RecordQuery.text("pay.DLT")
+        var once = RecordQuery.text("bill.DLT")
                 .filter(one -> replayed.add(one.key()))
                 .allowHeldBack();
 
-        CopyResult first = records.copy(once.until(Instant.ofEpochMilli(NOW)), "pay");
-        records.copy(once.fromOffsets(first.nextOffsets()).until(Instant.ofEpochMilli(NOW + 1)), "pay")
+        CopyResult first = records.copy(once.until(Instant.ofEpochMilli(NOW)), "bill");
+        records.copy(once.fromOffsets(first.nextOffsets()).until(Instant.ofEpochMilli(NOW + 1)), "bill")
                 .throwIfFailed();
 
-        assertThat(stored("pay")).extracting(ConsumerRecord::key).containsExactly("k0", "k1", "k2");
+        assertThat(stored("bill")).extracting(ConsumerRecord::key).containsExactly("k0", "k1", "k2");
     }
 
     @Test
