@@ -113,7 +113,7 @@ final class SettingRisks {
         }
     }
 
-    /** Warns if a rollback would delete records. That is never a loss that needs consent, because a rollback must always be possible. */
+    /** Warns if a rollback may be unable to restore a value, because that would delete records by then. */
     private void warnOfRollback(InheritedChange rollbackChange) {
         if (rollbackChange.before().isPresent()
                 && rollbackChange.after().isPresent()
@@ -122,7 +122,7 @@ final class SettingRisks {
             addAffectedTopic(
                     topicWarnings,
                     "a rollback returns to " + rollbackChange.key() + "=" + describeValue(rollbackChange.after())
-                            + ", and deletes the records that only the new value has kept",
+                            + " only if that deletes no records, or with consent",
                     rollbackChange);
         }
     }
@@ -253,7 +253,7 @@ final class SettingRisks {
             // Turning it on loses nothing, but a rollback would turn it off again.
             if (!wasEnabled) {
                 brokerWarnings.add(
-                        "a rollback turns tiered storage off, and loses the records that are only remote by then");
+                        "a rollback turns tiered storage off only if no topic uses it by then, or with consent");
             }
         } else if (wasEnabled || !broker.isRead()) {
             // It is turned off, or may be. The tiered topics on this broker lose their remote records.

@@ -316,8 +316,10 @@ class PendingEditsTest {
         assertThat(again.describe()).doesNotContain("next-start");
         assertThat(simulation.start(again).throwIfFailed().warnings()).isEmpty();
         cluster.oldestRecords.put("t0", cluster.now().minus(Duration.ofDays(35)));
-        cluster.losses.areExpected = true; // a rollback undoes the run's own longer retention
-        assertThat(simulation.rollBack(again).throwIfFailed().warnings()).isEmpty();
+        assertThat(simulation.rollBack(again).throwIfFailed().warnings())
+                .singleElement()
+                .asString()
+                .startsWith("The rollback keeps");
     }
 
     @Test

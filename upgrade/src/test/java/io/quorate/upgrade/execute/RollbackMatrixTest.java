@@ -85,10 +85,9 @@ class RollbackMatrixTest {
         return switch (condition) {
             case CLOSED, SUPER_USER_REMOVED, AUTHORIZER_ADDED ->
                 Optional.of(PreflightCheck.NEXT_START).filter(any -> restoresFile);
-            case LONGER -> Optional.of(PreflightCheck.DATA_LOSS).filter(any -> kind == Kind.RETENTION);
-            case LONGER_IN_TEMPLATE -> Optional.of(PreflightCheck.DATA_LOSS).filter(any -> kind != Kind.DISK);
+            case LONGER_IN_TEMPLATE -> Optional.of(PreflightCheck.DATA_LOSS).filter(any -> restoresFile);
             case ONLY_COPY_ON_DISK -> Optional.of(PreflightCheck.DATA_LOSS);
-            case NONE, TEMPLATE, LONGER_IN_TEMPLATE_WITH_NEW_RECORDS, REPLICA_ON_DISK -> Optional.empty();
+            case NONE, TEMPLATE, LONGER, LONGER_IN_TEMPLATE_WITH_NEW_RECORDS, REPLICA_ON_DISK -> Optional.empty();
         };
     }
 
@@ -138,24 +137,25 @@ class RollbackMatrixTest {
         Function<Mode, UpgradeResult> call = plan(Kind.RETENTION, Map.of());
         call.apply(Mode.ROLL).requireSuccess();
         age(190);
-        simulation.cluster().losses.areExpected = true;
 
         assertThat(call.apply(Mode.ROLL_BACK).isSuccess()).isTrue();
     }
 
     @Test
     void consentToTheRunsOwnLossDoesNotCoverItsRollback() {
-        runWith(Map.of(HOURS, "300"));
+        runWith(Map.of(HOURS, "300", PLUGIN, "old"));
         age(250);
         simulation.cluster().losses.areExpected = true;
-        Function<Mode, UpgradeResult> call = plan(Kind.RETENTION, Map.of(PreflightCheck.DATA_LOSS, "archived"));
-        call.apply(Mode.ROLL).requireSuccess();
-        runWith(Map.of(HOURS, "720"));
+        simulation.lifecycle().hasTemplates = true;
+        Map<String, String> change = Map.of(HOURS, "200", PLUGIN, "new");
+        UpgradePlan plan = restart(change, Map.of(PreflightCheck.DATA_LOSS, "archived"));
+        simulation.start(plan).requireSuccess();
+        runWith(Map.of("log.retention.minutes", "43200"));
         age(500);
 
-        assertThat(call.apply(Mode.ROLL_BACK).describe()).contains("BLOCKED", "a new reason");
-        plan(Kind.RETENTION, Map.of(PreflightCheck.DATA_LOSS, "archived again"))
-                .apply(Mode.ROLL_BACK)
+        assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "a new reason");
+        simulation
+                .rollBack(restart(change, Map.of(PreflightCheck.DATA_LOSS, "archived again")))
                 .requireSuccess();
     }
 

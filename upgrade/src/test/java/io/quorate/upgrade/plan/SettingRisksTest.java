@@ -172,7 +172,10 @@ class SettingRisksTest {
     @Test
     void theRollbackOfALongerRetentionIsAWarningForTopicsWithRecords() {
         assertThat(plan(setting("log.retention.hours", "200")).describe())
-                .contains("configs WARNING", "a rollback returns to retention.ms=604800000", "has kept (topic orders)");
+                .contains(
+                        "configs WARNING",
+                        "a rollback returns to retention.ms=604800000",
+                        "with consent (topic orders)");
         assertThat(plan(setting("log.retention.hours", "100")).describe()).doesNotContain("a rollback returns");
 
         oldest = Map.of();

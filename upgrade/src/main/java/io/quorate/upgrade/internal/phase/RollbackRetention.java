@@ -34,12 +34,17 @@ import java.util.TreeSet;
  * Ends a rollback that would delete records because of one of the {@link StartHazards}: Kafka bugs by which a starting KRaft broker uses a
  * shorter retention than its configs say. The previous release may have such a bug, or the previous settings may trigger one.
  *
+ * <p>It first lets {@link KeptRetention} decide which values stay, because the prediction depends on them.
+ *
  * <p>The rollback calls this before its undo roll, and before it rolls back controllers to regain a quorum. The plan cannot decide it,
  * because dynamic configs may have changed since the plan was made.
  */
 record RollbackRetention(RunContext context, Roll undoRoll) {
     /** Ends the run if a topic would lose records. If a broker would meet a bug but no records would be deleted, only warns. */
     void requireNoRecordsLost() {
+        KeptRetention kept = new KeptRetention(context, undoRoll);
+        kept.keepValuesThatHoldRecords();
+        kept.skipNodesWithNothingToRestore();
         if (context.plan().era() != Era.KRAFT) {
             return;
         }

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.phase;
+
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.internal.run.RunJournal.Action;
+import io.quorate.upgrade.lifecycle.ConfigChange;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The journal entry with the values that a rollback gives a node in place of its previous ones, because those would delete records.
+ * {@link KeptRetention} writes it, and {@link PreviousSettings} applies it. A revert ignores it, and a corrected plan cancels it.
+ */
+record KeptSettings(RunContext context, int nodeId) {
+    private static final String SET_PREFIX = "set ";
+    private static final String UNSET_PREFIX = "unset ";
+
+    /** Marks a pod that does not run with the values yet, but must not take them out of a template that it may share. */
+    private static final String STAGED = "staged";
+
+    /** Returns the kept values; none outside a rollback. */
+    ConfigChange values() {
+        Map<String, String> set = new TreeMap<>();
+        Set<String> unset = new TreeSet<>();
+        entries().forEach((name, value) -> {
+            if (name.startsWith(SET_PREFIX)) {
+                set.put(name.substring(SET_PREFIX.length()), value);
+            } else if (name.startsWith(UNSET_PREFIX)) {
+                unset.add(name.substring(UNSET_PREFIX.length()));
+            }
+        });
+        return ConfigChange.of(set, unset);
+    }
+
+    /** Whether the values are only in the pod's template, so that the pod may report either them or its previous ones. */
+    boolean areOnlyStaged() {
+        return entries().containsKey(STAGED);
+    }
+
+    void record(ConfigChange values, boolean areOnlyStaged) {
+        Map<String, String> entries = new TreeMap<>();
+        values.set().forEach((key, value) -> entries.put(SET_PREFIX + key, value));
+        values.unset().forEach(key -> entries.put(UNSET_PREFIX + key, ""));
+        if (areOnlyStaged) {
+            entries.put(STAGED, "true");
+        }
+        context.journal().recordIntent(Action.SETTINGS, subject(), entries);
+    }
+
+    private Map<String, String> entries() {
+        RunJournal journal = context.journal();
+        boolean applies = journal.mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK))
+                && journal.positionOfIntent(Action.SETTINGS, subject()) > journal.positionOfIntent(Action.AMEND, "");
+        return journal.intent(Action.SETTINGS, subject()).filter(any -> applies).orElse(Map.of());
+    }
+
+    private String subject() {
+        return "kept/" + nodeId;
+    }
+}

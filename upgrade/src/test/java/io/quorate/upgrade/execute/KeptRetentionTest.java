@@ -1,0 +1,229 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.execute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Observed;
+import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.lifecycle.SwapOrder;
+import io.quorate.upgrade.migration.plan.MigrationPlan;
+import io.quorate.upgrade.plan.NodeRole;
+import io.quorate.upgrade.plan.PreflightCheck;
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.plan.UpgradePlanner;
+import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.progress.UpgradeResult;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Rollbacks of a value that holds records. The simulation fails a test in which a broker starts with a retention that deletes some. */
+class KeptRetentionTest {
+    private static final String HOURS = "log.retention.hours";
+    private static final String THREADS = "num.io.threads";
+    private static final String TIERING = "remote.log.storage.system.enable";
+    private static final String MANAGER = "remote.log.storage.manager.class.name";
+
+    /** It is not reported, so its rollback restores the whole file. */
+    private static final String PLUGIN = "plugin.mode";
+
+    private Simulation simulation = Simulation.small();
+
+    @ParameterizedTest
+    @CsvSource({"log.retention.hours, 720", "log.retention.hours, -1", "log.retention.ms, 2592000000"})
+    void aLongerRetentionStaysAndNoNodeIsRestartedForNothing(String key, String value) {
+        simulation.cluster().add(NodeRole.CONTROLLER, Optional.empty(), Simulation.OLD);
+        UpgradePlan plan = finishRestart(Map.of(key, value));
+        ageRecords(10);
+        List<String> processes = processes();
+
+        for (int call = 0; call < 2; call++) {
+            assertThat(simulation.rollBack(plan).describe())
+                    .contains("ROLLED_BACK", "The rollback keeps", key + "=" + value, "start a restart");
+        }
+
+        assertThat(processes()).isEqualTo(processes);
+        assertEveryNodeHas(Map.of(key, value));
+    }
+
+    @Test
+    void theRestartThatIsNamedShortensTheRetention() {
+        runWith(Map.of(HOURS, "168"));
+        UpgradePlan plan = finishRestart(Map.of(HOURS, "720"));
+        ageRecords(10);
+        assertThat(simulation.rollBack(plan).describe()).contains("this change: set " + HOURS + "=168");
+
+        simulation.cluster().losses.areExpected = true;
+        simulation
+                .start(plan(request(Map.of(HOURS, "168")).override(PreflightCheck.DATA_LOSS, "archived")))
+                .requireSuccess();
+
+        assertEveryNodeHas(Map.of(HOURS, "168"));
+    }
+
+    @Test
+    void aRetentionThatHoldsNoRecordsIsRestored() {
+        UpgradePlan plan = finishRestart(Map.of(HOURS, "720"));
+        ageRecords(6);
+
+        assertThat(simulation.rollBack(plan).throwIfFailed().warnings()).isEmpty();
+        assertEveryNodeHas(Map.of());
+    }
+
+    @Test
+    void aLargerSizeLimitStays() {
+        runWith(Map.of("log.retention.bytes", "1000"));
+        UpgradePlan plan = finishRestart(Map.of("log.retention.bytes", "9000", HOURS, "720"));
+        ageRecords(1);
+
+        simulation.rollBack(plan).requireSuccess();
+
+        assertEveryNodeHas(Map.of("log.retention.bytes", "9000"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"keys", "file", "template", "pods", "down"})
+    void theRestIsRestored(String way) {
+        if (way.equals("pods")) {
+            simulation = simulation.with(SwapOrder.INSTALL_STOP_START);
+            simulation.lifecycle().sharesSettings = true;
+        }
+        simulation.lifecycle().hasTemplates = way.equals("template");
+        String otherKey = way.equals("file") || way.equals("template") ? PLUGIN : THREADS;
+        runWith(Map.of(HOURS, "168", otherKey, "8"));
+        UpgradePlan plan = finishRestart(Map.of(HOURS, "720", otherKey, "9"));
+        ageRecords(10);
+        simulation.cluster().node(1).running = !way.equals("down");
+
+        simulation.rollBack(plan).requireSuccess();
+
+        assertEveryNodeHas(Map.of(HOURS, "720", otherKey, "8"));
+    }
+
+    @Test
+    void theReleaseIsRestored() {
+        UpgradePlan plan = simulation.plan(request -> request.change(ConfigChange.setting(HOURS, "720")));
+        simulation.start(plan).throwIfFailed();
+        ageRecords(10);
+
+        simulation.rollBack(plan).requireSuccess();
+
+        assertEveryNodeHas(Map.of(HOURS, "720"));
+        assertThat(simulation.lifecycle().status(1).version()).contains(Simulation.OLD);
+    }
+
+    @Test
+    void aRevertRestoresTheRetention() {
+        ageRecords(10);
+        simulation.cluster().losses.areExpected = true;
+
+        UpgradeResult result = simulation.start(
+                plan(request(Map.of(HOURS, "720", "replica.selector.class", SimulatedLifecycle.FATAL))));
+
+        assertThat(result.describe()).contains("with its previous settings");
+        assertEveryNodeHas(Map.of());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void tieredStorageStaysWithItsPluginIfATopicUsesIt(boolean isUsed) {
+        Map<String, String> tiering = Map.of(TIERING, "true", MANAGER, "a.Manager");
+        UpgradePlan plan = finishRestart(Map.of(TIERING, "true", MANAGER, "a.Manager", THREADS, "9"));
+        if (isUsed) {
+            tierATopic();
+        }
+
+        simulation.rollBack(plan).requireSuccess();
+
+        assertEveryNodeHas(isUsed ? tiering : Map.of());
+    }
+
+    @Test
+    void tieredStorageThatCannotBeKeptNeedsConsent() {
+        Map<String, String> change = Map.of(TIERING, "true", "remote.log.storage.manager.impl.prefix", "store.");
+        UpgradePlan plan = finishRestart(change);
+        tierATopic();
+        List<String> processes = processes();
+
+        assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "only in remote storage", "DATA_LOSS");
+        assertThat(processes()).isEqualTo(processes);
+
+        simulation
+                .rollBack(plan(request(change).override(PreflightCheck.DATA_LOSS, "archived")))
+                .requireSuccess();
+        assertEveryNodeHas(Map.of());
+    }
+
+    @Test
+    void theRollbackOfAMigrationDoesNotUndoItsLongerRetentionWithoutConsent() {
+        SimulatedMigration migration = new SimulatedMigration();
+        simulation = migration.simulation;
+        MigrationPlan plan = migration.plan(migration.request().brokerSetting(HOURS, "720"));
+        run(migration, plan, Mode.ROLL).requireSuccess();
+        ageRecords(10);
+
+        assertThat(run(migration, plan, Mode.ROLL_BACK).describe()).contains("BLOCKED", "would lose records");
+    }
+
+    private UpgradeResult run(SimulatedMigration migration, MigrationPlan plan, Mode mode) {
+        return ZooKeeperMigration.begin(simulation.coordinator().build(), plan, mode, migration.access())
+                .await(Duration.ofMinutes(1));
+    }
+
+    private void tierATopic() {
+        Map<String, ConfigSet> configs =
+                new HashMap<>(simulation.cluster().observe().topicConfigs().orElseThrow());
+        Map<String, ConfigValue> values = new HashMap<>(
+                configs.getOrDefault("t0", new ConfigSet(Map.of())).values());
+        values.put("remote.storage.enable", new ConfigValue("true", ConfigValue.Source.DYNAMIC_TOPIC));
+        configs.put("t0", new ConfigSet(values));
+        simulation.cluster().details = state -> state.topicConfigs(Observed.present(configs));
+    }
+
+    private UpgradePlan finishRestart(Map<String, String> settings) {
+        UpgradePlan plan = plan(request(settings));
+        simulation.start(plan).requireSuccess();
+        return plan;
+    }
+
+    private static UpgradeRequest.Builder request(Map<String, String> settings) {
+        return Simulation.careless(UpgradeRequest.restart()).change(ConfigChange.of(settings, Set.of()));
+    }
+
+    private UpgradePlan plan(UpgradeRequest.Builder request) {
+        return UpgradePlanner.targeting(request.build()).plan(simulation.survey());
+    }
+
+    private void ageRecords(int days) {
+        simulation.cluster().oldestRecords.put("t0", simulation.cluster().now().minus(Duration.ofDays(days)));
+    }
+
+    private void runWith(Map<String, String> values) {
+        simulation.cluster().nodes.values().forEach(node -> List.of(node.files, node.loaded)
+                .forEach(file -> file.putAll(values)));
+    }
+
+    private List<String> processes() {
+        return simulation.cluster().nodes.values().stream()
+                .map(SimulatedNode::startId)
+                .toList();
+    }
+
+    private void assertEveryNodeHas(Map<String, String> settings) {
+        assertThat(simulation.cluster().nodes.values()).allSatisfy(node -> {
+            assertThat(node.running).isTrue();
+            assertThat(node.loaded).isEqualTo(settings);
+            assertThat(node.files).isEqualTo(settings);
+        });
+    }
+}
