@@ -288,8 +288,8 @@ class DynamicDefaultsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"280, 300", "500, 500"})
-    void theRollbackOfACorrectedPlanWarnsOfWhatIsLeftOfTheFirstPlansShortening(int correctedHours, int hoursLeft) {
+    @CsvSource({"280", "500", "720"})
+    void theRollbackOfACorrectedPlanReturnsToTheOriginalTime(int correctedHours) {
         cluster.dynamic.clear();
         cluster.nodes.keySet().forEach(node -> cluster.dynamic.put(node + "/log.retention.ms", millis(720)));
         // The first plan shortens only the pin of broker 1.
@@ -301,8 +301,20 @@ class DynamicDefaultsTest {
         UpgradePlan corrected = plan(hours(correctedHours));
         simulation.start(corrected).throwIfFailed();
 
+        assertThat(simulation.rollBack(corrected).throwIfFailed().warnings()).isEmpty();
+        assertThat(cluster.dynamic.values()).containsOnly(millis(720));
+    }
+
+    @Test
+    void aTimeThatWasSetByHandBeforeACorrectedPlanCountsAsTheOriginalOne() {
+        stopAfterOneNode(plan(hours(300)));
+        cluster.dynamic.put(PIN, millis(300));
+        UpgradePlan corrected = plan(hours(280));
+        simulation.start(corrected).throwIfFailed();
+
         assertThat(simulation.rollBack(corrected).describe())
-                .contains("ROLLED_BACK", shorterTimeWarning("broker 1", hoursLeft));
+                .contains("ROLLED_BACK", shorterTimeWarning("the cluster", 300));
+        assertThat(cluster.dynamic).containsEntry(PIN, millis(300));
     }
 
     @Test

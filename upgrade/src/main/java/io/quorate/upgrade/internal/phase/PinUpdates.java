@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 
 /**
@@ -40,7 +41,7 @@ import org.apache.kafka.common.KafkaException;
  * leaves the longer time, which deletes no records. For the same reason, a rollback undoes a shortening but not a raise.
  *
  * <p>The journal keeps the changes, because a plan that is made later no longer recognizes a pin once the pin and the files differ. One
- * intent lists all changes of the run. Each change has an intent of its own before it is written, and a result once it has been written or
+ * intent lists all changes of the run, and the original time of each pin, which outlasts a corrected plan. Each change has an intent of its own before it is written, and a result once it has been written or
  * given up.
  */
 record PinUpdates(RunContext context) {
@@ -56,7 +57,10 @@ record PinUpdates(RunContext context) {
             changesToRecord.putAll(PinChange.toStoredForm(planned));
         }
         if (!changesToRecord.equals(journaledChanges())) {
-            journal.recordIntent(Action.PINS, "", changesToRecord);
+            Map<String, String> entries = new TreeMap<>(changesToRecord);
+            PinChange.parse(changesToRecord)
+                    .forEach(pin -> entries.put(originalTimeName(pin), String.valueOf(findOriginalTime(pin))));
+            journal.recordIntent(Action.PINS, "", entries);
         }
         // Once the restarts have begun, every pending change waits until they are complete.
         if (!journal.nodesWithStopIntent().isEmpty()) {
@@ -190,24 +194,38 @@ record PinUpdates(RunContext context) {
     }
 
     /**
-     * Raises the pins that the run has shortened to their previous times. A pin that the run has raised stays, with a warning, because
-     * shortening it could delete records. Can be repeated.
+     * Raises the pins that the run has shortened to their original times. A pin that the run has raised beyond that stays, with a warning,
+     * because shortening it could delete records. Can be repeated.
      */
     void rollBackShortenedPins() {
         for (PinChange pin : PinChange.parse(journaledChanges())) {
-            if (!readTimes(pin, PinChange::dynamicMillis).contains(pin.to())) {
-                // The change is not in effect: it was never made, or was undone or replaced since.
-                continue;
-            }
-            if (pin.isRaise()) {
+            Set<Long> dynamicTimes = readTimes(pin, PinChange::dynamicMillis);
+            // Any other time is not the run's: its change was never made, or was undone or replaced since.
+            raisesThatUndo(pin).stream()
+                    .filter(raise -> dynamicTimes.contains(raise.from()))
+                    .forEach(this::writeIfUnchanged);
+            PinChange back = changeBack(pin, pin.to());
+            if (dynamicTimes.contains(pin.to()) && back.reversed().isRaise()) {
                 context.tracker()
-                        .warn("The rollback does not change " + pin.reversed().describe()
+                        .warn("The rollback does not change " + back.describe()
                                 + ", because that could delete records. It overrides the files, also after later restarts. "
-                                + pin.reversed().remedy() + ".");
-            } else if (isPlannedOrWasAttempted(pin)) {
-                writeIfUnchanged(pin.reversed());
+                                + back.remedy() + ".");
             }
         }
+    }
+
+    /** Returns the raise back from each shorter time that the run may have left: that of its latest plan, and that of an earlier one. */
+    private List<PinChange> raisesThatUndo(PinChange pin) {
+        return (isPlannedOrWasAttempted(pin) ? Stream.of(pin.to(), pin.from()) : Stream.of(pin.from()))
+                .map(time -> changeBack(pin, time))
+                .filter(PinChange::isRaise)
+                .toList();
+    }
+
+    /** Returns the change from a time to the pin's original one, or to the one that the latest plan found, if that is longer. */
+    private PinChange changeBack(PinChange pin, long time) {
+        PinChange toOriginal = new PinChange(pin.scope(), pin.key(), pin.from(), originalTime(pin));
+        return new PinChange(pin.scope(), pin.key(), time, toOriginal.isRaise() ? toOriginal.to() : pin.from());
     }
 
     /**
@@ -217,12 +235,11 @@ record PinUpdates(RunContext context) {
     void requirePinsRolledBack() {
         for (PinChange pin : PinChange.parse(journaledChanges())) {
             Map<Integer, BrokerSettings> brokers = readBrokerSettings();
-            if (!pin.isRaise()
-                    && isPlannedOrWasAttempted(pin)
-                    && (mayBeHiddenByOutage(pin, brokers)
-                            || distinctTimes(brokers, pin, PinChange::dynamicMillis)
-                                    .contains(pin.to()))) {
-                throw unconfirmedRaise(pin.reversed());
+            for (PinChange raise : raisesThatUndo(pin)) {
+                if (mayBeHiddenByOutage(pin, brokers)
+                        || distinctTimes(brokers, pin, PinChange::dynamicMillis).contains(raise.from())) {
+                    throw unconfirmedRaise(raise);
+                }
             }
             warnIfShorterThanFiles(pin, brokers);
         }
@@ -230,8 +247,8 @@ record PinUpdates(RunContext context) {
 
     /**
      * Warns if one of a pin's journaled times is left after the rollback, and is shorter than the files of all brokers that use it. That
-     * happens if a corrected plan has replaced the journaled change, and with it the original time, or if the plan was made after a
-     * shortening by hand. It does not end the run, because the journal cannot show whether the operator wants the shorter time.
+     * happens if the plan was made after a shortening by hand, or if an earlier release of Quorate has lost the original time to a
+     * corrected plan. It does not end the run, because the journal cannot show whether the operator wants the shorter time.
      */
     private void warnIfShorterThanFiles(PinChange pin, Map<Integer, BrokerSettings> brokers) {
         // Compare unsigned, so that -1 (unlimited) is the longest time.
@@ -349,6 +366,37 @@ record PinUpdates(RunContext context) {
         // Drops the fields that the journal adds to every intent. The name of a pin is SCOPE/KEY.
         pins.keySet().removeIf(name -> !name.contains("/"));
         return pins;
+    }
+
+    /**
+     * Returns the original time for a change that is about to be journaled. The change of a corrected plan takes it over from the one that
+     * it replaces, unless somebody else has changed the pin in between.
+     */
+    private long findOriginalTime(PinChange pin) {
+        boolean isCorrected = context.journal().hasAnyIntent(Action.AMEND);
+        return PinChange.parse(journaledChanges()).stream()
+                .filter(earlier -> originalTimeName(earlier).equals(originalTimeName(pin)))
+                .filter(earlier -> earlier.equals(pin)
+                        || (isCorrected
+                                && (pin.from() == earlier.from()
+                                        || (pin.from() == earlier.to() && wasAttempted(earlier)))))
+                .map(this::originalTime)
+                .findFirst()
+                .orElse(pin.from());
+    }
+
+    /** Returns the pin's time before the run's first change of it. Journals of earlier releases have only that of the latest change. */
+    private long originalTime(PinChange pin) {
+        return context.journal()
+                .intent(Action.PINS, "")
+                .map(entries -> entries.get(originalTimeName(pin)))
+                .map(Long::valueOf)
+                .orElse(pin.from());
+    }
+
+    /** The name has no slash, so that no release takes it for a change. */
+    private static String originalTimeName(PinChange pin) {
+        return "original " + pin.scope() + " " + pin.key();
     }
 
     private List<PinChange> plannedChanges() {
