@@ -11,10 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Runs the restarts of a wave for {@link NodeRoller}, and combines their failures. The runner throws only the first one, so a second node
+ * Runs the restarts and the checks of a wave for {@link NodeRoller}, and combines their failures. The runner throws only the first one, so a second node
  * that has failed would be neither reported nor reverted.
  */
 final class WaveFailures {
@@ -40,6 +41,30 @@ final class WaveFailures {
             }
             failures.add(new RunStoppedException(Outcome.BLOCKED, AdminErrors.reason(first)));
             throw combine(List.copyOf(failures));
+        }
+    }
+
+    /** Checks every node even if an earlier one blocks the run, so that the result names all brokers that would delete records. */
+    static void checkEach(List<NodeStep> steps, Consumer<NodeStep> check) {
+        List<RuntimeException> failures = new ArrayList<>();
+        for (NodeStep step : steps) {
+            try {
+                check.accept(step);
+            } catch (RunStoppedException stopped) {
+                if (stopped.outcome() != Outcome.BLOCKED) {
+                    throw stopped;
+                }
+                failures.add(stopped);
+            } catch (KafkaException e) {
+                // A failed read must not hide what was found on another broker.
+                if (failures.isEmpty()) {
+                    throw e;
+                }
+                failures.add(new RunStoppedException(Outcome.BLOCKED, AdminErrors.reason(e)));
+            }
+        }
+        if (!failures.isEmpty()) {
+            throw failures.size() == 1 ? failures.get(0) : combine(failures);
         }
     }
 
