@@ -109,7 +109,8 @@ public final class RunJournal {
         MIGRATION,
         /**
          * Data only: what a node's settings were before the run changed them, for a revert or a rollback. The subject is the node id. The
-         * intent precedes the node's first update.
+         * intent precedes the node's first update. A subject with the prefix {@code kept/} holds the values that a rollback gives the node
+         * instead, because the previous ones would delete records.
          */
         SETTINGS,
         /**
@@ -125,8 +126,8 @@ public final class RunJournal {
         PAUSES,
         /**
          * Changing pins: dynamic retention or roll times that would override the new value in a broker's file. With an empty subject, the
-         * intent lists all such changes that the run's plans include. With one change as the subject, the intent precedes its write, and
-         * the result says that the run has dealt with the change, possibly without a write.
+         * intent lists all such changes that the run's plans include, and each pin's original time. With one change as the subject, the
+         * intent precedes its write, and the result says that the run has dealt with the change, possibly without a write.
          */
         PINS,
         /**
