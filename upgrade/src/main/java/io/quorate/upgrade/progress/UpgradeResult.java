@@ -40,7 +40,7 @@ public record UpgradeResult(
         ROLLED,
         /** Every step of the plan is complete, and the cluster was verified. */
         FINISHED,
-        /** Every node runs the previous release and settings again, and the cluster was verified. */
+        /** Every node runs the previous release and settings again, except for settings that a warning names. The cluster was verified. */
         ROLLED_BACK,
         /**
          * The run could not continue safely. You can repeat the call after fixing the cause, start a plan with corrected settings, or roll

@@ -12,6 +12,7 @@ import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.version.KafkaVersion;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -162,6 +163,21 @@ class RollbackAfterLaterRunsTest {
                 .allMatch(node -> node.runs.equals(PATCHED)
                         && node.loaded.containsKey(THREADS)
                         && !node.loaded.containsKey(FETCHERS));
+    }
+
+    @Test
+    void keepsTheRecordsOfALongerRetention() {
+        cluster.nodes.values().forEach(node -> {
+            node.files.put("log.retention.hours", "1");
+            node.loaded.put("log.retention.hours", "1");
+        });
+        UpgradePlan plan = upgrade("log.retention.hours");
+        cluster.oldestRecords.put("t2", cluster.now().minus(Duration.ofHours(3)));
+        simulation.start(plainRestart()).requireSuccess();
+
+        assertThat(simulation.rollBack(plan).describe()).contains("ROLLED_BACK", "log.retention.hours");
+        assertThat(cluster.nodes.values())
+                .allMatch(node -> node.runs.equals(OLD) && "11".equals(node.loaded.get("log.retention.hours")));
     }
 
     @CanIgnoreReturnValue
