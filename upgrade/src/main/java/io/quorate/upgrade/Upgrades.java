@@ -46,10 +46,9 @@ import org.apache.kafka.clients.admin.Admin;
  * <p>A <i>run</i> executes a plan and records its progress in a durable log, the {@link UpgradeJournal}. If your process dies, start your
  * program again with the same journal. The run then continues from the current state of the cluster.
  *
- * <p>If you repeat a completed {@link #finalizeUpgrade} or {@link #rollBack}, or the {@link #start} of an upgrade whose run is not finished
- * yet, nodes that are done are not restarted. <b>If you repeat the {@link #start} of a finished rolling restart, its nodes restart
- * again.</b> The plan of a finished upgrade can run again too, if its request changes settings. To continue a run only if it is unfinished,
- * call {@link #resume()}.
+ * <p>A repeated call continues the plan's run if that is unfinished, which includes an upgrade that still awaits its finalization. Once
+ * the run has finished, a call can begin a new one. <b>If you repeat the {@link #start} of a finished rolling restart, its nodes restart
+ * again.</b> To continue a run only if it is unfinished, call {@link #resume()}.
  *
  * <p>Immutable and thread-safe: methods such as {@link #listener} return a modified copy.
  */
