@@ -379,7 +379,7 @@ public final class RollingUpgradeCoordinator {
         /**
          * Makes the run produce test records with {@code acks=all}, and consume them, before the first restart and after each wave. The run
          * creates the topic if necessary, with one partition per broker, and does not delete it. By default, the run writes no test
-         * records.
+         * records. A rollback that finds the topic failing goes on, and requires only that it works at the end.
          *
          * @param topic a topic that no other client writes to
          * @param clientConfig the connection settings of the producer and the consumer

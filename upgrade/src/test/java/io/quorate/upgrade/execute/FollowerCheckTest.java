@@ -160,6 +160,20 @@ class FollowerCheckTest {
     }
 
     @Test
+    void aRestoredBrokerThatCannotFollowAChangedLeaderDoesNotBlockItsRollback() {
+        runWith("security.inter.broker.protocol", "SSL");
+        UpgradePlan plan = simulation.restart(KEYSTORE, "expires-soon");
+        simulation.start(plan).throwIfFailed();
+        cluster.node(2).running = false;
+        isCutOff = node -> node == 3 && cluster.node(3).loaded.containsKey(KEYSTORE);
+        cluster.sleep(Duration.ofMinutes(1));
+        cluster.sleep(Duration.ofMinutes(1));
+
+        simulation.rollBack(plan).throwIfFailed();
+        assertThat(cluster.partitions).allMatch(partition -> partition.isr.size() == 3);
+    }
+
+    @Test
     void theLastInSyncReplicaIsNotStoppedWhileAnUncleanElectionCouldReplaceIt() {
         isWriting = () -> true;
         ConfigSet unclean = new ConfigSet(Map.of(

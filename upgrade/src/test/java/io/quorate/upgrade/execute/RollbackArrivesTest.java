@@ -31,6 +31,7 @@ class RollbackArrivesTest {
     private static final String KEY = "replica.selector.class";
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
+    private SimulatedCluster.Weather weather = SimulatedCluster.Weather.CALM;
     private Simulation simulation = withDedicatedControllers();
 
     @ParameterizedTest
@@ -108,6 +109,44 @@ class RollbackArrivesTest {
         UpgradePlan plan = restart(level, "slow-poison");
         simulation.start(plan).requireSuccess();
         leaveClusterAndKeepRunning(5, 6);
+
+        assertRolledBack(simulation.rollBack(plan));
+    }
+
+    @Test
+    void aRestoredVoterDoesNotWaitForAFailedOneThatStillRuns() {
+        simulation = Simulation.small();
+        UpgradePlan plan = restart(SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY, "slow-poison");
+        simulation.start(plan).requireSuccess();
+        leaveClusterAndKeepRunning(2);
+        crash(3);
+
+        assertRolledBack(simulation.rollBack(plan));
+    }
+
+    @Test
+    void aCrashedBrokerIsRestoredBeforeOneThatLocksTheRunOut() {
+        UpgradePlan plan = UpgradePlanner.targeting(Simulation.careless(UpgradeRequest.restart())
+                        .change(4, ConfigChange.setting(KEY, "slow-poison"))
+                        .change(5, ConfigChange.setting(KEY, SimulatedLifecycle.LOCKED))
+                        .build())
+                .plan(simulation.survey());
+        weather = cluster -> node(4).running &= !node(5).refusesLogins();
+        assertThat(simulation.start(plan).outcome()).isEqualTo(Outcome.BLOCKED);
+        assertThat(node(5).refusesLogins()).isTrue();
+        assertThat(node(4).running).isFalse();
+        weather = SimulatedCluster.Weather.CALM;
+
+        assertRolledBack(simulation.rollBack(plan));
+    }
+
+    @Test
+    void aFullyReplicatedPolicyLetsABrokerThatFallsBehindWithTheChangeGoFirst() {
+        UpgradePlan plan = finishedUpgrade(SafetyLevel.FULLY_REPLICATED);
+        SimulatedPartition partition = simulation.cluster().partitions.get(0);
+        partition.lagging.put(6, Long.MAX_VALUE);
+        simulation.cluster().settle();
+        simulation.lifecycle().misfortune = partition.lagging::remove;
 
         assertRolledBack(simulation.rollBack(plan));
     }
@@ -220,8 +259,8 @@ class RollbackArrivesTest {
     }
 
     /** Controllers 1 to 3, and brokers 4 to 6. */
-    private static Simulation withDedicatedControllers() {
-        SimulatedCluster cluster = new SimulatedCluster(SimulatedCluster.Weather.CALM);
+    private Simulation withDedicatedControllers() {
+        SimulatedCluster cluster = new SimulatedCluster(ticking -> weather.blow(ticking));
         for (int node = 1; node <= 6; node++) {
             cluster.add(node <= 3 ? NodeRole.CONTROLLER : NodeRole.BROKER, Optional.empty(), Simulation.OLD);
         }

@@ -8,6 +8,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
 import java.util.Collections;
 import java.util.HashMap;
@@ -47,6 +48,25 @@ record LostFollowers(RunContext context, int leader) {
         context.tracker()
                 .warn("The run restarts " + Text.named("broker", brokers)
                         + " although followers are out of sync with it. " + REPAIR_DATA_LOSS_WARNING);
+    }
+
+    /**
+     * In a rollback, returns the state with the lost followers back in the ISRs of each broker that has yet to be restored. Returns empty
+     * if there are none. Such followers cannot rejoin before the restart of that broker.
+     */
+    static Optional<ClusterState> stateAfterRollbackOfLeaders(
+            RunContext context, ClusterState state, Set<Integer> followers) {
+        Optional<ClusterState> repaired = Optional.empty();
+        if (context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK))) {
+            for (int broker : context.plan().brokerIds()) {
+                if (!followers.contains(broker) && context.journal().mayBeUpdated(broker)) {
+                    Optional<ClusterState> next =
+                            new LostFollowers(context, broker).stateForRepair(repaired.orElse(state));
+                    repaired = next.isPresent() ? next : repaired;
+                }
+            }
+        }
+        return repaired;
     }
 
     /** Reads the cluster, and returns whether the broker has no lost followers. False if the topics cannot be read. */

@@ -7,6 +7,7 @@ import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.QuorumReplica;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.version.Era;
 import java.util.List;
 import java.util.Optional;
@@ -41,14 +42,14 @@ record OtherControllers(RunContext context, Set<Integer> restartedNodes) {
                 .map(QuorumReplica::nodeId)
                 .collect(Collectors.toCollection(TreeSet::new));
         boolean mayBeCause = votersBehind.stream().anyMatch(restartedNodes::contains)
-                || (restartedNodes.contains(quorum.leadership().leaderId()) && !areDown(votersBehind));
+                || (restartedNodes.contains(quorum.leadership().leaderId()) && !areDownOrAwaitRollback(votersBehind));
         return mayBeCause ? Set.of() : votersBehind;
     }
 
-    /** Whether the restarted nodes have rejoined, and only voters that are down have not caught up. */
+    /** Whether the restarted nodes have rejoined, and only voters that are down, or that the rollback has yet to restore, have not caught up. */
     boolean areOnlyDeadVotersBehind(Optional<ClusterState> state, List<String> unmetConditions) {
         Set<Integer> votersBehind = votersBehindForOtherCause(state, unmetConditions);
-        return !votersBehind.isEmpty() && areDown(votersBehind);
+        return !votersBehind.isEmpty() && areDownOrAwaitRollback(votersBehind);
     }
 
     /** Explains a wait that has timed out, if other controllers are its cause. Returns empty if the restarted nodes may be. */
@@ -78,8 +79,11 @@ record OtherControllers(RunContext context, Set<Integer> restartedNodes) {
     }
 
     /** A node whose host does not respond counts as down. The lifecycle is not asked for a voter that the plan does not know. */
-    private boolean areDown(Set<Integer> voters) {
+    private boolean areDownOrAwaitRollback(Set<Integer> voters) {
+        boolean isRollback = context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK));
         return context.plan().nodeIds().containsAll(voters)
-                && voters.stream().noneMatch(node -> context.status(node).isRunning());
+                && voters.stream()
+                        .allMatch(node -> (isRollback && context.journal().mayBeUpdated(node))
+                                || !context.status(node).isRunning());
     }
 }

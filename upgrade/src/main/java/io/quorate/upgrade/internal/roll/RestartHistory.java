@@ -99,9 +99,7 @@ record RestartHistory(RunContext context, Roll roll) {
             if (doneNodes.contains(step.nodeId())) {
                 continue;
             } else if (!isBegun) {
-                if (NodeUpdate.isRollback(roll)
-                        && context.status(step.nodeId()).isStopped()
-                        && !needsQuorumFirst(step)) {
+                if (isDownAndRestorable(step)) {
                     stopped.add(step);
                 }
                 continue;
@@ -123,6 +121,11 @@ record RestartHistory(RunContext context, Roll roll) {
             }
         }
         return new Interrupted(stopped, started, obstacles);
+    }
+
+    /** Whether the node is down, and a rollback may restore it without the gate although its restart was not interrupted. */
+    boolean isDownAndRestorable(NodeStep step) {
+        return NodeUpdate.isRollback(roll) && context.status(step.nodeId()).isStopped() && !needsQuorumFirst(step);
     }
 
     /**

@@ -12,7 +12,8 @@
  * <h2>A normal restart</h2>
  *
  * <p>{@link RestartHistory} first finds the restarts that an earlier call has done or left interrupted. Interrupted nodes that are down, or
- * run their updated process already, are finished first, without the gate. Then each wave has these steps, and their order is the safety
+ * run their updated process already, are finished first, without the gate. A rollback also begins with every changed node that
+ * is down. A node that is held back ends the run only after the others were started. Then each wave has these steps, and their order is the safety
  * rule:
  *
  * <ol>
@@ -77,6 +78,9 @@
  *     <td>the same</td><td>{@code RestartDuringCopyIT.onKafka38OnlyTheCopyOfAnOnlyReplicaHoldsTheRestart}</td></tr>
  * <tr><td>In a rollback, the run's own min ISR leaves no replica to spare</td><td>{@link RaisedMinIsrExemption}</td>
  *     <td>warns, and lets the gate pass</td><td>{@code BadSettingsTest.theRollbackOfARaisedMinIsrIsNotBlockedByIt}</td></tr>
+ * <tr><td>A node that has failed with the change is itself what the gate misses</td><td>{@link UndoGate}</td>
+ *     <td>restarts it first, if that costs no min ISR and no
+ *     majority</td><td>{@code RollbackArrivesTest.aFullyReplicatedPolicyLetsABrokerThatNeverJoinsBeReverted}</td></tr>
  * <tr><td>A broker has lost its followers</td><td>{@link PreStopCheck}, {@link LostFollowers}</td>
  *     <td>restarts it first, as a repair</td><td>{@code FollowerCheckTest.aRollbackRepairsABrokerWhoseFaultShowedOnlyAfterTheRun}</td></tr>
  * <tr><td>Another tool holds a claim on a node</td><td>{@link NodeRoller}</td>
@@ -183,8 +187,11 @@
  *     <td>reverts</td><td>{@code DefaultPaceTest.putsTheOldReleaseBackOnANodeThatEndsAsSoonAsItLeads}</td></tr>
  * <tr><td>A committed offset has moved backwards</td><td>{@link BaselineVerifier}</td>
  *     <td>blocks once; a repeated call accepts it</td><td>{@code ComparedOffsetsTest.blocksIfACommittedOffsetGoesBack}</td></tr>
- * <tr><td>The canary topic cannot be written or read back</td><td>{@link BaselineVerifier}</td>
+ * <tr><td>The canary topic cannot be written or read back</td><td>{@link CanaryTopicCheck}</td>
  *     <td>blocks each call until it works</td><td>{@code RollStopsTest.aFailingCanaryTopicEndsEachCall}</td></tr>
+ * <tr><td>The canary topic has not worked yet in this call of a rollback</td><td>{@link CanaryTopicCheck}</td>
+ *     <td>warns, and blocks only at the
+ *     end</td><td>{@code RollbackArrivesTest.aCanaryTopicThatTheChangeBrokeDoesNotBlockItsRollback}</td></tr>
  * <tr><td>There is no active controller after controllers were changed</td><td>{@link LostQuorum}, {@link NodeRevert}</td>
  *     <td>reverts controllers without the gate until the quorum
  *     returns</td><td>{@code LostQuorumTest.theRunRestoresAQuorumThatItBroke}</td></tr>
