@@ -17,8 +17,8 @@
  * rule:
  *
  * <ol>
- *   <li><b>Wait at the gate.</b> {@link PreStopCheck} waits until several polls ({@link RecentPolls}) agree that the nodes may stop, and
- *       the other nodes show {@link SignsOfLife}. No topic may be hidden from the run.
+ *   <li><b>Wait at the gate.</b> {@link PreStopCheck} waits until enough {@link AgreeingPolls}, including {@link RecentPolls}, allow the
+ *       stop, and the other nodes show {@link SignsOfLife}. No topic may be hidden from the run.
  *   <li><b>Check the nodes.</b> The run claims them. They pass the {@link StorageCheck}, the {@link NextStartCheck} (which asks
  *       {@link StartVerdict}, and in a rollback {@link RollbackCheck}) and the {@link DynamicConfigsCheck}. The journal records which
  *       processes will be stopped, and a last poll confirms the decision.
@@ -151,6 +151,9 @@
  * <tr><td>It makes no progress for {@code nodeTimeout}</td><td>{@link NodeReadiness}, {@link StallTimer}</td>
  *     <td>reverts if it got requested settings and may stop, and otherwise
  *     blocks</td><td>{@code LostConnectionTest.aNodeThatIsSeenNotToJoinIsStillReverted}</td></tr>
+ * <tr><td>Other controllers are down or behind for that long</td><td>{@link OtherControllers}</td>
+ *     <td>blocks without a revert, and names them; an undo roll does not wait for one that is
+ *     down</td><td>{@code OtherControllersTest.theDeadControllersAreNamedAndTheRunResumesOnceTheyAreStarted}</td></tr>
  * <tr><td>The run is blind for {@code nodeTimeout}</td><td>{@link NodeReadiness}, {@link StallTimer}</td>
  *     <td>blocks without a revert</td><td>{@code LostConnectionTest.aLongOutageEndsTheRunWithoutARevertAndTheSameCallContinuesIt}</td></tr>
  * <tr><td>The broker refuses the run's login, and the change may be the cause</td><td>{@link NodeReadiness}</td>
@@ -207,6 +210,8 @@
  *     <td>the same</td><td>{@code CarefulRevertTest.aLockedBrokerWithTheLastInSyncReplicaIsNotStopped}</td></tr>
  * <tr><td>Too few polls in a row allow the stop</td><td>{@link RevertCheck}</td>
  *     <td>the same, unless the stop is blind</td><td>{@code CarefulRevertTest.aRevertWaitsForSeveralPollsThatAllowItsStop}</td></tr>
+ * <tr><td>The quorum's epoch changes between polls</td><td>{@link RevertCheck}, {@link AgreeingPolls}</td>
+ *     <td>the same, but a controller waits for only 30 seconds</td><td>{@code OtherControllersTest.aBrokerIsRevertedOnlyOnceTheElectionsHaveEnded}</td></tr>
  * <tr><td>Topics are known to be hidden, and the failed node cannot be the cause</td><td>{@link RevertCheck}</td>
  *     <td>the same</td><td>{@code CarefulRevertTest.hiddenTopicsPreventARevertUnlessTheChangeMayHideThem}</td></tr>
  * <tr><td>Several nodes of a wave have failed</td><td>{@link WaveFailures}, {@link NodeRevert}</td>
@@ -214,7 +219,7 @@
  *     turn</td><td>{@code CarefulRevertTest.theSecondNodeOfAWaveIsJudgedWhenItsTurnComes}</td></tr>
  * <tr><td>The cluster cannot be read without that broker, and all other nodes run</td><td>{@link RevertCheck}</td>
  *     <td>warns, and reverts in spite of the gaps</td><td>{@code LockedOutTest.isRevertedIfTheClusterCannotBeReadWithoutThatBroker}</td></tr>
- * <tr><td>The previous release cannot read the present {@code metadata.version}</td><td>{@link NodeRevert}</td>
+ * <tr><td>The previous release does not support a feature level in use</td><td>{@link NodeRevert}</td>
  *     <td>blocks without the revert</td><td>{@code CarefulRevertTest.noReleaseIsInstalledThatCannotReadTheMetadata}</td></tr>
  * <tr><td>An edit of the running broker's file would delete records</td><td>{@link NextStartCheck}</td>
  *     <td>blocks without the revert</td><td>{@code FollowerCheckTest.aBrokerIsRevertedOnlyIfAnEditSinceItsStartDeletesNoRecords}</td></tr>
@@ -245,7 +250,8 @@
  * <ul>
  *   <li>The {@link PostStopCheck}. Its remedy is to start the node unchanged, which here means with the change that made it fail. The
  *       previous release and settings are the surer way to end an outage.
- *   <li>The comparison of the quorum's epoch between polls, because the failed controller may be the one that causes the elections.
+ *   <li>The comparison of the quorum's epoch between polls, once a failed controller has waited for 30 seconds. It may be the one that
+ *       causes the elections.
  *   <li>The {@link DynamicConfigsCheck} before the stop. The reverted broker is compared with the entry from before the change instead,
  *       because the failed process may be unreadable, or may have lost the configs itself.
  * </ul>
