@@ -310,7 +310,8 @@ public interface BrokerLifecycle {
      * @param nodeId the node id
      * @param name the name of the copy: letters, digits, dots and dashes
      * @throws FencedException if another coordinator has taken over; nothing was done
-     * @throws LifecycleException if saving failed, or this method is not overridden
+     * @throws LifecycleException if saving failed. A run repeats the call, and then leaves the node running if only the copy could undo its
+     *     change. If the cause is an {@link UnsupportedOperationException}, as by default, the run warns and continues without a copy
      */
     default void keepSettings(Fence fence, int nodeId, String name) {
         throw notOffered(nodeId, "save the settings of");
@@ -328,6 +329,20 @@ public interface BrokerLifecycle {
      */
     default boolean restoreSettings(Fence fence, int nodeId, String name) {
         throw notOffered(nodeId, "restore the previous settings of");
+    }
+
+    /**
+     * Compares the node's static configuration with a copy that {@link #keepSettings} saved. Changes nothing. A rollback calls this before
+     * it restores the whole copy, so that it brings back no removed user. Compare where the files are, because the values include secrets.
+     *
+     * @param nodeId the node id
+     * @param name the name of the copy
+     * @return the keys of listeners, logins and the authorizer that were added, removed or changed; other keys are ignored. The last write
+     *     is that of {@link #applyConfig} or {@link #restoreSettings}. If the result is unavailable, a rollback compares the settings that
+     *     {@link #nextStart} can report, and warns of the others
+     */
+    default Observed<Map<String, SettingDifference>> compareAccessSettings(int nodeId, String name) {
+        return notAvailable("comparison of the settings of node " + nodeId);
     }
 
     /**
@@ -350,7 +365,7 @@ public interface BrokerLifecycle {
                 nodeId,
                 "Could not " + what + " node " + nodeId + ": " + getClass().getSimpleName()
                         + " does not support it. Override the method, or use CommandLifecycle.",
-                null);
+                new UnsupportedOperationException());
     }
 
     private static <T> Observed<T> notAvailable(String subject) {

@@ -309,6 +309,31 @@ public final class CommandLifecycle implements BrokerLifecycle {
         return commands.restore(fence, nodeId, name);
     }
 
+    /**
+     * {@inheritDoc}
+     *
+     * <p>Only {@code quorate-node} can do this. The request goes to its next-start command, in place of the keys, so that a set-up needs
+     * neither a new command nor a new rule in sudoers. An earlier script takes it for a key that is not set.
+     */
+    @Override
+    public Observed<Map<String, SettingDifference>> compareAccessSettings(int nodeId, String name) {
+        String subject = "comparison of the settings of node " + nodeId;
+        if (!commands.callsScript(CommandKind.NEXT_START)) {
+            return Observed.unavailable(
+                    new Gap(subject, Gap.Kind.UNSUPPORTED, "no next-start command calls quorate-node"));
+        }
+        Observed<Observed<Map<String, SettingDifference>>> read =
+                commands.read(nodeId, CommandKind.NEXT_START, inputLine(nodeId, "compare:" + name), printed -> {
+                    NodeAnswer answer = new NodeAnswer(printed.lines());
+                    String cause = answer.text("notCompared")
+                            .orElse("its quorate-node is too old: install the one from the jar of quorate-upgrade");
+                    return answer.differences()
+                            .map(Observed::present)
+                            .orElseGet(() -> Observed.unavailable(new Gap(subject, Gap.Kind.UNSUPPORTED, cause)));
+                });
+        return read.value().orElseGet(() -> Observed.unavailable(read.gaps().get(0)));
+    }
+
     @Override
     public Observed<Map<String, String>> references(int nodeId, Set<String> keys) {
         return fromStatus(nodeId, "references to config providers", answer -> {

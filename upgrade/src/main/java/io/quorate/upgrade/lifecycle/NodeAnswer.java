@@ -139,6 +139,13 @@ final class NodeAnswer {
         return next.build();
     }
 
+    /** The keys that differ from a saved copy; empty if the script did not compare the files. */
+    Optional<Map<String, SettingDifference>> differences() {
+        Map<String, SettingDifference> differences = new TreeMap<>();
+        section("differs.").forEach((key, when) -> differences.put(key, SettingDifference.valueOf(when)));
+        return text("compared").map(name -> differences);
+    }
+
     private static String unescaped(String value) {
         Properties entry = new Properties();
         try {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the commands of a {@link CommandLifecycle}, and turns their exit codes into values, gaps and exceptions. */
 final class NodeCommands {
@@ -129,10 +130,15 @@ final class NodeCommands {
                     : "the command failed with " + finished.describe()
                             + ". Run it manually to find the cause, then repeat the call.";
             throw new LifecycleException(
-                    nodeId,
-                    "Could not " + step.describe() + " node " + nodeId + ": " + why,
-                    finished.exitCode() == SSH_FAILED ? new ConnectException("ssh failed") : null);
+                    nodeId, "Could not " + step.describe() + " node " + nodeId + ": " + why, causeOf(finished));
         }
+    }
+
+    private static @Nullable Throwable causeOf(Finished failed) {
+        if (failed.isUnknownCommand()) {
+            return new UnsupportedOperationException();
+        }
+        return failed.exitCode() == SSH_FAILED ? new ConnectException("ssh failed") : null;
     }
 
     /**
@@ -156,7 +162,7 @@ final class NodeCommands {
                         nodeId,
                         "Could not " + step.describe() + " node " + nodeId
                                 + ": no command is configured for it. Set one on the builder.",
-                        null));
+                        new UnsupportedOperationException()));
         try {
             return CommandRunner.run(nodeId, command.fill(all), input, settings.timeout());
         } catch (IllegalArgumentException e) {

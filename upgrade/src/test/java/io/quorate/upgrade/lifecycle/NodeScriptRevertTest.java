@@ -140,6 +140,34 @@ class NodeScriptRevertTest {
         assertThat(file).hasContent("a=" + expected + "\nb=changed");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "exits, 1, running",
+        "exits, 2, running",
+        "hangs, 1, running",
+        "runs, 2, prepared",
+        "is edited, 2, edited"
+    })
+    void aPreparedFileReplacesTheOldReleasesOnlyIfItCameIntoUse(String fate, long token, String expected)
+            throws IOException {
+        unpack("kafka_2.13-4.3.1", NEW, "a=prepared");
+        runFrom("kafka_2.13-4.3.0", "CONFIG");
+        host.link("kafka_2.13-4.3.1");
+        stop();
+        assertThat(host.run("", "start", "run/1").exitCode()).isZero();
+        if (fate.equals("is edited")) {
+            Files.writeString(file, "a=edited\n");
+        } else if (!fate.equals("exits")) {
+            Files.createSymbolicLink(root.resolve("bin/java"), Path.of("/bin/sh")); // The stop has closed the unit.
+            unit.activate(unit.kafkaWithOpenJar(root.resolve("current/libs/kafka_2.13-4.3.1.jar"), file));
+            stop("run/" + token);
+        }
+
+        lifecycle.install(new Fence("run", token), 1, OLD);
+
+        assertThat(file).hasContent("a=" + expected);
+    }
+
     private Path unpack(String directory, KafkaVersion version, String settings) throws IOException {
         host.program(directory + "/bin/kafka-server-start.sh", "");
         host.program(directory + "/libs/kafka_2.13-" + version + ".jar", "");
@@ -157,7 +185,11 @@ class NodeScriptRevertTest {
     }
 
     private void stop() throws IOException {
-        assertThat(host.run("", "stop", lifecycle.status(1).startId().orElseThrow(), "run/1")
+        stop("run/1");
+    }
+
+    private void stop(String owner) throws IOException {
+        assertThat(host.run("", "stop", lifecycle.status(1).startId().orElseThrow(), owner)
                         .exitCode())
                 .isZero();
         unit.close();

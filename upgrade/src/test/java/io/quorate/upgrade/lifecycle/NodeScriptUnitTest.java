@@ -232,7 +232,7 @@ class NodeScriptUnitTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"CONFIG, false, running", "TEMPLATE, false, running", "CONFIG, true, other"})
+    @CsvSource({"CONFIG, false, running", "TEMPLATE, false, running", "CONFIG, true, running"})
     void returnsFromASymlinkMovedByHandWithTheFileThatKafkaLastRanWith(
             String variable, boolean isStartedInBetween, String expected) throws IOException {
         Path file = Files.writeString(root.resolve("current/server.properties"), "a=running\n");

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.roll;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The broker settings that decide who gets in, which {@link SavedAccessSettings} compares. */
+final class AccessKeys {
+    static final String AUTHORIZER_CLASS = "authorizer.class.name";
+    static final String LISTENERS = "listeners";
+    static final String ADVERTISED_LISTENERS = "advertised.listeners";
+    static final String PROTOCOL_MAP = "listener.security.protocol.map";
+
+    static final Set<String> OF_AUTHORIZER = Set.of(AUTHORIZER_CLASS, "super.users", "allow.everyone.if.no.acl.found");
+
+    /** The keys whose values are read and journaled. None of them holds a secret. */
+    static final Set<String> JOURNALED = Stream.concat(
+                    OF_AUTHORIZER.stream(),
+                    Stream.of(
+                            LISTENERS,
+                            ADVERTISED_LISTENERS,
+                            PROTOCOL_MAP,
+                            "inter.broker.listener.name",
+                            "security.inter.broker.protocol",
+                            "principal.builder.class",
+                            "ssl.client.auth",
+                            "ssl.principal.mapping.rules",
+                            "ssl.truststore.location",
+                            "sasl.enabled.mechanisms",
+                            "sasl.mechanism.inter.broker.protocol",
+                            "sasl.mechanism.controller.protocol",
+                            "sasl.kerberos.principal.to.local.rules",
+                            "sasl.oauthbearer.expected.audience",
+                            "sasl.oauthbearer.expected.issuer"))
+            .collect(Collectors.toUnmodifiableSet());
+
+    private static final List<String> LOGIN_PARTS = List.of("sasl.", "ssl.truststore.certificates");
+
+    private AccessKeys() {}
+
+    /** Also true of the keys that only the node's host can compare: JAAS configs, and the settings of a single listener. */
+    static boolean contains(String key) {
+        return JOURNALED.contains(key.replaceFirst("^listener\\.name\\.[^.]+\\.", ""))
+                || LOGIN_PARTS.stream().anyMatch(part -> key.startsWith(part) || isOfListener(key, part));
+    }
+
+    private static boolean isOfListener(String key, String part) {
+        return key.startsWith("listener.name.") && key.contains("." + part);
+    }
+}
