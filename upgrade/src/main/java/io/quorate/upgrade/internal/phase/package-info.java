@@ -16,7 +16,7 @@
  *   <li>{@link PinUpdates} raises retention pins: dynamic configs that repeat a time in the brokers' files, and would override its new
  *       value.
  *   <li>The nodes restart. For each, {@link ReleaseUpdate} has {@link PreviousSettings} save the old settings, then installs the release
- *       and the new settings.
+ *       and the new settings. {@link SettingsCopy} blocks before the stop if a copy that the undoing needs has failed.
  *   <li>{@link Membership} checks that every node is up, and that brokers which joined meanwhile run the target release.
  *   <li>{@link PinUpdates} shortens retention pins.
  *   <li>{@link ReadBack} compares what the nodes report with the plan, and {@link UnverifiedListeners} finds changed TLS listeners that the
