@@ -110,6 +110,25 @@ class KeptRetentionTest {
         assertEveryNodeHas(Map.of(HOURS, "720", otherKey, "8"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void podsThatTheRunDidNotReachLeaveTheRetentionInTheirTemplate(boolean changesMore) {
+        simulation = simulation.with(SwapOrder.INSTALL_STOP_START);
+        simulation.lifecycle().sharesSettings = true;
+        SimulatedCluster cluster = simulation.cluster();
+        cluster.ignoredDefaults = node -> Observed.present(
+                cluster.nodes.values().stream().filter(pod -> pod.starts > 1).count() > 1 ? List.of("any") : List.of());
+        UpgradePlan plan = plan(request(changesMore ? Map.of(HOURS, "720", THREADS, "9") : Map.of(HOURS, "720")));
+        assertThat(simulation.start(plan).describe()).contains("BLOCKED");
+        cluster.ignoredDefaults = node -> Observed.present(List.of());
+        ageRecords(10);
+
+        simulation.rollBack(plan).requireSuccess();
+
+        assertThat(cluster.nodes.values()).extracting(pod -> pod.files).containsOnly(Map.of(HOURS, "720"));
+        assertThat(cluster.nodes.values()).filteredOn(pod -> pod.starts == 1).hasSize(1);
+    }
+
     @Test
     void theReleaseIsRestored() {
         UpgradePlan plan = simulation.plan(request -> request.change(ConfigChange.setting(HOURS, "720")));
