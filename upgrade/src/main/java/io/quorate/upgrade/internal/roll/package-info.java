@@ -99,11 +99,15 @@
  * <tr><td>A pending edit of the file would delete records</td><td>{@link NextStartCheck}, {@link StartVerdict}</td>
  *     <td>blocks, unless a plan
  *     consents</td><td>{@code PendingEditsTest.anEditDuringTheRunStopsItBeforeThatNodeUntilANewPlanConsents}</td></tr>
- * <tr><td>A rollback would delete records, or undo an edit of access settings</td><td>{@link RollbackCheck},
+ * <tr><td>A rollback would delete records by undoing a longer retention or tiered storage</td><td>{@code KeptRetention}</td>
+ *     <td>keeps the value, and warns</td><td>{@code KeptRetentionTest.theRestIsRestored}</td></tr>
+ * <tr><td>A rollback would delete records all the same, or undo an edit of access settings</td><td>{@link RollbackCheck},
  *     {@link SavedAccessSettings}</td>
  *     <td>blocks, unless overridden</td><td>{@code RollbackMatrixTest.onlyAHarmfulRollbackIsRefused}</td></tr>
  * <tr><td>A first start in KRaft mode would lose records or listeners</td><td>{@link DynamicConfigsCheck}</td>
  *     <td>blocks</td><td>{@code MigrationKraftStartTest.noBrokerStartsWithKraftUntilTheRecordsAreSafe}</td></tr>
+ * <tr><td>Several brokers of a wave would delete records, before or after their restart</td><td>{@link WaveFailures}</td>
+ *     <td>blocks, and names each</td><td>{@code WaveLossesTest.everyBrokerThatWouldDeleteRecordsIsNamed}</td></tr>
  * <tr><td>The last poll objects to the stop</td><td>{@link NodeRoller}</td>
  *     <td>waits at the gate again</td><td>{@code RollStopsTest.anObjectionInTheLastPollKeepsTheNodeRunning}</td></tr>
  * <tr><td>The node's status stays unknown</td><td>{@link NodeRestart}</td>
