@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.Quorate;
 import io.quorate.architecture.Await;
-import io.quorate.config.ConfigUpdate;
-import io.quorate.config.Configs;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.Timeouts;
@@ -115,22 +113,18 @@ class RefusedRollbackIT {
     }
 
     @Test
-    void aRetentionThatWasRaisedAgainGoesBackOnceTheTopicHasItsOwn() throws Exception {
+    void aRetentionThatWasRaisedAgainStaysWithoutARestart() throws Exception {
         create(2);
         UpgradePlan plan = restartWith(HOURS, "200");
         editByHand(HOURS, "720");
         records.write("all", Duration.ofDays(10));
 
-        assertRefused(plan, TOPIC, "DATA_LOSS");
-        try (Quorate quorate = Quorate.using(cluster.admin())) {
-            quorate.configs()
-                    .apply(quorate.configs()
-                            .plan(ConfigUpdate.of(Configs.topic(TOPIC)).set("retention.ms", "2592000000")))
-                    .requireSuccess();
-        }
-        upgrades.rollBack(plan).await(LIMIT).requireSuccess();
+        var process = cluster.node(2).pid();
+        assertThat(upgrades.rollBack(plan).await(LIMIT).describe())
+                .contains("ROLLED_BACK", "The rollback keeps", HOURS + "=720");
 
-        assertThat(cluster.properties(2)).doesNotContainKey(HOURS);
+        assertThat(cluster.node(2).pid()).isEqualTo(process);
+        assertThat(cluster.properties(2)).containsEntry(HOURS, "720");
         records.assertAllKept();
     }
 
