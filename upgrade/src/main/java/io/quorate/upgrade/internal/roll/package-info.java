@@ -104,6 +104,8 @@
  * <tr><td>A rollback would delete records all the same, or undo an edit of access settings</td><td>{@link RollbackCheck},
  *     {@link SavedAccessSettings}</td>
  *     <td>blocks, unless overridden</td><td>{@code RollbackMatrixTest.onlyAHarmfulRollbackIsRefused}</td></tr>
+ * <tr><td>The node's file cannot be saved, and only the copy could undo the change</td><td>{@code SettingsCopy}</td>
+ *     <td>repeats the call, and blocks</td><td>{@code FailedCopyTest.noNodeIsStoppedUntilItsCopyIsConfirmed}</td></tr>
  * <tr><td>A first start in KRaft mode would lose records or listeners</td><td>{@link DynamicConfigsCheck}</td>
  *     <td>blocks</td><td>{@code MigrationKraftStartTest.noBrokerStartsWithKraftUntilTheRecordsAreSafe}</td></tr>
  * <tr><td>Several brokers of a wave would delete records, before or after their restart</td><td>{@link WaveFailures}</td>
