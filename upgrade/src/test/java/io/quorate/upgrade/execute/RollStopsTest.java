@@ -7,7 +7,6 @@ import io.quorate.claim.ClaimException;
 import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
-import io.quorate.upgrade.internal.run.Canary;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
@@ -16,7 +15,6 @@ import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.lang.reflect.Constructor;
-import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.AbstractList;
@@ -25,7 +23,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
-import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -95,7 +92,7 @@ class RollStopsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void aFailingCanaryTopicEndsEachCall(int stopsBeforeFailure) throws ReflectiveOperationException {
+    void aFailingCanaryTopicEndsEachCall(int stopsBeforeFailure) {
         AtomicBoolean isRepaired = new AtomicBoolean();
         RollingUpgradeCoordinator coordinator =
                 withCanaryThatFailsIf(() -> cluster.rounds.size() >= stopsBeforeFailure && !isRepaired.get());
@@ -209,29 +206,9 @@ class RollStopsTest {
         throw new NoSuchMethodException(type.getName());
     }
 
-    private RollingUpgradeCoordinator withCanaryThatFailsIf(BooleanSupplier fails) throws ReflectiveOperationException {
-        Supplier<Canary> canary = () -> new Canary() {
-            @Override
-            public List<String> tryCreateTopic() {
-                return List.of();
-            }
-
-            @Override
-            public void openClients() {}
-
-            @Override
-            public List<String> writeAndReadBack() {
-                return fails.getAsBoolean() ? List.of("A record was lost.") : List.of();
-            }
-
-            @Override
-            public void close() {}
-        };
-        // The builder's own canary needs brokers.
+    private RollingUpgradeCoordinator withCanaryThatFailsIf(BooleanSupplier fails) {
         RollingUpgradeCoordinator.Builder builder = simulation.coordinator();
-        Field field = RollingUpgradeCoordinator.Builder.class.getDeclaredField("canary");
-        field.setAccessible(true);
-        field.set(builder, canary);
+        new SimulatedCanary(() -> fails.getAsBoolean() ? List.of("A record was lost.") : List.of()).addTo(builder);
         return builder.build();
     }
 }

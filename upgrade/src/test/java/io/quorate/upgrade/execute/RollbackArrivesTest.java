@@ -3,7 +3,6 @@ package io.quorate.upgrade.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.upgrade.internal.run.Canary;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.RestartPolicy;
@@ -13,13 +12,11 @@ import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
-import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -166,8 +163,7 @@ class RollbackArrivesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aCanaryTopicThatTheChangeBrokeDoesNotBlockItsRollback(boolean failsToOpen)
-            throws ReflectiveOperationException {
+    void aCanaryTopicThatTheChangeBrokeDoesNotBlockItsRollback(boolean failsToOpen) {
         UpgradePlan plan = restart(SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY, "rejects-writes");
         simulation.start(plan).requireSuccess();
         BooleanSupplier hasChange =
@@ -180,7 +176,7 @@ class RollbackArrivesTest {
     }
 
     @Test
-    void aRollbackDoesNotSucceedWhileTheCanaryTopicFails() throws ReflectiveOperationException {
+    void aRollbackDoesNotSucceedWhileTheCanaryTopicFails() {
         UpgradePlan plan = finishedUpgrade(SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY);
 
         UpgradeResult result = withCanary(() -> true, false).rollBack(plan).await(PATIENCE);
@@ -191,7 +187,7 @@ class RollbackArrivesTest {
     }
 
     @Test
-    void aRollbackThatBreaksTheCanaryTopicStopsAtThatNode() throws ReflectiveOperationException {
+    void aRollbackThatBreaksTheCanaryTopicStopsAtThatNode() {
         UpgradePlan plan = finishedUpgrade(SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY);
         int stops = simulation.cluster().rounds.size();
 
@@ -269,34 +265,15 @@ class RollbackArrivesTest {
         return Simulation.of(cluster);
     }
 
-    private RollingUpgradeCoordinator withCanary(BooleanSupplier fails, boolean failsToOpen)
-            throws ReflectiveOperationException {
-        Supplier<Canary> canary = () -> new Canary() {
-            @Override
-            public List<String> tryCreateTopic() {
-                return List.of();
+    private RollingUpgradeCoordinator withCanary(BooleanSupplier fails, boolean failsToOpen) {
+        Runnable onOpen = () -> {
+            if (failsToOpen && fails.getAsBoolean()) {
+                throw new TimeoutException("Failed to get offsets");
             }
-
-            @Override
-            public void openClients() {
-                if (failsToOpen && fails.getAsBoolean()) {
-                    throw new TimeoutException("Failed to get offsets");
-                }
-            }
-
-            @Override
-            public List<String> writeAndReadBack() {
-                return fails.getAsBoolean() ? List.of("A record was lost.") : List.of();
-            }
-
-            @Override
-            public void close() {}
         };
-        // The builder's own canary needs brokers.
         RollingUpgradeCoordinator.Builder builder = simulation.coordinator();
-        Field field = RollingUpgradeCoordinator.Builder.class.getDeclaredField("canary");
-        field.setAccessible(true);
-        field.set(builder, canary);
+        new SimulatedCanary(onOpen, () -> fails.getAsBoolean() ? List.of("A record was lost.") : List.of())
+                .addTo(builder);
         return builder.build();
     }
 }
