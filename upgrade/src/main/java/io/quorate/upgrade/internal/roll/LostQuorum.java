@@ -21,12 +21,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Decides whether the run's settings have cost the cluster its KRaft quorum, and which controllers are suspected. It changes nothing.
+ * Decides whether the run's change has cost the cluster its KRaft quorum, and which controllers are suspected. It changes nothing.
  * {@link NodeRoller} asks before the first wave, and {@link NodeReadiness} while a node does not rejoin, so that the run does not wait in
  * vain. {@link NodeRevert} asks before it stops controllers without the gate.
  *
@@ -34,8 +35,7 @@ import java.util.stream.Stream;
  * that respond can show that there is no quorum, the loss must last, and nothing else may explain it.
  */
 record LostQuorum(RunContext context) {
-    static final String REASON =
-            "The brokers found no active controller after this run had changed the controllers' settings.";
+    static final String REASON = "The brokers found no active controller after this run had changed the controllers.";
 
     /** Long enough for a controller to start, and for an election. */
     private static final Duration QUORUM_RETURN_TIMEOUT = Duration.ofSeconds(45);
@@ -45,19 +45,29 @@ record LostQuorum(RunContext context) {
 
     /**
      * The controllers that may have the run's new settings, have not been reverted, and can be. A combined node still serves clients
-     * without a quorum, so it is suspected only if its change concerns connections or security.
+     * without a quorum, so it is suspected only if its change concerns connections or security. In a rollback, a dedicated controller is also
+     * suspected for its new release.
      */
     List<NodeStep> suspectedControllers(Roll roll) {
         return roll.steps().stream()
                 .filter(step -> step.role().isController() && context.journal().mayBeUpdated(step.nodeId()))
                 .filter(step -> step.role().isBroker()
                         ? changesConnectionsOrSecurity(context, step.nodeId())
-                        : !Changes.keys(context.plan().change(step.nodeId())).isEmpty())
+                        : !Changes.keys(context.plan().change(step.nodeId())).isEmpty() || isReleaseSuspected(roll))
                 .filter(step -> !wasRestartedByUndoRoll(step.nodeId())
                         && context.nodeUpdate()
                                 .revertObstacle(context, step.nodeId())
                                 .isEmpty())
                 .toList();
+    }
+
+    /** A controller that is down explains the loss, and the rollback's own roll restores it without waiting for an election first. */
+    private boolean isReleaseSuspected(Roll roll) {
+        return roll.version().isPresent()
+                && context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK))
+                && NodeUpdate.isRollback(roll)
+                && controllerIds().stream()
+                        .allMatch(node -> context.status(node).isRunning());
     }
 
     static boolean changesConnectionsOrSecurity(RunContext context, int node) {

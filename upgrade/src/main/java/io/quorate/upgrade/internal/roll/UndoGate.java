@@ -34,7 +34,7 @@ import java.util.function.Predicate;
  *
  * <ul>
  *   <li>A suspect that is <em>absent</em>, which means neither an online broker nor a voter that is caught up, waits neither for other
- *       absent suspects, nor for partitions in whose ISR it is not.
+ *       absent suspects, nor for partitions in whose ISR it is not, nor for a spare voter.
  *   <li>For a suspect that is out of sync, {@link SafetyLevel#FULLY_REPLICATED} does not count the replicas of suspects.
  * </ul>
  */
@@ -99,10 +99,25 @@ final class UndoGate {
                 .filter(node -> !nodes.contains(node) && areAbsentSuspects(state, Set.of(node)))
                 .forEach(othersDown::add);
         return withoutPartitions(
-                gate.check(state, nodes, othersDown),
+                gateWithoutSpareVoter().check(state, nodes, othersDown),
                 state,
                 List.of(),
                 partition -> Collections.disjoint(partition.isr(), nodes));
+    }
+
+    /** The stop of a voter that is not caught up costs the quorum nothing, and only its restart can give the quorum a spare voter again. */
+    private RestartGate gateWithoutSpareVoter() {
+        RestartPolicy policy = gate.policy();
+        return policy.quorumRule() == RestartPolicy.QuorumRule.MAJORITY_AND_ONE_MORE
+                ? new RestartGate(
+                        gate.era(),
+                        gate.brokers(),
+                        new RestartPolicy(
+                                policy.level(),
+                                policy.isrMargin(),
+                                RestartPolicy.QuorumRule.MAJORITY,
+                                policy.interruptibleTopics()))
+                : gate;
     }
 
     /** The next weaker level tells which reasons do not come from the demand for full replication. */
