@@ -10,13 +10,15 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Generated histories of starts, repeats, kills, reverts and rollbacks, in which several things go wrong at once. {@link History} makes the
- * calls, {@link HistoryTroubles} disturbs them, and {@link HistoryJudge} holds the invariants.
+ * calls, {@link HistoryTroubles} disturbs them, and {@link HistoryJudge} holds the invariants. In a {@link FaultyChangeHistory},
+ * the run's own change hurts the cluster, and a rollback must bring it back.
  *
  * <p>{@code -Dquorate.histories=COUNT} runs more of them, and {@code -Dquorate.seed=NUMBER} (or {@code random}) names the first seed. To
  * repeat a failure, give its seed and a count of 1.
@@ -27,29 +29,23 @@ class HistoriesTest {
 
     @Test
     void noHistoryBreaksAnInvariant() {
-        String seed = System.getProperty("quorate.seed", "1");
-        long firstSeed = seed.equals("random") ? new SplittableRandom().nextLong(1L << 48) : Long.parseLong(seed);
-        Map<Invariant, List<History>> failures = new EnumMap<>(Invariant.class);
-        List<History> histories = new ArrayList<>();
-        for (int i = 0; i < COUNT; i++) {
-            History history = new History(firstSeed + i);
-            history.play();
-            history.brokenInvariant().ifPresent(broken -> failures.computeIfAbsent(broken, any -> new ArrayList<>())
-                    .add(history));
-            histories.add(history);
-        }
+        playHistories(History::new, List.of("-> ROLLED", "-> ROLLED_BACK", "-> killed", "again and is in sync"));
+    }
 
-        assertThat(failures).withFailMessage(() -> describe(failures)).isEmpty();
-        // A run that never does anything would keep every invariant.
-        if (COUNT >= 100) {
-            for (String event : List.of("-> ROLLED", "-> ROLLED_BACK", "-> killed", "again and is in sync")) {
-                assertThat(histories.stream()
-                                .filter(history -> history.describe().contains(event))
-                                .count())
-                        .as(event)
-                        .isGreaterThan(COUNT / 20);
-            }
-        }
+    /**
+     * Once the only cause of a failure is the run's own change, repeating {@code rollBack} ends with every node up, on its old release and
+     * settings, except for values that it keeps on purpose and names.
+     */
+    @Test
+    void aRepeatedRollbackArrives() {
+        playHistories(
+                FaultyChangeHistory::new,
+                List.of(
+                        "-> ROLLED_BACK",
+                        " CRASHES\n",
+                        "The canary could not write",
+                        "the operator approves",
+                        "the records grow older"));
     }
 
     @Test
@@ -62,18 +58,44 @@ class HistoriesTest {
                 .contains("ROLLED_BACK", "The previous settings of node 2 cannot be restored");
     }
 
+    private static void playHistories(LongFunction<GeneratedHistory> historyOfSeed, List<String> commonEvents) {
+        String seed = System.getProperty("quorate.seed", "1");
+        long firstSeed = seed.equals("random") ? new SplittableRandom().nextLong(1L << 48) : Long.parseLong(seed);
+        Map<Invariant, List<GeneratedHistory>> failures = new EnumMap<>(Invariant.class);
+        List<String> descriptions = new ArrayList<>();
+        for (int i = 0; i < COUNT; i++) {
+            GeneratedHistory history = historyOfSeed.apply(firstSeed + i);
+            history.play();
+            history.brokenInvariant().ifPresent(broken -> failures.computeIfAbsent(broken, any -> new ArrayList<>())
+                    .add(history));
+            descriptions.add(history.describe());
+        }
+
+        assertThat(failures).withFailMessage(() -> describe(failures)).isEmpty();
+        // A run that never does anything would keep most invariants.
+        if (COUNT >= 100) {
+            for (String event : commonEvents) {
+                assertThat(descriptions.stream()
+                                .filter(description -> description.contains(event))
+                                .count())
+                        .as(event)
+                        .isGreaterThan(COUNT / 20);
+            }
+        }
+    }
+
     /** For each invariant, the seeds that break it, and the shortest of their histories. */
-    private static String describe(Map<Invariant, List<History>> failures) {
+    private static String describe(Map<Invariant, List<GeneratedHistory>> failures) {
         return failures.entrySet().stream()
                 .map(failure ->
                         failure.getKey() + " is broken in " + failure.getValue().size() + " of " + COUNT
                                 + " histories, with the seeds "
                                 + failure.getValue().stream()
                                         .limit(20)
-                                        .map(History::seed)
+                                        .map(GeneratedHistory::seed)
                                         .toList() + ":\n"
                                 + failure.getValue().stream()
-                                        .map(History::describe)
+                                        .map(GeneratedHistory::describe)
                                         .min(Comparator.comparingInt(String::length))
                                         .orElseThrow())
                 .collect(Collectors.joining("\n\n"));

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.upgrade.execute.HistoryCalls.Call;
 import io.quorate.upgrade.execute.HistoryJudge.Invariant;
-import io.quorate.upgrade.journal.JournalSession;
-import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.NodeRole;
@@ -22,7 +21,7 @@ import java.util.SplittableRandom;
  * One history of {@link HistoriesTest}: a cluster, a plan, and an operator who starts it, repeats it and rolls it back, all chosen by a
  * seed. In the end every trouble passes, and a rollback must restore the cluster. A history ends early at its first broken invariant.
  */
-final class History {
+final class History implements GeneratedHistory {
     static final String CHANGED_KEY = "ssl.client.auth";
 
     private final long seed;
@@ -33,11 +32,6 @@ final class History {
     private final HistoryTroubles troubles;
     private final HistoryJudge judge;
     private final UpgradePlan plan;
-
-    private enum Call {
-        START,
-        ROLL_BACK
-    }
 
     History(long seed) {
         this.seed = seed;
@@ -104,7 +98,8 @@ final class History {
                 .plan(simulation.survey());
     }
 
-    void play() {
+    @Override
+    public void play() {
         int calls = random.nextInt(2, 5);
         for (int i = 0; i < calls && brokenInvariant().isEmpty(); i++) {
             if (random.nextInt(i == 0 ? 3 : 8) > 0) {
@@ -138,38 +133,13 @@ final class History {
         }
     }
 
-    /** Returns empty if the call was refused or killed. */
     private Optional<UpgradeResult> call(Call call) {
-        record(call.name());
-        RollingUpgradeCoordinator coordinator = simulation
-                .with(new FaultyJournal(simulation.journal()) {
-                    @Override
-                    void append(JournalSession session, UpgradeRecord entry) {
-                        troubles.noteJournalRecord();
-                        session.append(entry);
-                    }
-                })
-                .coordinator()
-                .gateTimeout(Duration.ofMinutes(1))
-                .nodeTimeout(Duration.ofMinutes(1))
-                .polling(Duration.ofSeconds(1), 2)
-                .build();
-        try {
-            UpgradeResult result = (call == Call.START ? coordinator.start(plan) : coordinator.rollBack(plan))
-                    .await(Duration.ofMinutes(1));
-            record("-> " + result.outcome() + " " + result.reasons() + ", warnings " + result.warnings());
-            judge.judgeResult(result);
-            return Optional.of(result);
-        } catch (UpgradeRefusedException refused) {
-            record("-> refused: " + refused.getMessage());
-        } catch (KillingJournal.Killed | RuntimeException e) {
-            if (e instanceof KillingJournal.Killed || e.getCause() instanceof KillingJournal.Killed) {
-                record("-> killed");
-            } else {
-                judge.report(Invariant.A_CALL_ENDS_WITH_A_RESULT, e + ", caused by " + e.getCause());
-            }
-        }
-        return Optional.empty();
+        return new HistoryCalls(simulation, troubles, judge, this::record)
+                .make(
+                        call,
+                        coordinator -> call == Call.START
+                                ? coordinator.build().start(plan)
+                                : coordinator.build().rollBack(plan));
     }
 
     private void advanceTroubles() {
@@ -180,15 +150,18 @@ final class History {
         lines.add(String.format("%6d s  %s", Duration.ofNanos(cluster.nanos()).toSeconds(), event));
     }
 
-    long seed() {
+    @Override
+    public long seed() {
         return seed;
     }
 
-    Optional<Invariant> brokenInvariant() {
+    @Override
+    public Optional<Invariant> brokenInvariant() {
         return judge.firstBroken();
     }
 
-    String describe() {
+    @Override
+    public String describe() {
         return "Seed " + seed + "\n" + String.join("\n", lines);
     }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** The invariants of a {@link History}. They are judged by the simulated nodes and partitions, with none of the run's own checks. */
+/** The invariants of a {@link GeneratedHistory}. They are judged by the simulated nodes and partitions, with none of the run's own checks. */
 final class HistoryJudge {
     enum Invariant {
         NO_STOP_HARMS_A_PARTITION,
@@ -22,7 +22,10 @@ final class HistoryJudge {
         NO_NODE_IS_DOWN_OR_STOPPING_AFTER_A_SUCCESS,
         A_CALL_ENDS_WITH_A_RESULT,
         A_ROLLBACK_IN_CALM_LEAVES_NO_NODE_DOWN,
-        A_ROLLBACK_IN_CALM_RESTORES_THE_CLUSTER
+        A_ROLLBACK_IN_CALM_RESTORES_THE_CLUSTER,
+        A_ROLLBACK_RESTORES_THE_NODES_THAT_ARE_DOWN_FIRST,
+        A_ROLLBACK_NEEDS_NO_APPROVAL,
+        A_ROLLBACK_KEEPS_AND_NAMES_ONLY_A_RETENTION_THAT_RECORDS_NEED
     }
 
     private static final Duration LONG_ELECTION = Duration.ofSeconds(40);
@@ -142,7 +145,7 @@ final class HistoryJudge {
             return;
         }
         for (SimulatedNode node : cluster.nodes.values()) {
-            if (node.exitsAt.isPresent() || (!node.running && !troubles.isDownByTrouble(node))) {
+            if (node.exitsAt.isPresent() || (!node.running && !troubles.hasDied(node))) {
                 report(
                         Invariant.NO_NODE_IS_DOWN_OR_STOPPING_AFTER_A_SUCCESS,
                         "node " + node.nodeId + (node.running ? " is stopping" : " is down"));

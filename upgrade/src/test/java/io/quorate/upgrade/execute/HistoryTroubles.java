@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * What goes wrong in a {@link History}. A trouble begins before a call, or some time after one of its stops or journal records, and may
+ * What goes wrong in a {@link GeneratedHistory}. A trouble begins before a call, or some time after one of its stops or journal records, and may
  * outlast the call. It knows nothing of the plan or of what the run is doing.
  *
  * <p>Each history draws on two of the main kinds of trouble and sometimes on more, which mostly begin together, so that every pair meets
@@ -69,6 +69,9 @@ final class HistoryTroubles {
 
     /** For each node that something else than the run took down, the number of that process. */
     private final Map<Integer, Integer> lostProcesses = new HashMap<>();
+
+    /** The same for the nodes that the run's own change has crashed. Nobody starts them by hand. */
+    private final Map<Integer, Integer> crashedProcesses = new HashMap<>();
 
     private final List<Long> stopTimes = new ArrayList<>();
     private int journalRecords;
@@ -211,6 +214,11 @@ final class HistoryTroubles {
         lostProcesses.put(node.nodeId, node.starts);
     }
 
+    void crash(SimulatedNode node) {
+        node.running = false;
+        crashedProcesses.put(node.nodeId, node.starts);
+    }
+
     /** Nobody but the run starts a node that the run has stopped, or one whose file would delete records. */
     private void startByHand(SimulatedNode node) {
         if (isDownByTrouble(node) && !node.files.containsValue(SHORT_RETENTION)) {
@@ -242,7 +250,13 @@ final class HistoryTroubles {
         }
     }
 
-    boolean isDownByTrouble(SimulatedNode node) {
+    /** Whether the node is down although the run has not stopped it. */
+    boolean hasDied(SimulatedNode node) {
+        return isDownByTrouble(node)
+                || (!node.running && crashedProcesses.getOrDefault(node.nodeId, -1) == node.starts);
+    }
+
+    private boolean isDownByTrouble(SimulatedNode node) {
         return !node.running && lostProcesses.getOrDefault(node.nodeId, -1) == node.starts;
     }
 
