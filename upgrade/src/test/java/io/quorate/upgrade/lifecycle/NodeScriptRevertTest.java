@@ -7,6 +7,10 @@ import io.quorate.upgrade.version.KafkaVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -166,6 +170,49 @@ class NodeScriptRevertTest {
         lifecycle.install(new Fence("run", token), 1, OLD);
 
         assertThat(file).hasContent("a=" + expected);
+    }
+
+    /** Kafka's last write tells how long it ran. Records may depend on the retention of a file that was in use for long. */
+    @ParameterizedTest
+    @CsvSource({"P10D, 2, false, 720", "P10D, 2, true, 720", "PT1M, 2, false, 168", "PT1H, 1, false, 168"})
+    void aNodeThatCrashesLongAfterItsStartKeepsTheFileThatItRanWith(
+            Duration uptime, long token, boolean isStartedAgain, int expectedHours) throws IOException {
+        Path lastWrite = root.resolve("data/replication-offset-checkpoint");
+        String settings = "log.dirs=" + root.resolve("data") + "\nlog.retention.hours=";
+        unpack("kafka_2.13-4.3.1", NEW, settings + 720);
+        runFrom("kafka_2.13-4.3.0", "CONFIG");
+        Files.writeString(file, settings + 168 + "\n");
+        host.link("kafka_2.13-4.3.1");
+        stop();
+        assertThat(host.run("", "start", "run/1").exitCode()).isZero();
+        Files.createDirectories(lastWrite.getParent());
+        Files.setLastModifiedTime(
+                Files.createFile(lastWrite), FileTime.from(Instant.now().plus(uptime)));
+        if (isStartedAgain) {
+            assertThat(host.run("", "start", "run/" + token).exitCode()).isZero();
+        }
+
+        lifecycle.install(new Fence("run", token), 1, OLD);
+
+        assertThat(file).hasContent(settings + expectedHours);
+    }
+
+    @Test
+    void noOtherUserCanReadTheChecksumOfAFileWithSecrets() throws IOException {
+        unpack("kafka_2.13-4.3.1", NEW, "ssl.key.password=hunter2");
+        runFrom("kafka_2.13-4.3.0", "CONFIG");
+        host.link("kafka_2.13-4.3.1");
+        stop();
+
+        assertThat(host.run("", "start", "run/1").exitCode()).isZero();
+
+        try (Stream<Path> state = Files.list(root.resolve("state"))) {
+            Path trial = state.filter(path -> path.getFileName().toString().startsWith("on-trial"))
+                    .findAny()
+                    .orElseThrow();
+            assertThat(Files.getPosixFilePermissions(trial))
+                    .allMatch(permission -> permission.name().startsWith("OWNER"));
+        }
     }
 
     private Path unpack(String directory, KafkaVersion version, String settings) throws IOException {
