@@ -311,7 +311,8 @@ public interface BrokerLifecycle {
      * @param name the name of the copy: letters, digits, dots and dashes
      * @throws FencedException if another coordinator has taken over; nothing was done
      * @throws LifecycleException if saving failed. A run repeats the call, and then leaves the node running if only the copy could undo its
-     *     change. If the cause is an {@link UnsupportedOperationException}, as by default, the run warns and continues without a copy
+     *     change. If the exception has no cause, or an {@link UnsupportedOperationException} as by default, the run warns and continues
+     *     without a copy
      */
     default void keepSettings(Fence fence, int nodeId, String name) {
         throw notOffered(nodeId, "save the settings of");

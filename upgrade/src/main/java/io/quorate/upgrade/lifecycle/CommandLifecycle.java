@@ -9,6 +9,7 @@ import io.quorate.internal.text.Text;
 import io.quorate.time.Time;
 import io.quorate.upgrade.lifecycle.CommandRunner.Finished;
 import io.quorate.upgrade.version.KafkaVersion;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -300,7 +301,16 @@ public final class CommandLifecycle implements BrokerLifecycle {
     @Override
     public void keepSettings(Fence fence, int nodeId, String name) {
         guard.check(fence, nodeId);
-        commands.change(fence, nodeId, CommandKind.KEEP, Map.of("name", name));
+        try {
+            commands.change(fence, nodeId, CommandKind.KEEP, Map.of("name", name));
+        } catch (LifecycleException e) {
+            if (e instanceof FencedException || e.getCause() != null) {
+                throw e;
+            }
+            // Without a cause, a run would take the failure for a lifecycle that keeps no copies.
+            throw new LifecycleException(
+                    nodeId, String.valueOf(e.getMessage()), new IOException("the command failed or timed out"));
+        }
     }
 
     @Override

@@ -15,8 +15,11 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs whose lifecycle fails to confirm the copy of a node's file. */
 class FailedCopyTest {
@@ -26,6 +29,7 @@ class FailedCopyTest {
     private final Simulation simulation = Simulation.small();
     private final SimulatedCluster cluster = simulation.cluster();
     private int repliesToLose;
+    private LifecycleException failure = new LifecycleException(1, "The command timed out.", new TimeoutException());
 
     @BeforeEach
     void runWithTheOldValue() {
@@ -83,6 +87,23 @@ class FailedCopyTest {
         assertAllRunWith("num.io.threads", "9");
     }
 
+    /** Earlier releases had no other way to say so than an exception without a cause. A decorator may wrap it. */
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, true"})
+    void aLifecycleThatKeepsNoCopiesOnlyCausesAWarning(boolean namesCause, boolean isWrapped) {
+        repliesToLose = Integer.MAX_VALUE;
+        failure = new LifecycleException(1, "No copies.", namesCause ? new UnsupportedOperationException() : null);
+        if (isWrapped) {
+            failure = new LifecycleException(1, "The delegate failed.", failure);
+        }
+
+        assertThat(start(simulation.restart(PLUGIN, "new")).describe())
+                .contains("the lifecycle kept no copy")
+                .doesNotContain("BLOCKED");
+
+        assertAllRunWith(PLUGIN, "new");
+    }
+
     private void assertAllRunWith(String key, String value) {
         assertThat(cluster.nodes.values()).allSatisfy(node -> {
             assertThat(node.running).isTrue();
@@ -100,7 +121,7 @@ class FailedCopyTest {
                         throw e.getCause();
                     }
                     if (method.getName().equals("keepSettings") && repliesToLose-- > 0) {
-                        throw new LifecycleException((int) arguments[1], "The command timed out.", null);
+                        throw failure;
                     }
                     return answer;
                 });

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.Gap;
 import java.io.IOException;
@@ -96,6 +97,15 @@ class NodeScriptComparisonTest {
     @Test
     void aMissingCopyIsNotTakenForAnEqualOne() {
         assertThat(host.lifecycle().compareAccessSettings(1, "before").value()).isEmpty();
+    }
+
+    @Test
+    void aFailedCopyHasACauseSoThatARunDoesNotGoOnWithoutIt() throws IOException {
+        Files.createDirectories(root.resolve("state"));
+        Files.createFile(root.resolve("state/settings"));
+
+        assertThatThrownBy(() -> host.lifecycle().keepSettings(FENCE, 1, "before"))
+                .hasCauseInstanceOf(IOException.class);
     }
 
     private Map<String, SettingDifference> compare() {

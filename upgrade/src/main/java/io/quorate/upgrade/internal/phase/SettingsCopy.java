@@ -9,8 +9,10 @@ import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The result of asking the lifecycle to save a node's configuration file, for {@link PreviousSettings}. A lifecycle that keeps no copies
@@ -49,16 +51,27 @@ record SettingsCopy(RunContext context, int nodeId, Optional<LifecycleException>
     }
 
     private boolean hasFailed() {
-        return failure.filter(thrown -> !(thrown.getCause() instanceof UnsupportedOperationException))
-                .isPresent();
+        return underlyingCause()
+                        .filter(UnsupportedOperationException.class::isInstance)
+                        .isEmpty()
+                && !exists();
+    }
+
+    /** Returns the first cause that is not a lifecycle's own exception, which a decorator may have wrapped. */
+    private Optional<Throwable> underlyingCause() {
+        return Stream.<Throwable>iterate(failure.orElse(null), Objects::nonNull, Throwable::getCause)
+                .filter(thrown -> !(thrown instanceof LifecycleException))
+                .findFirst();
     }
 
     /**
      * Ends the run before the node's stop if the copy has failed, and nothing else could restore these keys. A node that is down is not
-     * held back, because the change may be its repair.
+     * held back, because the change may be its repair. An exception without a cause does not end the run either, because that is how a
+     * lifecycle that was written for an earlier release says that it keeps no copies.
      */
     void requireUnlessUnsupported(Set<String> keysWithUnknownValues) {
         if (!hasFailed()
+                || underlyingCause().isEmpty()
                 || keysWithUnknownValues.isEmpty()
                 || context.status(nodeId).isStopped()) {
             return;
