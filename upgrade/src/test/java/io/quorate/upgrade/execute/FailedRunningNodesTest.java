@@ -79,6 +79,16 @@ class FailedRunningNodesTest {
         assertRolledBack(plan);
     }
 
+    @Test
+    void aLaggingBrokerDoesNotWaitForAPartitionThatLacksOnlyChangedBrokers() {
+        UpgradePlan plan = upgrade(NodeRole.COMBINED, 3, 0);
+        cluster.partitions.get(1).leader = 3;
+        lag(1, 2);
+
+        assertRolledBack(plan);
+        assertThat(cluster.rounds.get(0)).containsExactly(2);
+    }
+
     private UpgradePlan upgrade(NodeRole brokerRole, int brokers, int controllers) {
         for (int i = 0; i < brokers; i++) {
             cluster.add(brokerRole, Optional.empty(), Simulation.OLD);

@@ -35,7 +35,8 @@ import java.util.function.Predicate;
  * <ul>
  *   <li>A suspect that is <em>absent</em>, which means neither an online broker nor a voter that is caught up, waits neither for other
  *       absent suspects, nor for partitions in whose ISR it is not, nor for a spare voter.
- *   <li>For a suspect that is out of sync, {@link SafetyLevel#FULLY_REPLICATED} does not count the replicas of suspects.
+ *   <li>For a suspect that is out of sync, {@link SafetyLevel#FULLY_REPLICATED} does not count the replicas of suspects. In a rollback,
+ *       it does not wait for a partition that lacks only suspects either, unless it is in that ISR.
  * </ul>
  */
 final class UndoGate {
@@ -58,11 +59,22 @@ final class UndoGate {
             return checkAbsentSuspects(state, nodes, alreadyDown);
         }
         GateVerdict verdict = gate.check(state, nodes, alreadyDown);
-        return !verdict.isSafe()
-                        && gate.policy().level() == SafetyLevel.FULLY_REPLICATED
-                        && nodes.stream().allMatch(this::isSuspect)
-                        && !Collections.disjoint(nodes, findBrokersOutOfSync(state))
-                ? withoutReplicasOfSuspects(verdict, state, nodes, alreadyDown)
+        if (verdict.isSafe()
+                || !nodes.stream().allMatch(this::isSuspect)
+                || Collections.disjoint(nodes, findBrokersOutOfSync(state))) {
+            return verdict;
+        }
+        if (gate.policy().level() == SafetyLevel.FULLY_REPLICATED) {
+            verdict = withoutReplicasOfSuspects(verdict, state, nodes, alreadyDown);
+        }
+        return isRollback()
+                ? withoutPartitions(
+                        verdict,
+                        state,
+                        List.of(),
+                        partition -> Collections.disjoint(partition.isr(), nodes)
+                                && partition.replicas().stream()
+                                        .allMatch(replica -> partition.isr().contains(replica) || isSuspect(replica)))
                 : verdict;
     }
 
@@ -160,9 +172,12 @@ final class UndoGate {
                 .toList());
     }
 
+    private boolean isRollback() {
+        return context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK));
+    }
+
     private boolean isSuspect(int node) {
-        return (interruptedNodes.contains(node)
-                        || context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK)))
+        return (interruptedNodes.contains(node) || isRollback())
                 && context.plan().nodeIds().contains(node)
                 && context.nodeUpdate().mayBeApplied(context, node);
     }
