@@ -226,6 +226,7 @@ final class FaultyChangeHistory implements GeneratedHistory {
             if (result.filter(ended -> !ended.isSuccess()).isEmpty()) {
                 break;
             }
+            cluster.sleep(Duration.ofSeconds(10));
             faults.stopNodeThatNoRollbackMayStop();
         }
         judge.judgeLastRollback(result);

@@ -121,7 +121,9 @@ final class HistoryJudge {
         boolean isLost = online <= voters().size() / 2
                 || (troubles.hasBeenUnreadableFor(Section.QUORUM, LONG_ELECTION)
                         && troubles.hasBeenUnreadableFor(Section.REASSIGNMENTS, Duration.ZERO));
-        return isLost && node.role.isController() && node.loaded.containsKey(History.CHANGED_KEY);
+        boolean hasChange =
+                node.role.isBroker() ? node.loaded.containsKey(History.CHANGED_KEY) : HistoryFaults.runsChange(node);
+        return isLost && node.role.isController() && hasChange;
     }
 
     void judgeElection(SimulatedPartition partition) {
