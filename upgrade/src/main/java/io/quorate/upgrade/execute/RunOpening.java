@@ -208,6 +208,7 @@ final class RunOpening {
         if (plan.rolls().isEmpty() || journal.nodesWithStopIntent().isEmpty()) {
             requireExecutable(START);
         }
+        LaterConsent.recordIfGivenForPlannedLoss(plan, journal);
         if (!isSamePlan) {
             // The plan corrects the run's settings and takes the run over. The checks of settings must still pass.
             refuseIfAny(

@@ -248,6 +248,27 @@ class PendingEditsTest {
     }
 
     @Test
+    void aConsentThatContinuesARunCoversNoFurtherLoss() {
+        cluster.losses.areExpected = true;
+        UpgradePlan harmless = plan();
+        edit(HOURS, "200");
+        assertThat(simulation.start(harmless).describe()).contains("BLOCKED", "Topics: t0");
+        UpgradePlan consenting = consenting();
+        simulation.lifecycle().readsFiles = false;
+        edit(HOURS, "1");
+
+        assertThat(simulation.start(consenting).describe()).contains("BLOCKED", "started with", "a new reason");
+        assertThat(cluster.rounds).hasSize(1);
+
+        simulation.lifecycle().readsFiles = true;
+        edit(HOURS, "200");
+        UpgradePlan again = plan(UpgradeRequest.restart().override(PreflightCheck.DATA_LOSS, "seen, and spared"));
+        simulation.lifecycle().readsFiles = false;
+        edit(HOURS, "1");
+        simulation.start(again).throwIfFailed();
+    }
+
+    @Test
     void theConsentOfAStoredPlanOrATicketCoversOnlyTheEditThatItShowed() throws IOException {
         edit(HOURS, "200");
         ByteArrayOutputStream saved = new ByteArrayOutputStream();

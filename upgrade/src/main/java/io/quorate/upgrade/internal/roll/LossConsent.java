@@ -9,8 +9,9 @@ import java.util.Optional;
 
 /**
  * Decides which losses the plan's override of {@code DATA_LOSS} accepts, for {@link NextStartCheck} and {@link StorageCheck}. The override
- * that the run began with covers only the losses that the plan shows, because nobody had seen any other when it was written. One with a
- * new reason also covers those that no plan can show, such as the losses of a repair or a rollback.
+ * that the run began with covers only the losses that the plan shows, because nobody had seen any other when it was written. So does one
+ * that continued the run for a further loss in its plan. One with a new reason also covers those that no plan can show, such as the losses
+ * of a repair or a rollback.
  */
 record LossConsent(RunContext context) {
     /** Whether there is no loss, or the plan overrides the check and shows the cause of every loss. A file can be edited after the review. */
@@ -35,10 +36,10 @@ record LossConsent(RunContext context) {
         return reason().isPresent();
     }
 
-    /** A sentence to append to a refusal, with a leading space, if the plan's override is the one that the run began with; else empty. */
+    /** A sentence to append to a refusal, with a leading space, if the plan's override has no new reason; else empty. */
     String adviceOnNewReason() {
         return isGiven() && !hasNewReason()
-                ? " The override that the run began with covers only the losses that its plan shows, so give a new reason."
+                ? " The present override covers only the losses that its plan shows, so give a new reason."
                 : "";
     }
 

@@ -199,7 +199,7 @@ public final class RunJournal {
 
     private int intentCount;
     private final Set<String> approvals = new HashSet<>();
-    private final Map<String, String> overrideReasonsByCheck = new HashMap<>();
+    private final Map<String, Set<String>> overrideReasonsByCheck = new HashMap<>();
     /** For each interrupted node, the subject of its latest {@code STOP} intent. */
     private final Map<Integer, String> interruptedRestarts = new TreeMap<>();
     /** The values of the record that ended the latest call; empty if that call is still running or was killed. */
@@ -292,7 +292,10 @@ public final class RunJournal {
                 outcome = Optional.of(Outcome.valueOf(record.value("outcome")));
                 endValues = record.values();
             }
-            case OVERRIDE -> overrideReasonsByCheck.put(record.value("check"), record.value("reason"));
+            case OVERRIDE ->
+                overrideReasonsByCheck
+                        .computeIfAbsent(record.value("check"), check -> new HashSet<>())
+                        .add(record.value("reason"));
             // Verdicts of the gate are kept only for people who read the journal.
             case GATE -> {}
         }
@@ -512,9 +515,12 @@ public final class RunJournal {
         appendAndApply(Kind.PHASE, values);
     }
 
-    /** Whether the plan that began the run overrode this preflight check with exactly this reason. */
+    /**
+     * Whether the plan that began the run overrode this preflight check with exactly this reason. A reason also counts if a later plan of the
+     * run gave it for a loss which that plan shows.
+     */
     public synchronized boolean beganWithOverride(String check, String reason) {
-        return reason.equals(overrideReasonsByCheck.get(check));
+        return overrideReasonsByCheck.getOrDefault(check, Set.of()).contains(reason);
     }
 
     public void recordOverride(String check, String reason) {
