@@ -70,15 +70,36 @@ record EarlierUpgrade(RunJournal run, List<RunJournal> laterRuns, List<RunJourna
     }
 
     /**
+     * Whether the upgrade was finalized before the latest run of the same plan, and that run has something of its own to undo: another run
+     * had changed its settings meanwhile, or may have, and it is unfinished or rolling back. The rollback then concerns only that run,
+     * because a refusal would leave its settings in place, and its failed node down.
+     */
+    boolean leavesOnlySettingsOf(RunJournal latest, UpgradePlan plan) {
+        boolean hasOwnChange = !latest.isSettled()
+                || isRolledBack(latest)
+                || plan.nodeIds().stream()
+                        .flatMap(node -> Changes.keys(plan.change(node)).stream())
+                        .anyMatch(this::wasChangedByOtherRun);
+        return isFinalized()
+                && !UpgradeRollback.hasBegunFinalization(latest)
+                && plan.request().changesSettings()
+                && !otherRuns.isEmpty()
+                && hasOwnChange;
+    }
+
+    private boolean isFinalized() {
+        return UpgradeRollback.hasBegunFinalization(run)
+                || laterRuns.stream().anyMatch(UpgradeRollback::hasBegunFinalization);
+    }
+
+    /**
      * Refuses a rollback that relies on this run for its release, and does not undo a finalization since then. The latest run does not show
      * that finalization, and the cluster may be unreadable.
      */
     Rollback refuseIfFinalizationIsIgnored(Rollback rollback, UpgradePlan plan, boolean isLatestRunOfPlan) {
-        boolean isFinalized = UpgradeRollback.hasBegunFinalization(run)
-                || laterRuns.stream().anyMatch(UpgradeRollback::hasBegunFinalization);
         boolean isPlanned = rollback.equals(plan.rollbackAfterFinalization())
                 || (!isLatestRunOfPlan && rollback.equals(plan.rollbackBeforeFinalization()));
-        return isFinalized && rollback.isPossible() && !isPlanned
+        return isFinalized() && rollback.isPossible() && !isPlanned
                 ? new Rollback.Refused(
                         List.of(
                                 "Run " + run.runId() + " has upgraded the nodes from " + previousRelease()

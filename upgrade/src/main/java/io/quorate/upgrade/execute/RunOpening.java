@@ -262,7 +262,8 @@ final class RunOpening {
         }
         // The journal's run, even a finished one, is the one to roll back if it has the same plan. A run of another
         // plan says nothing about this one, so an empty journal stands in for it.
-        Optional<EarlierUpgrade> earlier = EarlierUpgrade.find(plan, journal, this::isRunOfPlan);
+        Optional<EarlierUpgrade> earlier = EarlierUpgrade.find(plan, journal, this::isRunOfPlan)
+                .filter(upgrade -> !(isSamePlan && upgrade.leavesOnlySettingsOf(journal, plan)));
         RunJournal journalOfPlan =
                 isSamePlan ? journal.runsNewestFirst().get(0) : new RunJournal(List.of(), context.time());
         earlier.ifPresent(upgrade -> journalOfPlan.assumePreviousRelease(upgrade.previousRelease()));

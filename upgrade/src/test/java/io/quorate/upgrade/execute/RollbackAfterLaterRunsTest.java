@@ -152,6 +152,39 @@ class RollbackAfterLaterRunsTest {
         assertThat(cluster.nodes.values()).allMatch(node -> node.running && node.runs.equals(Simulation.NEW));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void undoesWhatTheRequestOfAFinalizedUpgradeHasChangedAgain(boolean isInterrupted) {
+        UpgradePlan first = plan(Simulation.NEW, THREADS);
+        simulation.start(first).requireSuccess();
+        simulation.run(coordinator -> coordinator.finalizeUpgrade(first)).requireSuccess();
+        if (isInterrupted) {
+            cluster.nodes.values().forEach(node -> node.files.put(THREADS, "12"));
+        }
+        simulation
+                .start(isInterrupted ? plainRestart() : simulation.restart(THREADS, "12"))
+                .requireSuccess();
+        UpgradePlan second = plan(Simulation.NEW, THREADS);
+        if (isInterrupted) {
+            simulation.lifecycle().misfortune = node -> {
+                throw new KillingJournal.Killed();
+            };
+            assertThatIllegalStateException().isThrownBy(() -> simulation.start(second));
+            simulation.lifecycle().misfortune = node -> {};
+        } else {
+            simulation.start(second).requireSuccess();
+        }
+
+        for (int call = 0; call < 2; call++) {
+            assertThat(simulation.rollBack(second).describe())
+                    .contains("ROLLED_BACK")
+                    .doesNotContain("did not restore");
+        }
+        assertThat(cluster.nodes.values())
+                .allMatch(node ->
+                        node.running && node.runs.equals(Simulation.NEW) && "12".equals(node.loaded.get(THREADS)));
+    }
+
     @Test
     void aLaterPlanWithTheSameTargetRollsBackOnlyItsOwnSettings() {
         upgrade(THREADS);
