@@ -167,11 +167,14 @@ class KeptRetentionTest {
         assertEveryNodeHas(isUsed ? tiering : Map.of());
     }
 
-    @Test
-    void tieredStorageThatCannotBeKeptNeedsConsent() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void tieredStorageThatCannotBeKeptNeedsConsent(boolean isBrokerDown) {
         Map<String, String> change = Map.of(TIERING, "true", "remote.log.storage.manager.impl.prefix", "store.");
         UpgradePlan plan = finishRestart(change);
         tierATopic();
+        simulation.cluster().node(2).running = !isBrokerDown;
+        simulation.cluster().sleep(Duration.ofMinutes(1));
         List<String> processes = processes();
 
         assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "only in remote storage", "DATA_LOSS");

@@ -97,6 +97,36 @@ class RejectedThreadCountsTest {
     }
 
     @Test
+    void aBrokerWhoseCountMustBeSetBackKeepsNoOtherNodeDown() {
+        cluster.dynamic.putAll(Map.of("1/" + FETCHERS, "4", "1/log.retention.ms", "-1"));
+        UpgradePlan plan = plan(UpgradeRequest.restart().change(ConfigChange.setting(FETCHERS, "4")));
+        simulation.start(plan).throwIfFailed();
+        String process = cluster.node(1).startId();
+        cluster.node(3).running = false;
+        cluster.sleep(Duration.ofMinutes(1));
+
+        assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "broker 1 rejects");
+
+        assertThat(cluster.node(3).running).isTrue();
+        assertThat(cluster.node(1).startId()).isEqualTo(process);
+        cluster.dynamic.put("1/" + FETCHERS, "2");
+        simulation.rollBack(plan).throwIfFailed();
+    }
+
+    @Test
+    void aBrokerThatIsDownIsNotStartedWithACountThatDeletesRecords() {
+        cluster.dynamic.putAll(Map.of("cluster/" + FETCHERS, "4", "cluster/log.retention.ms", "-1"));
+        UpgradePlan plan = plan(UpgradeRequest.restart().change(ConfigChange.setting(FETCHERS, "4")));
+        simulation.start(plan).throwIfFailed();
+        cluster.node(3).running = false;
+        cluster.sleep(Duration.ofMinutes(1));
+
+        assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "brokers reject");
+
+        assertThat(cluster.node(3).running).isFalse();
+    }
+
+    @Test
     void aRollbackToAReleaseThatDoesNotCheckThePoolIsNotRefused() {
         UpgradePlan plan = plan(UpgradeRequest.to(KafkaVersion.of("4.0.1")));
         simulation.start(plan).throwIfFailed();

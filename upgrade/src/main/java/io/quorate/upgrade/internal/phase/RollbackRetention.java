@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * Ends a rollback that would delete records because of one of the {@link StartHazards}: Kafka bugs by which a starting KRaft broker uses a
@@ -42,6 +43,11 @@ import java.util.TreeSet;
 record RollbackRetention(RunContext context, Roll undoRoll) {
     /** Ends the run if a topic would lose records. If a broker would meet a bug but no records would be deleted, only warns. */
     void requireNoRecordsLost() {
+        requireNoRecordsLost(endangeredBrokers -> {});
+    }
+
+    /** Like {@link #requireNoRecordsLost()}. {@code beforeRefusal} gets the brokers that would meet a bug, and may repair other nodes. */
+    void requireNoRecordsLost(Consumer<Set<Integer>> beforeRefusal) {
         KeptRetention kept = new KeptRetention(context, undoRoll);
         kept.keepValuesThatHoldRecords();
         kept.skipNodesWithNothingToRestore();
@@ -68,6 +74,14 @@ record RollbackRetention(RunContext context, Roll undoRoll) {
                     + Text.named("topic", affectedTopics) + ", so no node was stopped."));
             reasons.addAll(causes);
             reasons.add("Then repeat the call.");
+            try {
+                beforeRefusal.accept(defaultsByBroker.keySet());
+            } catch (RunStoppedException stopped) {
+                if (stopped.outcome() != Outcome.BLOCKED) {
+                    throw stopped;
+                }
+                reasons.addAll(stopped.reasons());
+            }
             throw new RunStoppedException(Outcome.BLOCKED, reasons);
         }
         causes.forEach(context.tracker()::warn);

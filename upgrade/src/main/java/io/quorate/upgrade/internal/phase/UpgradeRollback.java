@@ -264,13 +264,24 @@ public final class UpgradeRollback {
             } else if (step instanceof RollbackStep.AwaitSnapshots) {
                 awaitSnapshots();
             } else if (step instanceof RollbackStep.RollBack rollStep) {
-                new RollbackRetention(context, rollStep.roll()).requireNoRecordsLost();
+                new RollbackRetention(context, rollStep.roll())
+                        .requireNoRecordsLost(heldBack -> restoreStoppedNodesExcept(heldBack, rollStep.roll()));
                 rollBackChangedNodes(rollStep.roll());
             }
         }
         // Raises the pins that had to wait for the repair of a node. Otherwise this changes nothing more.
         pins.rollBackShortenedPins();
         pins.requirePinsRolledBack();
+    }
+
+    /** Restores and starts the changed nodes that are down, so that those which are held back keep no others down. */
+    private void restoreStoppedNodesExcept(Set<Integer> heldBackNodes, Roll undoRoll) {
+        Set<Integer> skippedNodes = new TreeSet<>(context.plan().nodeIds());
+        context.stoppedNodesOfRun().forEach(skippedNodes::remove);
+        skippedNodes.addAll(heldBackNodes);
+        if (!skippedNodes.containsAll(context.plan().nodeIds())) {
+            new NodeRoller(context, undoRoll, verifier).run(skippedNodes);
+        }
     }
 
     private void lowerFeatureLevel(RollbackStep.LowerFeature step) {
@@ -390,8 +401,14 @@ public final class UpgradeRollback {
             NodeStatus status = context.status(step.nodeId());
             boolean hasOldRelease =
                     undoRoll.version().isEmpty() || status.version().equals(undoRoll.version());
-            boolean needsStart = interrupted.contains(step.nodeId()) && !status.isRunning();
-            // A node is skipped only if it has the previous release, was not left down in a restart or running with
+            boolean needsStart = (interrupted.contains(step.nodeId()) && !status.isRunning())
+                    || (status.isStopped()
+                            && context.journal()
+                                    .hasResult(
+                                            Action.TURN,
+                                            RunJournal.restartKey(Roll.Purpose.BACK.name(), step.nodeId())));
+            // A node is skipped only if it has the previous release, was not left down in a restart, is not down after
+            // its restore or running with
             // settings that delete records, and the journal shows no update of it. The last two conditions cover a pod
             // that was replaced and took the changed template, which the journal does not show: the node can have no
             // new value that it would not report and, if it runs, it reports no changed setting.

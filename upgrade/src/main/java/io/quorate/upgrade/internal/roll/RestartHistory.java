@@ -75,6 +75,11 @@ record RestartHistory(RunContext context, Roll roll) {
                 && matchesRoll(context.lifecycle().status(step.nodeId()));
     }
 
+    /** Whether a rollback or a revert has restored the node, which has gone down since. It needs a start, and no second restore. */
+    boolean hasDiedSinceRestore(NodeStep step) {
+        return roll.purpose() == Roll.Purpose.BACK && isDone(step) && isDownAndRestorable(step);
+    }
+
     /**
      * In a rollback, returns the key of the node's unfinished restart, in whichever roll. A repeated forward call may have stopped a
      * reverted node without updating it, which leaves the results of the revert in place.
