@@ -97,6 +97,22 @@ class EditedLoginsTest {
         assertThat(result.describe().contains("Could not compare")).isEqualTo(warns);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNodeThatIsDownIsRestoredAndItsUndoneEditIsNamed(boolean isEdited) {
+        UpgradePlan plan = restartWith(Map.of());
+        runWith(isEdited ? Map.of("ssl.client.auth", "required") : Map.of());
+        simulation.cluster().node(1).running = false;
+
+        UpgradeResult result = simulation.rollBack(plan);
+
+        assertThat(simulation.cluster().node(1).running).isTrue();
+        assertThat(result.warnings())
+                .filteredOn(warning -> warning.contains("has undone an edit"))
+                .hasSize(isEdited ? 1 : 0)
+                .allSatisfy(warning -> assertThat(warning).contains("ssl.client.auth on node 1"));
+    }
+
     @Test
     void theRollbackOfAMigrationReopensNoListener() {
         SimulatedMigration migration = new SimulatedMigration();

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * </ul>
  *
  * <p>{@link NextStartCheck} records the entry before it lets a roll change the node's settings, and {@link RollbackCheck} asks for the
- * edits.
+ * edits. {@link RestoredFile} names those that are undone all the same.
  */
 record SavedAccessSettings(RunContext context, int node) {
     private static final int COMPARISON_ATTEMPTS = 3;
@@ -72,8 +72,32 @@ record SavedAccessSettings(RunContext context, int node) {
      * to have no authorizer, or no logins.
      */
     Set<String> findEditedKeys() {
-        Map<String, String> saved = recordedValues().orElse(Map.of());
         Map<String, String> current = readCurrentValues();
+        Observed<Map<String, SettingDifference>> differences = compareOnHost();
+        Comparison comparison = compare(current, differences.value());
+        if (differences.value().isEmpty()) {
+            warnWithoutHost(comparison.undecided(), current, differences.gaps().get(0));
+        } else {
+            warnOfIncomparable(comparison.undecided());
+        }
+        return comparison.edited();
+    }
+
+    /** Like {@link #findEditedKeys}, for a node that may be down: asks no broker, repeats no call, and does not warn. */
+    Set<String> findEditedKeysInFile() {
+        String copyName = context.nodeUpdate().savedCopyName(context, node);
+        return compare(
+                        readFileValues(),
+                        context.lifecycle()
+                                .compareAccessSettings(node, copyName)
+                                .value())
+                .edited();
+    }
+
+    private record Comparison(Set<String> edited, Set<String> undecided) {}
+
+    private Comparison compare(Map<String, String> current, Optional<Map<String, SettingDifference>> differences) {
+        Map<String, String> saved = recordedValues().orElse(Map.of());
         Set<String> edited = new TreeSet<>();
         Set<String> incomparable = new TreeSet<>();
         for (String key : AccessKeys.JOURNALED) {
@@ -90,13 +114,11 @@ record SavedAccessSettings(RunContext context, int node) {
                 incomparable.add(key);
             }
         }
-        Observed<Map<String, SettingDifference>> differences = compareOnHost();
-        if (differences.value().isEmpty()) {
-            warnWithoutHost(incomparable, current, differences.gaps().get(0));
-            return edited;
+        if (differences.isEmpty()) {
+            return new Comparison(edited, incomparable);
         }
         Set<String> unattributed = new TreeSet<>();
-        differences.value().get().forEach((key, difference) -> {
+        differences.get().forEach((key, difference) -> {
             boolean isJudgedByJournal = AccessKeys.JOURNALED.contains(key) && !incomparable.contains(key);
             if (!AccessKeys.contains(key) || isJudgedByJournal) {
                 return;
@@ -107,8 +129,7 @@ record SavedAccessSettings(RunContext context, int node) {
                 unattributed.add(key);
             }
         });
-        warnOfIncomparable(unattributed);
-        return edited;
+        return new Comparison(edited, unattributed);
     }
 
     private boolean mayBeWrittenByRun(String key, Map<String, String> saved) {
@@ -193,12 +214,17 @@ record SavedAccessSettings(RunContext context, int node) {
                 : !BrokerSettings.isSameValue(one, other);
     }
 
-    /** Reads the values in the node's file. Where that is unreadable, a running broker reports at least which of them are set. */
-    private Map<String, String> readCurrentValues() {
+    private Map<String, String> readFileValues() {
         Map<String, String> values = new TreeMap<>();
         context.readNextStart(node, AccessKeys.JOURNALED).ifPresent(file -> AccessKeys.JOURNALED.stream()
                 .filter(key -> !file.unreadable().containsKey(key))
                 .forEach(key -> values.put(key, file.settings().getOrDefault(key, ""))));
+        return values;
+    }
+
+    /** Reads the values in the node's file. Where that is unreadable, a running broker reports at least which of them are set. */
+    private Map<String, String> readCurrentValues() {
+        Map<String, String> values = readFileValues();
         // A variable in a listener is common, and is not worth a request before each restart.
         if (!values.keySet().containsAll(AccessKeys.OF_AUTHORIZER)
                 && context.plan().brokerIds().contains(node)) {
