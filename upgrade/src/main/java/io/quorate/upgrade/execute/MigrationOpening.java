@@ -52,8 +52,12 @@ final class MigrationOpening {
         } else {
             requireSamePlan(mode);
             requireDirectionAllowed(mode);
+            // No plan shows the losses of a rollback, so any new reason covers them.
+            if (mode != Mode.ROLL_BACK) {
+                LaterConsent.recordIfGivenForPlannedLoss(plan, journal);
+            }
         }
-        journal.enterMode(mode, Map.of());
+        journal.enterMode(mode, LaterConsent.valuesOfCall(plan));
     }
 
     private void requireCanBegin(Mode mode) {

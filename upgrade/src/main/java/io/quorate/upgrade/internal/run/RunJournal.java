@@ -170,6 +170,9 @@ public final class RunJournal {
     /** The name of an optional run value from a rollback's first record: the settings from before the upgrade are not restored. */
     public static final String SETTINGS_REMAIN = "settingsRemain";
 
+    /** The name of an optional run value from the first record of a migration's latest call: the cause of each loss that its plan accepts, one per line. */
+    public static final String ACCEPTED_LOSSES = "acceptedLosses";
+
     /** Marks values of a {@code RUN_BEGUN} record that hold an intent of the previous run: {@code inherited/ACTION/SUBJECT/NAME}. */
     private static final String INHERITED = "inherited";
 
@@ -268,6 +271,7 @@ public final class RunJournal {
                 // A new call begins, so the outcome of the previous call no longer applies.
                 mode = Optional.of(Mode.valueOf(record.value("mode")));
                 runValues.put(PlanKeys.SAVED_PLAN, record.value(PlanKeys.SAVED_PLAN));
+                runValues.put(ACCEPTED_LOSSES, record.value(ACCEPTED_LOSSES));
                 Stream.of(PREVIOUS_RELEASE, SETTINGS_REMAIN)
                         .filter(record.values()::containsKey)
                         .forEach(name -> runValues.put(name, record.value(name)));
