@@ -160,6 +160,8 @@
  * <tr><td>Other controllers are down or behind for that long</td><td>{@link OtherControllers}</td>
  *     <td>blocks without a revert, and names them; an undo roll does not wait for one that is
  *     down</td><td>{@code OtherControllersTest.theDeadControllersAreNamedAndTheRunResumesOnceTheyAreStarted}</td></tr>
+ * <tr><td>It lacks only ISRs whose last member is offline</td><td>{@link OtherBrokers}</td>
+ *     <td>blocks without a revert, and names that broker</td><td>{@code OtherBrokersTest.theDeadBrokerIsNamedAndTheRunResumesOnceItIsStarted}</td></tr>
  * <tr><td>The run is blind for {@code nodeTimeout}</td><td>{@link NodeReadiness}, {@link StallTimer}</td>
  *     <td>blocks without a revert</td><td>{@code LostConnectionTest.aLongOutageEndsTheRunWithoutARevertAndTheSameCallContinuesIt}</td></tr>
  * <tr><td>The broker refuses the run's login, and the change may be the cause</td><td>{@link NodeReadiness}</td>
