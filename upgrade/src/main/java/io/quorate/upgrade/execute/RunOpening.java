@@ -341,15 +341,9 @@ final class RunOpening {
                                 && !mayBeStoppingInRollback(node));
     }
 
-    /** Whether the rollback's stop of the node's present process has no result. A new run would not start that node once it has exited. */
+    /** Whether a rollback has left a stop of the node's present process without a result. A new run would not start that node once it has exited. */
     private boolean mayBeStoppingInRollback(int node) {
-        String restart = RunJournal.restartKey(Roll.Purpose.BACK.name(), node);
-        return mode() == Mode.ROLL_BACK
-                && !journal.hasResult(Action.STOP, restart)
-                && journal.intent(Action.STOP, restart)
-                        .map(intent -> intent.get("startId"))
-                        .filter(context.status(node).startId().orElse("")::equals)
-                        .isPresent();
+        return mode() == Mode.ROLL_BACK && UpgradeRollback.mayBeStopping(journal, context.status(node));
     }
 
     /**

@@ -58,6 +58,17 @@ class HistoriesTest {
                 .contains("ROLLED_BACK", "The previous settings of node 2 cannot be restored");
     }
 
+    @Test
+    void aRollbackIsBlockedUntilItCanRestartANodeThatIsStillShuttingDown() {
+        History history = new History(244335240078700L);
+
+        history.play();
+
+        assertThat(history.brokenInvariant()).as(history.describe()).isEmpty();
+        assertThat(history.describe())
+                .containsSubsequence("-> BLOCKED [The rollback is not complete", "node 2", "-> ROLLED_BACK");
+    }
+
     private static void playHistories(LongFunction<GeneratedHistory> historyOfSeed, List<String> commonEvents) {
         String seed = System.getProperty("quorate.seed", "1");
         long firstSeed = seed.equals("random") ? new SplittableRandom().nextLong(1L << 48) : Long.parseLong(seed);

@@ -257,6 +257,7 @@ public final class UpgradeRollback {
         // down.
         boolean skipsLevels = context.journal().hasResult(Action.ROLL, SNAPSHOT_WAIT_KEY)
                 && state.flatMap(observed -> observed.features().value()).isEmpty();
+        Set<Integer> stoppingNodes = new TreeSet<>();
         for (RollbackStep step : possible.steps()) {
             context.tracker().enterPhase(RunPhase.ROLLING_BACK, step.describe());
             if (step instanceof RollbackStep.LowerFeature lowerStep && !skipsLevels) {
@@ -266,12 +267,21 @@ public final class UpgradeRollback {
             } else if (step instanceof RollbackStep.RollBack rollStep) {
                 new RollbackRetention(context, rollStep.roll())
                         .requireNoRecordsLost(heldBack -> restoreStoppedNodesExcept(heldBack, rollStep.roll()));
-                rollBackChangedNodes(rollStep.roll());
+                stoppingNodes.addAll(rollBackChangedNodes(rollStep.roll()));
             }
         }
         // Raises the pins that had to wait for the repair of a node. Otherwise this changes nothing more.
         pins.rollBackShortenedPins();
         pins.requirePinsRolledBack();
+        // This comes last, so that such a node holds up nothing else.
+        if (!stoppingNodes.isEmpty()) {
+            throw new RunStoppedException(
+                    Outcome.BLOCKED,
+                    "The rollback is not complete: an earlier call may have asked the unchanged "
+                            + Text.named("node", stoppingNodes)
+                            + " to stop, and a restart is not safe now. Repeat the call after the process has exited, or"
+                            + " when the cluster is healthy. If the process is not shutting down, you can also call abandon(reason).");
+        }
     }
 
     /** Restores and starts the changed nodes that are down, so that those which are held back keep no others down. */
@@ -391,9 +401,9 @@ public final class UpgradeRollback {
 
     /**
      * Restarts the nodes with their previous release and settings, and checks the result. Skips the nodes that the run has changed neither
-     * directly nor through a pod template that they share.
+     * directly nor through a pod template that they share. Returns the skipped nodes that may still be shutting down.
      */
-    private void rollBackChangedNodes(Roll undoRoll) {
+    private Set<Integer> rollBackChangedNodes(Roll undoRoll) {
         Set<Integer> unchanged = new TreeSet<>();
         Set<Integer> deferred = new TreeSet<>();
         Set<Integer> interrupted = context.journal().interruptedNodes();
@@ -421,7 +431,7 @@ public final class UpgradeRollback {
                             || new ReadBack(context, undoRoll)
                                     .describeDifferences(step.nodeId())
                                     .isEmpty())) {
-                if (!mayBeStopping(status)) {
+                if (!mayBeStopping(context.journal(), status)) {
                     unchanged.add(step.nodeId());
                 } else if (hasGateObjection(step.nodeId())) {
                     // Waiting for its restart would hold up the nodes that need their rollback.
@@ -431,32 +441,32 @@ public final class UpgradeRollback {
             }
         }
         new NodeRoller(context, undoRoll, verifier).run(unchanged);
-        completeDeferredStops(undoRoll, unchanged, deferred);
+        Set<Integer> stoppingNodes = completeDeferredStops(undoRoll, unchanged, deferred);
         warnOfSettingsThatRemain(undoRoll);
         Membership membership = new Membership(context);
         membership.awaitAllUp();
         membership.requireAddedBrokersRunRelease(undoRoll.version(), "Repeat the call to roll it back too.");
         membership.warnOfAddedControllers(undoRoll.version());
         new ReadBack(context, undoRoll).requireRollInEffect();
+        return stoppingNodes;
     }
 
     /**
      * Restarts the skipped nodes that may still be shutting down, and would then stay down after the rollback. The gate has refused them before
      * the other nodes were repaired, so it is asked again. The journal does not show whether a stop that has no result was sent, so the
-     * restart may be needless. A node that the gate still refuses is therefore only named in a warning.
+     * restart may be needless. Returns the nodes that the gate still refuses.
      */
-    private void completeDeferredStops(Roll undoRoll, Set<Integer> skippedNodes, Set<Integer> deferredNodes) {
+    private Set<Integer> completeDeferredStops(Roll undoRoll, Set<Integer> skippedNodes, Set<Integer> deferredNodes) {
+        Set<Integer> refusedNodes = new TreeSet<>();
         for (int node : deferredNodes) {
             if (context.status(node).isRunning() && hasGateObjection(node)) {
-                context.tracker()
-                        .warn("Node " + node
-                                + " is unchanged and cannot be restarted safely now, but an earlier call may have"
-                                + " asked it to stop. If it exits, start it.");
+                refusedNodes.add(node);
             } else {
                 skippedNodes.remove(node);
                 new NodeRoller(context, undoRoll, verifier).run(skippedNodes);
             }
         }
+        return refusedNodes;
     }
 
     /** An earlier call may have rolled such a node back, so its warning is repeated in the result that reports the success. */
@@ -470,8 +480,7 @@ public final class UpgradeRollback {
     }
 
     /** Whether the journal has an intent to stop the node's present process, and no result. */
-    private boolean mayBeStopping(NodeStatus status) {
-        RunJournal journal = context.journal();
+    public static boolean mayBeStopping(RunJournal journal, NodeStatus status) {
         int nodeId = status.nodeId();
         return journal.interruptedNodes().contains(nodeId)
                 && Stream.of(Roll.Purpose.values())
