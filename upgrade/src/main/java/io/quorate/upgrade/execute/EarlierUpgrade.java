@@ -146,7 +146,8 @@ record EarlierUpgrade(RunJournal run, List<RunJournal> laterRuns, List<RunJourna
                 run,
                 context.settings(),
                 context.signals(),
-                context.tracker());
+                context.tracker(),
+                context.retentionJudgement());
         return plan.nodeIds().stream()
                 .filter(run::mayBeUpdated)
                 .allMatch(node ->

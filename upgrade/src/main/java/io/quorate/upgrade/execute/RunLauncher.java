@@ -9,6 +9,7 @@ import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.ClusterIdCheck;
 import io.quorate.upgrade.internal.run.ParallelRunner;
 import io.quorate.upgrade.internal.run.ProgressTracker;
+import io.quorate.upgrade.internal.run.RetentionJudgement;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunLogins;
@@ -84,7 +85,8 @@ record RunLauncher(
                     run,
                     settings,
                     signals,
-                    tracker);
+                    tracker,
+                    new RetentionJudgement());
             Optional<Outcome> known = completed.apply(context);
             if (known.isPresent()) {
                 session.close();

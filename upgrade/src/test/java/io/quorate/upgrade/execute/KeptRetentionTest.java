@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -12,6 +13,8 @@ import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.PreflightCheck;
+import io.quorate.upgrade.plan.RestartPolicy;
+import io.quorate.upgrade.plan.SafetyLevel;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
@@ -78,6 +81,27 @@ class KeptRetentionTest {
 
         assertThat(simulation.rollBack(plan).throwIfFailed().warnings()).isEmpty();
         assertEveryNodeHas(Map.of());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6, 168", "10, 720"})
+    void theOnlyBrokerIsJudgedByWhatWasReadBeforeItsStop(int ageInDays, String expectedHours) {
+        SimulatedCluster cluster = new SimulatedCluster(SimulatedCluster.Weather.CALM);
+        cluster.add(NodeRole.COMBINED, Optional.empty(), Simulation.OLD);
+        cluster.addPartition(List.of(1));
+        cluster.details = state -> cluster.node(1).running
+                ? state
+                : state.topics(Observed.unavailable(new Gap("topics", Gap.Kind.UNREACHABLE, "no broker responds")));
+        simulation = Simulation.of(cluster);
+        runWith(Map.of(HOURS, "168", THREADS, "8"));
+        UpgradePlan plan = plan(request(Map.of(HOURS, "720", THREADS, "9"))
+                .policy(new RestartPolicy(SafetyLevel.NONE, 0, RestartPolicy.QuorumRule.MAY_BE_LOST, Set.of())));
+        simulation.start(plan).requireSuccess();
+        ageRecords(ageInDays);
+
+        simulation.rollBack(plan).requireSuccess();
+
+        assertEveryNodeHas(Map.of(HOURS, expectedHours, THREADS, "8"));
     }
 
     @Test

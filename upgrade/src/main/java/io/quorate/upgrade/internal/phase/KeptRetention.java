@@ -42,7 +42,8 @@ import java.util.stream.Stream;
  * may come earlier, and records age during the roll.
  *
  * <p>If one broker would delete records, every broker keeps its longer value, because partitions move between them. It waits for no read,
- * so that it cannot hold up a repair. If the topics cannot be read, they are assumed to need the value.
+ * so that it cannot hold up a repair. If the topics cannot be read, they are assumed to need the value, unless this call has judged
+ * them before. Otherwise a cluster whose only broker is stopped for its restore would always keep the value.
  */
 record KeptRetention(RunContext context, Roll undoRoll) {
     private static final List<String> RETENTION_LIMITS = List.of("retention.ms", "retention.bytes");
@@ -91,7 +92,10 @@ record KeptRetention(RunContext context, Roll undoRoll) {
                                 || RETENTION_LIMITS.stream().anyMatch(limit -> setsLimit(key, limit)))) {
             return;
         }
-        List<Broker> brokers = readChangedBrokers();
+        Map<Integer, BrokerSettings> online =
+                RequiredReads.tryOnce(context.gateway()::brokerSettings).orElse(Map.of());
+        List<Broker> brokers = describeChangedBrokers(online);
+        boolean isClusterRead = !online.isEmpty();
         if (brokers.stream()
                 .anyMatch(broker ->
                         broker.losesTiering() || RETENTION_LIMITS.stream().anyMatch(broker::shortens))) {
@@ -99,15 +103,19 @@ record KeptRetention(RunContext context, Roll undoRoll) {
                             () -> Observed.present(context.gateway().observeAll()))
                     .value()
                     .filter(observed -> observed.topics().value().isPresent());
-            RETENTION_LIMITS.forEach(limit -> keepLimitIfNeeded(limit, brokers, state));
-            keepTieringIfNeeded(brokers, state);
+            isClusterRead &= state.isPresent();
+            if (state.isPresent() || !context.retentionJudgement().hasReadCluster()) {
+                RETENTION_LIMITS.forEach(limit -> keepLimitIfNeeded(limit, brokers, state));
+                keepTieringIfNeeded(brokers, state);
+            }
+        }
+        if (isClusterRead) {
+            context.retentionJudgement().recordThatClusterWasRead();
         }
         warnOfKeptValues();
     }
 
-    private List<Broker> readChangedBrokers() {
-        Map<Integer, BrokerSettings> online =
-                RequiredReads.tryOnce(context.gateway()::brokerSettings).orElse(Map.of());
+    private List<Broker> describeChangedBrokers(Map<Integer, BrokerSettings> online) {
         List<Broker> brokers = new ArrayList<>();
         for (int node : context.plan().brokerIds()) {
             Set<String> keys = previous(node).changedKeys();

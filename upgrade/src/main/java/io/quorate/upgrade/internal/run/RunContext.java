@@ -34,6 +34,7 @@ import java.util.function.Supplier;
  * @param settings the timeouts and intervals
  * @param signals the operator's requests to pause, abort, detach or approve
  * @param tracker receives progress and warnings
+ * @param retentionJudgement whether a rollback has judged the retention on a readable cluster
  */
 public record RunContext(
         UpgradePlan plan,
@@ -43,13 +44,23 @@ public record RunContext(
         RunJournal journal,
         RunSettings settings,
         RunSignals signals,
-        ProgressTracker tracker) {
+        ProgressTracker tracker,
+        RetentionJudgement retentionJudgement) {
     private static final int MAX_REASONS_SHOWN = 10;
     private static final int NEXT_START_READ_ATTEMPTS = 3;
 
     /** The same run with other nodes or another kind of update, for a step of a migration or after brokers were added or removed. */
     public RunContext with(UpgradePlan otherPlan, ClusterGateway otherGateway, NodeUpdate otherUpdate) {
-        return new RunContext(otherPlan, otherGateway, lifecycle, otherUpdate, journal, settings, signals, tracker);
+        return new RunContext(
+                otherPlan,
+                otherGateway,
+                lifecycle,
+                otherUpdate,
+                journal,
+                settings,
+                signals,
+                tracker,
+                retentionJudgement);
     }
 
     public Time time() {

@@ -12,6 +12,7 @@
  *   <li>{@link RunSettings}, {@link PollSettings}: timeouts and intervals.
  *   <li>{@link RunSignals}: the operator's requests to pause, abort, detach or approve. {@link Approvals} ties each approval to one wait.
  *   <li>{@link ProgressTracker}: progress, warnings and events for the operator.
+ *   <li>{@link RetentionJudgement}: whether a rollback could read the cluster when it chose the values to keep.
  *   <li>{@link RunStoppedException}: ends a call early, with an outcome and reasons.
  * </ul>
  *
