@@ -69,6 +69,17 @@ class HistoriesTest {
                 .containsSubsequence("-> BLOCKED [The rollback is not complete", "node 2", "-> ROLLED_BACK");
     }
 
+    @Test
+    void aRepeatedRollbackChecksTheBrokerThatAKilledOneStarted() {
+        History history = new History(244335240079082L);
+
+        history.play();
+
+        assertThat(history.brokenInvariant()).as(history.describe()).isEmpty();
+        assertThat(history.describe())
+                .containsSubsequence("-> killed", "-> killed", "Stop this broker at once", "-> ROLLED_BACK");
+    }
+
     private static void playHistories(LongFunction<GeneratedHistory> historyOfSeed, List<String> commonEvents) {
         String seed = System.getProperty("quorate.seed", "1");
         long firstSeed = seed.equals("random") ? new SplittableRandom().nextLong(1L << 48) : Long.parseLong(seed);

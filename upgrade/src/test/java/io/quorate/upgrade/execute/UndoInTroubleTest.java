@@ -75,6 +75,51 @@ class UndoInTroubleTest {
     }
 
     @Test
+    void aRollbackChecksAnUnchangedBrokerThatWasStartedSinceItsStop() {
+        UpgradePlan plan = killRunAndStartBroker(2, SHORT_RETENTION);
+
+        assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "Stop this broker at once");
+
+        cluster.node(2).files.put(RETENTION, LONG_RETENTION);
+        assertThat(simulation.rollBack(plan).isSuccess()).isTrue();
+        assertThat(cluster.nodes.values()).noneMatch(HistoryJudge::deletesRecords);
+    }
+
+    @Test
+    void anUnchangedBrokerThatWasStartedWithAHarmlessEditIsNotRestarted() {
+        UpgradePlan plan = killRunAndStartBroker(2, "1000");
+        cluster.rounds.clear();
+
+        UpgradeResult result = simulation.rollBack(plan);
+
+        assertThat(result.isSuccess()).as(result.describe()).isTrue();
+        assertThat(result.describe()).containsOnlyOnce("Broker 2 started with settings");
+        assertThat(cluster.rounds).isEmpty();
+    }
+
+    @Test
+    void aNodeThatIsDownIsStartedBeforeAnUnchangedBrokerEndsTheRollback() {
+        UpgradePlan plan = killRunAndStartBroker(3, SHORT_RETENTION);
+        cluster.sleep(Duration.ofMinutes(1));
+        cluster.node(2).running = false;
+
+        assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "Stop this broker at once");
+
+        assertThat(cluster.node(2).running).isTrue();
+        assertThat(cluster.node(2).runs).isEqualTo(Simulation.OLD);
+    }
+
+    @Test
+    void noNodeIsStoppedOnceAnUnchangedBrokerThatDeletesRecordsHasComeOnline() {
+        UpgradePlan plan = killRunAndStartBroker(3, SHORT_RETENTION);
+        cluster.rounds.clear();
+
+        assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "Stop this broker at once");
+
+        assertThat(cluster.rounds).isEmpty();
+    }
+
+    @Test
     void withoutAQuorumNoBrokerIsRestartedWithAnEditThatDeletesRecords() {
         UpgradePlan plan = restartAndLoseTheQuorum();
         cluster.nodes.values().forEach(node -> node.files.put(RETENTION, SHORT_RETENTION));
@@ -99,6 +144,23 @@ class UndoInTroubleTest {
         assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "Stop this broker at once");
 
         assertThat(cluster.rounds).hasSize(1);
+    }
+
+    /** The run is killed after the broker's stop, and before its update. */
+    private UpgradePlan killRunAndStartBroker(int broker, String retention) {
+        keepOldRecords();
+        cluster.losses.areExpected = true;
+        UpgradePlan plan = simulation.plan();
+        simulation.lifecycle().misfortune = node -> {
+            if (node == broker) {
+                throw new KillingJournal.Killed();
+            }
+        };
+        assertThatThrownBy(() -> simulation.start(plan)).hasCauseInstanceOf(KillingJournal.Killed.class);
+        simulation.lifecycle().misfortune = node -> {};
+        cluster.node(broker).files.put(RETENTION, retention);
+        cluster.node(broker).start(cluster.nanos());
+        return plan;
     }
 
     private void keepOldRecords() {

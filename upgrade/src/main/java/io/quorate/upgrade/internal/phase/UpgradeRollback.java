@@ -445,6 +445,8 @@ public final class UpgradeRollback {
         warnOfSettingsThatRemain(undoRoll);
         Membership membership = new Membership(context);
         membership.awaitAllUp();
+        // A broker that was still starting during the roll has not been checked yet.
+        new NodeRoller(context, undoRoll, verifier).checkStartsOfSkippedBrokers(unchanged, any -> true);
         membership.requireAddedBrokersRunRelease(undoRoll.version(), "Repeat the call to roll it back too.");
         membership.warnOfAddedControllers(undoRoll.version());
         new ReadBack(context, undoRoll).requireRollInEffect();

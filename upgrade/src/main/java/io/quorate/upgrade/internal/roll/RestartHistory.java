@@ -128,6 +128,19 @@ record RestartHistory(RunContext context, Roll roll) {
         return new Interrupted(stopped, started, obstacles);
     }
 
+    /** Whether an interrupted node lacks the run's update, and runs another process than the one that its latest stop intent named. */
+    boolean wasStartedUnchanged(NodeStep step) {
+        Optional<Map<String, String>> stopIntent = context.journal()
+                .interruptedRestart(step.nodeId())
+                .flatMap(restart -> context.journal().intent(Action.STOP, restart));
+        if (stopIntent.isEmpty() || context.journal().mayBeUpdated(step.nodeId())) {
+            return false;
+        }
+        NodeStatus status = context.status(step.nodeId());
+        return status.isRunning()
+                && !status.startId().orElse("").equals(stopIntent.get().get("startId"));
+    }
+
     /** Whether the node is down, and a rollback may restore it without the gate although its restart was not interrupted. */
     boolean isDownAndRestorable(NodeStep step) {
         return NodeUpdate.isRollback(roll) && context.status(step.nodeId()).isStopped() && !needsQuorumFirst(step);

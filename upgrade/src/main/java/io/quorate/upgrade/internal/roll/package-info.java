@@ -176,6 +176,9 @@
  * <tr><td>It has unexpected values that delete records</td><td>{@link NextStartCheck}</td>
  *     <td>blocks before it
  *     leads</td><td>{@code PendingEditsTest.anUnreadableEditStopsTheRunBeforeTheBrokerLeadsUntilItIsCorrected}</td></tr>
+ * <tr><td>It has such values, and a rollback skips it as unchanged</td><td>{@link NodeRoller}, {@link NextStartCheck}</td>
+ *     <td>starts the changed nodes that are down, and
+ *     blocks</td><td>{@code UndoInTroubleTest.aRollbackChecksAnUnchangedBrokerThatWasStartedSinceItsStop}</td></tr>
  * <tr><td>It newly ignores a dynamic config</td><td>{@link DynamicConfigsCheck}</td>
  *     <td>blocks; the next call checks it
  *     again</td><td>{@code DynamicDefaultsTest.aRepeatedCallDoesNotPassABrokerThatLostTheDefaults}</td></tr>
