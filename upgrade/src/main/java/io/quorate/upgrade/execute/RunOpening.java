@@ -8,6 +8,7 @@ import io.quorate.upgrade.internal.phase.FeatureFinalizer;
 import io.quorate.upgrade.internal.phase.MetadataInUse;
 import io.quorate.upgrade.internal.phase.UpgradeRollback;
 import io.quorate.upgrade.internal.phase.UpgradeRun;
+import io.quorate.upgrade.internal.roll.NodeRoller;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
@@ -338,7 +339,13 @@ final class RunOpening {
                 && journal.nodesWithStopIntent().stream()
                         .allMatch(node -> !journal.mayBeUpdated(node)
                                 && context.status(node).isRunning()
-                                && !mayBeStoppingInRollback(node));
+                                && !mayBeStoppingInRollback(node)
+                                && !hasUncheckedStartInRollback(node));
+    }
+
+    /** Whether a rollback has yet to judge the settings of the broker's present process. A new run would take them for the right ones. */
+    private boolean hasUncheckedStartInRollback(int node) {
+        return mode() == Mode.ROLL_BACK && NodeRoller.hasUncheckedStart(context, node);
     }
 
     /** Whether a rollback has left a stop of the node's present process without a result. A new run would not start that node once it has exited. */

@@ -120,6 +120,21 @@ class UndoInTroubleTest {
     }
 
     @Test
+    void noNewRunReplacesARollbackThatHasNotCheckedTheStartOfABroker() {
+        UpgradePlan plan = killRunAndStartBroker(2, SHORT_RETENTION);
+        Simulation killed = simulation.with(new KillingJournal(simulation.journal(), 1, KillingJournal.Moment.AFTER));
+        assertThatThrownBy(() -> killed.rollBack(plan));
+
+        assertThatThrownBy(() -> simulation.start(plan)).hasMessageContaining("has begun its rollback");
+
+        assertThat(simulation.rollBack(plan).describe()).contains("Stop this broker at once");
+        cluster.node(2).files.put(RETENTION, LONG_RETENTION);
+        assertThat(simulation.rollBack(plan).isSuccess()).isTrue();
+        assertThat(simulation.start(plan).isSuccess()).isTrue();
+        assertThat(cluster.nodes.values()).noneMatch(HistoryJudge::deletesRecords);
+    }
+
+    @Test
     void withoutAQuorumNoBrokerIsRestartedWithAnEditThatDeletesRecords() {
         UpgradePlan plan = restartAndLoseTheQuorum();
         cluster.nodes.values().forEach(node -> node.files.put(RETENTION, SHORT_RETENTION));
