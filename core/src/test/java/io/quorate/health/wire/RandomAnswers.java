@@ -6,6 +6,7 @@ import io.quorate.health.wire.RandomCluster.Voter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
@@ -60,8 +62,8 @@ record RandomAnswers(RandomCluster cluster) {
             return Optional.of(
                     new OffsetFetchResponseData().setGroups(each(asked.groups(), group -> commits(group.groupId()))));
         } else if (request instanceof DescribeShareGroupOffsetsRequestData asked) {
-            return Optional.of(new DescribeShareGroupOffsetsResponseData()
-                    .setGroups(each(asked.groups(), group -> starts(group.groupId()))));
+            return Optional.of(
+                    new DescribeShareGroupOffsetsResponseData().setGroups(each(asked.groups(), this::starts)));
         } else if (request instanceof ListOffsetsRequestData asked) {
             return Optional.of(new ListOffsetsResponseData()
                     .setTopics(each(asked.topics(), topic -> offsets(topic, asked.isolationLevel()))));
@@ -172,12 +174,21 @@ record RandomAnswers(RandomCluster cluster) {
     }
 
     /** Half of the records after an even start offset are acknowledged; after an odd one the brokers do not say. */
-    private DescribeShareGroupOffsetsResponseGroup starts(String id) {
-        var answer = new DescribeShareGroupOffsetsResponseGroup().setGroupId(id);
-        if (cluster.group(id).denied()) {
+    /** Like Kafka, answers for each partition that the request names, with -1 where the group has not begun. */
+    private DescribeShareGroupOffsetsResponseGroup starts(DescribeShareGroupOffsetsRequestGroup asked) {
+        var answer = new DescribeShareGroupOffsetsResponseGroup().setGroupId(asked.groupId());
+        if (cluster.group(asked.groupId()).denied()) {
             return answer.setErrorCode(Errors.GROUP_AUTHORIZATION_FAILED.code());
         }
-        cluster.group(id).commits().forEach((partition, offset) -> {
+        Map<TopicPartition, Long> commits = cluster.group(asked.groupId()).commits();
+        List<TopicPartition> partitions = asked.topics() == null
+                ? List.copyOf(commits.keySet())
+                : asked.topics().stream()
+                        .flatMap(topic ->
+                                topic.partitions().stream().map(index -> new TopicPartition(topic.topicName(), index)))
+                        .toList();
+        for (TopicPartition partition : partitions) {
+            long offset = commits.getOrDefault(partition, -1L);
             long lag = offset % 2 == 0 ? Math.max(0, cluster.log(partition).end() - offset) / 2 : -1;
             answer.topics()
                     .add(new DescribeShareGroupOffsetsResponseTopic()
@@ -186,7 +197,7 @@ record RandomAnswers(RandomCluster cluster) {
                                     .setPartitionIndex(partition.partition())
                                     .setStartOffset(offset)
                                     .setLag(lag))));
-        });
+        }
         return answer;
     }
 
