@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.quorate.cluster.Observed;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.GroupPhase;
@@ -94,6 +95,7 @@ public record GroupBackup(String typeName, GroupPhase phase, Observed<Map<TopicP
      *
      * @param partitions the partitions; those without a record time in this group are ignored
      */
+    @CheckReturnValue
     public GroupBackup withUncheckedRecordTimes(Set<TopicPartition> partitions) {
         if (partitions.isEmpty() && uncheckedRecordTimes().isEmpty()) {
             return this;
