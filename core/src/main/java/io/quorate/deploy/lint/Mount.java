@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.file.InlineCsiVolumes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -106,13 +107,18 @@ record Mount(String path, Kind kind, String source, LintFinding.Place place) {
     }
 
     private static Kind kind(Yaml volume) {
-        if (!volume.at("emptyDir").isMissing()) {
+        if (!volume.at("emptyDir").isMissing()
+                || !volume.at("ephemeral").isMissing()
+                || volume.at("csi")
+                        .at("driver")
+                        .text()
+                        .filter(InlineCsiVolumes::endsWithPod)
+                        .isPresent()) {
             return Kind.TEMPORARY;
         }
         boolean data = !volume.at("hostPath").isMissing()
                 || !volume.at("nfs").isMissing()
-                || !volume.at("csi").isMissing()
-                || !volume.at("ephemeral").isMissing();
+                || !volume.at("csi").isMissing();
         return data ? Kind.VOLUME : Kind.FILE;
     }
 }

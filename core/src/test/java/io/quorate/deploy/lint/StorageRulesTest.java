@@ -98,6 +98,18 @@ class StorageRulesTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"ephemeral: {volumeClaimTemplate: {}}", "csi: {driver: lvm.example.com}"})
+    void recordsOnAVolumeThatEndsWithThePodAreLostDespiteAnotherClaim(String source) {
+        EditedFile temporary = EditedFile.kubernetes()
+                .with(
+                        "  volumeClaimTemplates:\n    - metadata:\n        name: data\n",
+                        "      volumes:\n        - name: data\n          " + source
+                                + "\n  volumeClaimTemplates:\n    - metadata:\n        name: other\n");
+
+        assertThat(temporary.rules()).containsOnly(LintRule.K17);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"hostPath: {path: /disk}", "persistentVolumeClaim: {claimName: one}", "emptyDir: {}"})
     void aVolumeOfThePodIsNoVolumeForEachPod(String source) {
         EditedFile shared = EditedFile.kubernetes()

@@ -4,6 +4,7 @@ package io.quorate.upgrade.lifecycle.kubernetes;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.quorate.internal.file.InlineCsiVolumes;
 import io.quorate.upgrade.lifecycle.NextStart;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,8 +51,19 @@ record PodStorage(KafkaContainerSpec template, String pod, List<String> claims) 
                 && KafkaContainerSpec.contains(VOLUME_OF_IMAGE, directory);
         return template.mountOf(directory)
                 .filter(mount -> !mayBeHidden || KafkaContainerSpec.contains(VOLUME_OF_IMAGE, mount.getMountPath()))
+                .filter(mount -> !hasSubPathOfPodUid(mount))
                 .flatMap(mount -> volumeIdentity(mount)
                         .map(volume -> new Place(volume, KafkaContainerSpec.pathInVolume(mount, directory))));
+    }
+
+    /** Each new pod then gets a new, empty directory of the volume. */
+    private boolean hasSubPathOfPodUid(VolumeMount mount) {
+        return mount.getSubPathExpr() != null
+                && template.environment().stream()
+                        .filter(variable -> mount.getSubPathExpr().contains("$(" + variable.getName() + ")"))
+                        .flatMap(variable -> Stream.ofNullable(variable.getValueFrom()))
+                        .flatMap(source -> Stream.ofNullable(source.getFieldRef()))
+                        .anyMatch(field -> "metadata.uid".equals(field.getFieldPath()));
     }
 
     /** Empty for a volume that is deleted with its pod. */
@@ -67,8 +79,17 @@ record PodStorage(KafkaContainerSpec template, String pod, List<String> claims) 
         if (volume.getHostPath() != null) {
             return Optional.of(volume.getHostPath().getPath());
         }
-        return volume.getEmptyDir() != null || volume.getEphemeral() != null
+        return endsWithPod(volume)
                 ? Optional.empty()
                 : Optional.of(new VolumeBuilder(volume).withName("").build());
+    }
+
+    /** A {@code gitRepo} is an {@code emptyDir} with a clone in it. Volumes that are always read-only, such as a Secret, hold no records. */
+    private static boolean endsWithPod(Volume volume) {
+        return volume.getEmptyDir() != null
+                || volume.getEphemeral() != null
+                || volume.getGitRepo() != null
+                || (volume.getCsi() != null
+                        && InlineCsiVolumes.endsWithPod(volume.getCsi().getDriver()));
     }
 }

@@ -60,6 +60,8 @@ class NextPodIT {
             "[{name: files, configMap: {name: files}}, {name: secret, secret: {secretName: a}},"
                     + " {name: items, configMap: {name: files, items: [{key: set-0.properties, path: renamed}]}}, {name: scratch, emptyDir: {}},"
                     + " {name: generic, ephemeral: {}}, {name: other, persistentVolumeClaim: {claimName: other}},"
+                    + " {name: inline, csi: {driver: lvm.example.com}}, {name: share, csi: {driver: nfs.csi.k8s.io}},"
+                    + " {name: clone, gitRepo: {repository: a}}, {name: nfs, nfs: {server: a, path: /a}},"
                     + " {name: bound, persistentVolumeClaim: {claimName: data-set-0}}]";
 
     /** Referenced, or its level is forgotten. */
@@ -256,6 +258,10 @@ class NextPodIT {
             true  | /d/logs | bound, mountPath: /e | data, mountPath: /d
             true  | /d/logs | scratch, mountPath: /d | scratch, mountPath: /d
             true  | /d/logs | generic, mountPath: /d | generic, mountPath: /d
+            true  | /d/logs | inline, mountPath: /d | inline, mountPath: /d
+            true  | /d/logs | clone, mountPath: /d | clone, mountPath: /d
+            false | /d/logs | share, mountPath: /d | share, mountPath: /d
+            false | /d/logs | nfs, mountPath: /d | nfs, mountPath: /d
             true  | /var/lib/kafka/data | bound, mountPath: /var/lib/kafka | data, mountPath: /var/lib/kafka
             false | /var/lib/kafka/data | bound, mountPath: /var/lib/kafka/data | data, mountPath: /var/lib/kafka/data
             """)
@@ -265,6 +271,15 @@ class NextPodIT {
         template(APACHE + ", volumeMounts: [{name: " + then + "}]");
 
         assertThat(next().isEphemeral(directory)).isEqualTo(ephemeral);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"metadata.uid, true", "metadata.name, false"})
+    void keepsADirectoryOnlyIfTheNextPodHasTheSameSubPath(String field, boolean ephemeral) {
+        template(APACHE + ", env: [{name: POD, valueFrom: {fieldRef: {fieldPath: " + field
+                + "}}}], volumeMounts: [{name: data, mountPath: /d, subPathExpr: '$(POD)'}]");
+
+        assertThat(next().isEphemeral("/d/logs")).isEqualTo(ephemeral);
     }
 
     @Test
