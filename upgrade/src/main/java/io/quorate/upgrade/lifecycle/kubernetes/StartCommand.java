@@ -15,9 +15,10 @@ record StartCommand(String text) {
             Pattern.compile("(exec\\s+)?(\\S*/)?kafka-server-start(\\.sh)?\\s+(?<arguments>.+)");
 
     /** Statements that write no settings to a file, and set only the variables that they name. */
-    private static final Pattern HARMLESS =
-            Pattern.compile("((if|then|elif|else)\\s+)?((export\\s+)?\\w+=.*|(export|unset)[\\w\\s]+"
-                    + "|(set|echo|mkdir|rm|rmdir|chown|chmod|sleep|ulimit|test|\\[+)\\s[^>|]*|then|else|fi|true)");
+    private static final Pattern HARMLESS = Pattern.compile(
+            "((if|then|elif|else|until|while|do)\\s+)?(!\\s+)?((export\\s+)?\\w+=.*|(export|unset)[\\w\\s]+"
+                    + "|(set|echo|mkdir|rm|rmdir|chown|chmod|sleep|ulimit|test|\\[+|nc\\s+-\\w*z\\w*)\\s[^>|]*"
+                    + "|then|else|fi|do|done|true)");
 
     /** Statements that may set any variable: they run other code in this shell, or compute the variable's name. */
     private static final Pattern IMPORT =
