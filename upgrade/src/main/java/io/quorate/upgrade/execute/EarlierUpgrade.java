@@ -81,15 +81,14 @@ record EarlierUpgrade(RunJournal run, List<RunJournal> laterRuns, List<RunJourna
                         .flatMap(node -> Changes.keys(plan.change(node)).stream())
                         .anyMatch(this::wasChangedByOtherRun);
         return isFinalized()
-                && !UpgradeRollback.hasBegunFinalization(latest)
+                && !UpgradeRollback.mayHaveFinalized(latest)
                 && plan.request().changesSettings()
                 && !otherRuns.isEmpty()
                 && hasOwnChange;
     }
 
     private boolean isFinalized() {
-        return UpgradeRollback.hasBegunFinalization(run)
-                || laterRuns.stream().anyMatch(UpgradeRollback::hasBegunFinalization);
+        return UpgradeRollback.mayHaveFinalized(run) || laterRuns.stream().anyMatch(UpgradeRollback::mayHaveFinalized);
     }
 
     /**

@@ -334,7 +334,7 @@ final class RunOpening {
 
     /** Whether the unfinished run has changed nothing, or has restored what it changed. */
     private boolean changedNothing() {
-        return !UpgradeRollback.hasBegunFinalization(journal)
+        return !UpgradeRollback.mayHaveFinalized(journal)
                 && !journal.hasAnyIntent(Action.MIGRATION)
                 && journal.nodesWithStopIntent().stream()
                         .allMatch(node -> !journal.mayBeUpdated(node)

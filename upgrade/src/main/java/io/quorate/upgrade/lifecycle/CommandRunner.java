@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -109,7 +110,7 @@ final class CommandRunner {
                         nodeId,
                         command + forNodeSuffix(nodeId) + " timed out after " + Text.duration(timeout)
                                 + " and was killed; its effect is unknown. Output: " + tail(output),
-                        null);
+                        new TimeoutException());
             }
             return process.exitValue();
         } catch (InterruptedException e) {

@@ -35,6 +35,7 @@ import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
+import io.quorate.upgrade.plan.internal.ChangeObstacles;
 import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.plan.internal.PendingEdits;
 import io.quorate.upgrade.plan.internal.PinChange;
@@ -170,8 +171,8 @@ public final class UpgradeObserver {
 
     /**
      * Observes the cluster as {@link #observe()} does, and also reads the data needed to validate the request's config changes. This method
-     * asks the {@link BrokerLifecycle} (your adapter that stops, updates and starts nodes) whether those changes can be applied, and what
-     * each node would start with.
+     * asks the {@link BrokerLifecycle} (your adapter that stops, updates and starts nodes) whether the changes of every roll can be applied,
+     * and what each node would start with.
      *
      * @param request the request that is going to be planned
      * @return the observed state. Data that could not be read is reported as a {@link io.quorate.cluster.Gap}, which gives the cause
@@ -185,18 +186,20 @@ public final class UpgradeObserver {
         UpgradeSurvey survey = hasFiles || request.changesSettings() || hasDynamicValues(plain.state())
                 ? withSettings(plain, request)
                 : plain;
-        if (lifecycle == null || !request.changesSettings()) {
+        boolean mayPinProtocol =
+                survey.era() == Era.ZOOKEEPER && request.target().isPresent();
+        if (lifecycle == null || !(request.changesSettings() || mayPinProtocol)) {
             return survey;
         }
         UpgradePlan plan = UpgradePlanner.targeting(request, table).plan(survey);
-        Map<Integer, ConfigChange> changes = new TreeMap<>();
+        Set<Integer> nodes = new TreeSet<>();
         survey.statuses().forEach((node, status) -> {
             if (status.state() != ProcessState.UNKNOWN && plan.roles().containsKey(node)) {
-                changes.put(node, plan.change(node));
+                nodes.add(node);
             }
         });
         return survey.toBuilder()
-                .changeObstacles(lifecycle.changeObstacles(changes))
+                .changeObstacles(new ChangeObstacles(lifecycle, plan, nodes).ofAllRolls())
                 .build();
     }
 

@@ -13,6 +13,9 @@ import io.quorate.testkit.cluster.Layout;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.Timeouts;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
+import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.UpgradePlan;
@@ -26,6 +29,8 @@ import io.quorate.upgrade.version.KafkaVersion;
 import io.quorate.upgrade.version.ReleaseLine;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -71,7 +76,34 @@ class UpgradeObserverIT {
             assertThat(survey.zookeeperController()).hasValue(node);
             assertThat(plan.rolls().stream().map(roll -> roll.change().describe()))
                     .containsExactly("set inter.broker.protocol.version=2.1", "remove inter.broker.protocol.version");
+
+            UpgradeSurvey withLifecycle = UpgradeObserver.builder(cluster.admin())
+                    .lifecycle(refusingEveryChange())
+                    .build()
+                    .observe(plan.request());
+            UpgradePlan blocked = UpgradePlanner.targeting(plan.request()).plan(withLifecycle);
+
+            assertThat(blocked.isExecutable()).isFalse();
+            assertThat(blocked.describe())
+                    .contains(
+                            "Cannot set inter.broker.protocol.version=2.1",
+                            "Cannot remove inter.broker.protocol.version");
         }
+    }
+
+    private static BrokerLifecycle refusingEveryChange() {
+        return (BrokerLifecycle) Proxy.newProxyInstance(
+                BrokerLifecycle.class.getClassLoader(),
+                new Class<?>[] {BrokerLifecycle.class},
+                (self, method, arguments) -> switch (method.getName()) {
+                    case "status" -> NodeStatus.running((Integer) arguments[0], "1", java.util.Optional.empty());
+                    case "changeObstacles" ->
+                        ((Map<?, ?>) arguments[0])
+                                .values().stream()
+                                        .map(change -> "Cannot " + ((ConfigChange) change).describe())
+                                        .toList();
+                    default -> InvocationHandler.invokeDefault(self, method, arguments);
+                });
     }
 
     @Test

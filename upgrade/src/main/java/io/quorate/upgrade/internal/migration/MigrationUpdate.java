@@ -3,6 +3,7 @@ package io.quorate.upgrade.internal.migration;
 
 import io.quorate.upgrade.internal.phase.ReadBack;
 import io.quorate.upgrade.internal.roll.RestoredFile;
+import io.quorate.upgrade.internal.run.FinalizingWrite;
 import io.quorate.upgrade.internal.run.HostWait;
 import io.quorate.upgrade.internal.run.NodeUpdate;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -103,11 +104,26 @@ final class MigrationUpdate implements NodeUpdate {
                     throw new LifecycleException(
                             nodeId, "Left controller " + nodeId + " in migration mode: " + reason, null);
                 });
-                new MigrationJournal(context.journal()).recordFlagRemoval(nodeId);
-                lifecycle.applyConfig(fence, nodeId, settings.finalized());
+                removeZooKeeperSettings(context, nodeId);
             }
             default -> throw new IllegalArgumentException("Not a migration roll: " + roll.purpose());
         }
+    }
+
+    /** A failure never takes back the record of an earlier write, whose effect is unknown. */
+    private void removeZooKeeperSettings(RunContext context, int controller) {
+        MigrationJournal journal = new MigrationJournal(context.journal());
+        ConfigChange change = new SnapshotInterval(context, scope, controller)
+                .withOperatorsValue(scope.plan().settings().finalized());
+        Runnable write = () -> context.lifecycle().applyConfig(context.journal().fence(), controller, change);
+        boolean mayHaveBeenWritten = journal.mayLackFlag(controller);
+        journal.recordFlagRemoval(controller);
+        if (mayHaveBeenWritten) {
+            write.run();
+            return;
+        }
+        new FinalizingWrite(context, scope.controllers(), Set.of(MigrationSettings.FLAG, "zookeeper.connect"))
+                .run(write, () -> journal.recordFlagPresent(controller));
     }
 
     @Override

@@ -28,6 +28,7 @@ import io.quorate.upgrade.plan.FinalizationStep;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.plan.internal.ChangeObstacles;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.RunPhase;
 import io.quorate.upgrade.version.Era;
@@ -72,12 +73,27 @@ public final class FeatureFinalizer {
                 .enterPhase(
                         RunPhase.FINALIZING, context.plan().pointOfNoReturn().description());
         if (context.plan().era() == Era.ZOOKEEPER) {
+            requireRemovableSettingsUnlessBegun();
             rollWithoutSetting(Roll.Purpose.PROTOCOL, "inter.broker.protocol.version");
             rollWithoutSetting(Roll.Purpose.MESSAGE_FORMAT, "log.message.format.version");
         }
         for (FinalizationStep step : context.plan().finalization()) {
             // Nodes can join or leave between two steps, so the checks are repeated before each step.
             new RunClaims(context).changeClusterWithClaim(this::requireReadyToRaise, () -> raiseFeatureLevel(step));
+        }
+    }
+
+    /** The nodes may have been edited since the plan asked the lifecycle, and a refusal now costs neither a stop nor the rollback. */
+    private void requireRemovableSettingsUnlessBegun() {
+        if (UpgradeRollback.hasBegunFinalization(context.journal())) {
+            return;
+        }
+        List<String> reasons = new ArrayList<>(RunContext.readIfLifecycleHasNode(new ChangeObstacles(
+                        context.lifecycle(), context.plan(), context.plan().nodeIds())::ofFinalization)
+                .orElse(List.of()));
+        if (!reasons.isEmpty()) {
+            reasons.add("Nothing was finalized. Fix that and finalize again, or call rollBack(plan).");
+            throw new RunStoppedException(Outcome.BLOCKED, reasons);
         }
     }
 

@@ -75,7 +75,7 @@ public final class UpgradeRollback {
     /** Chooses between the plan's rollbacks before and after the finalization, or refuses both. */
     private static Rollback chooseRollback(UpgradePlan plan, RunJournal journal, Optional<ClusterState> state) {
         Rollback beforeFinalization = rollbackBeforeFinalization(plan, journal);
-        if (!hasBegunFinalization(journal) && MetadataInUse.isKnownToSupportLevels(beforeFinalization, state)) {
+        if (!mayHaveFinalized(journal) && MetadataInUse.isKnownToSupportLevels(beforeFinalization, state)) {
             return beforeFinalization;
         }
         int metadataVersion = state.flatMap(observed -> observed.features().value())
@@ -92,7 +92,7 @@ public final class UpgradeRollback {
         boolean isAnyLevelRaised = state.filter(
                         observed -> plan.finalization().stream().anyMatch(step -> isRaised(step, observed)))
                 .isPresent();
-        if (!isAnyLevelRaised && !hasBegunFinalization(journal)) {
+        if (!isAnyLevelRaised && !mayHaveFinalized(journal)) {
             return beforeFinalization;
         }
         // The steps after a finalization lower the levels for one release, which must be the one in the journal.
@@ -141,6 +141,14 @@ public final class UpgradeRollback {
                 || journal.nodesWithStopIntent().stream()
                         .anyMatch(node -> journal.hasIntent(
                                 Action.STOP, RunJournal.restartKey(Roll.Purpose.PROTOCOL.name(), node)));
+    }
+
+    /**
+     * Whether a finalization that {@linkplain #hasBegunFinalization has begun} may have changed a feature level or a broker's protocol
+     * version. One that has only stopped a broker, or has failed to write its settings, restricts no rollback.
+     */
+    public static boolean mayHaveFinalized(RunJournal journal) {
+        return journal.hasAnyIntent(Action.FEATURE) || new ProtocolSetting(journal).mayBeRemovedFromAnyBroker();
     }
 
     /**
@@ -195,12 +203,12 @@ public final class UpgradeRollback {
     /**
      * Rolls back the nodes whose change has broken the quorum or locked the run's client out. This must come before every read that a
      * rollback requires, because those reads may need the quorum or the broken listener. Does nothing in a start or a finalization, or once
-     * a finalization or a migration has begun.
+     * a finalization may have changed something, or a migration has begun.
      */
     void rollBackNodesThatBlockReads() {
         RunJournal journal = context.journal();
         if (journal.mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK))
-                && !hasBegunFinalization(journal)
+                && !mayHaveFinalized(journal)
                 && !journal.hasAnyIntent(Action.MIGRATION)) {
             undoRollOf(rollbackBeforeFinalization(context.plan(), journal)).ifPresent(undoRoll -> {
                 NodeRoller.revertUntilQuorumReturns(

@@ -31,6 +31,7 @@
  *   <li>Before each step, {@link VersionCheck} proves that every node runs the target release.
  *   <li>With ZooKeeper, further rolls remove the pinned protocol and message format versions. With KRaft, the feature levels are raised one
  *       by one, and {@link MinIsrGuard} preserves {@code min.insync.replicas} before eligible leader replicas are enabled.
+ *       {@link ProtocolSetting} journals whether a broker may have lost its pinned protocol version.
  * </ol>
  *
  * <p><b>Rollback</b> ({@link UpgradeRollback}):

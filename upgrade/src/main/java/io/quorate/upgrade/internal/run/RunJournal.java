@@ -151,7 +151,12 @@ public final class RunJournal {
          * to doubt it. The result ends the doubt: the followers have fetched new records, or have stayed in the broker's ISRs for long
          * enough.
          */
-        FOLLOWERS
+        FOLLOWERS,
+        /**
+         * Data only: whether the finalization of a ZooKeeper upgrade may have removed {@code inter.broker.protocol.version} from a broker's
+         * settings. The subject is the node id. The intent that says so precedes the write.
+         */
+        PROTOCOL_SETTING
     }
 
     /**

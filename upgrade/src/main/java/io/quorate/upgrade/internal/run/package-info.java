@@ -32,6 +32,7 @@
  * <ul>
  *   <li>{@link ClusterIdCheck}: this is the cluster that the plan was made for.
  *   <li>{@link VisibilityGuard}: no topic is hidden from the run's principal.
+ *   <li>{@link FinalizingWrite}: a failed write of a finalization leaves the rollback open only if it is proven to have changed nothing.
  *   <li>{@link RunClaims}: no other tool that uses claims does conflicting work at the same time.
  *   <li>{@link Canary}, {@link KafkaCanary}: test records can still be written and read.
  * </ul>

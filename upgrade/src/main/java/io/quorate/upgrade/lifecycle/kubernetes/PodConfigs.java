@@ -260,7 +260,12 @@ final class PodConfigs {
             throw noEffect(nodeId, key + " may also be set in the server.properties that it mounts");
         }
         if (template.command().mayWriteFiles()) {
-            throw noEffect(nodeId, key + " may also be set in a file that the command of its container writes");
+            throw new LifecycleException(
+                    nodeId,
+                    "Could not configure node " + nodeId + ": " + key
+                            + " may also be set in a file that the command of its container writes. Move the other"
+                            + " statements of that command to an init container, or change the settings manually.",
+                    null);
         }
         for (EnvFromSource source : template.variableSources()) {
             String prefix = Objects.requireNonNullElse(source.getPrefix(), "");

@@ -9,6 +9,7 @@
  *   <li>The first start with KRaft in a migration: {@code KraftStart} and {@code DynamicListeners}.
  *   <li>Dynamic retention and roll times that must change with the files: {@code PinRules} and {@code PinChange}.
  *   <li>What an approver sees and approves: {@code SafetyFacts} and {@code TopicRiskFindings}.
+ *   <li>The changes that a lifecycle would refuse: {@code ChangeObstacles}.
  *   <li>Parsing listener settings: {@code BrokerListeners}.
  * </ul>
  */

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.migration;
+
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunJournal.Action;
+import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.plan.internal.Changes;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Keeps the snapshot interval that the operator wrote into a controller's file. If the brokers accept SCRAM, the plan replaces it with a
+ * temporary one until the finalization. {@link Controllers} has it saved, and {@link MigrationUpdate} has it written back.
+ */
+record SnapshotInterval(RunContext context, MigrationScope scope, int controller) {
+    private static final String KEY = "metadata.log.max.snapshot.interval.ms";
+
+    /** Must precede each write of the plan's settings to the controller's file. */
+    void saveOperatorsValue() {
+        if (scope.plan().settings().finalized().unset().contains(KEY)) {
+            readOperatorsValue().ifPresent(value -> context.journal()
+                    .recordIntent(Action.MIGRATION, journalKey(), Map.of("value", value)));
+        }
+    }
+
+    /** The finalization's change, which sets the operator's latest interval instead of removing the key, if there is one. */
+    ConfigChange withOperatorsValue(ConfigChange finalization) {
+        if (!finalization.unset().contains(KEY)) {
+            return finalization;
+        }
+        return readOperatorsValue()
+                .or(() -> context.journal()
+                        .intentOfAnyRun(Action.MIGRATION, journalKey())
+                        .map(values -> values.get("value")))
+                .map(value -> Changes.merge(finalization, ConfigChange.setting(KEY, value)))
+                .orElse(finalization);
+    }
+
+    /** Empty if the file has no interval, has the temporary one, or cannot be read. */
+    private Optional<String> readOperatorsValue() {
+        return context.lifecycle()
+                .nextStart(controller, Set.of(KEY))
+                .value()
+                .map(next -> next.settings().get(KEY))
+                .filter(value -> !value.equals(
+                        scope.plan().settings().controller(controller).set().get(KEY)));
+    }
+
+    private String journalKey() {
+        return "snapshot interval/" + controller;
+    }
+}
