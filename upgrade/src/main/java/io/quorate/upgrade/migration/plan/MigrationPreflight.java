@@ -7,6 +7,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.lifecycle.NextStart;
+import io.quorate.upgrade.migration.plan.internal.AnonymousAccessCheck;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.migration.state.ZooKeeperTexts;

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.upgrade.migration.plan;
+package io.quorate.upgrade.migration.plan.internal;
 
 import io.quorate.internal.config.BrokerKeys;
 import io.quorate.internal.config.OpenControllerListeners;
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.migration.plan.MigrationRequest;
+import io.quorate.upgrade.migration.plan.MigrationSettings;
+import io.quorate.upgrade.migration.plan.NodeSettings;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
@@ -18,10 +21,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Checks, for {@link MigrationPreflight}, that the controllers give clients without a login no more rights than the brokers do. Brokers
+ * Checks that the controllers give clients without a login no more rights than the brokers do. Brokers
  * forward admin requests with the client's principal, so after the copy the controllers' settings decide what such a client may change.
  */
-final class AnonymousAccessCheck {
+public final class AnonymousAccessCheck {
     private static final String ANONYMOUS = "User:ANONYMOUS";
     private static final String AUTHORIZER = "authorizer.class.name";
     private static final String SUPER_USERS = "super.users";
@@ -43,7 +46,8 @@ final class AnonymousAccessCheck {
     private final Map<String, String> controller;
     private final boolean isBeforeControllersRun;
 
-    AnonymousAccessCheck(Map<Integer, NodeSettings> brokers, MigrationRequest request, Optional<MigrationPhase> phase) {
+    public AnonymousAccessCheck(
+            Map<Integer, NodeSettings> brokers, MigrationRequest request, Optional<MigrationPhase> phase) {
         this.brokers = List.copyOf(brokers.values());
         this.request = request;
         this.controller = new MigrationSettings(request, brokers)
@@ -52,7 +56,7 @@ final class AnonymousAccessCheck {
         this.isBeforeControllersRun = phase.equals(Optional.of(MigrationPhase.ZOOKEEPER));
     }
 
-    Optional<PreflightFinding> finding() {
+    public Optional<PreflightFinding> finding() {
         return gainOfAnonymousClients().or(this::openControllerListener);
     }
 
