@@ -7,15 +7,20 @@ import io.quorate.cluster.Observed;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.MigrationRequest;
+import io.quorate.upgrade.migration.plan.MigrationSurvey;
+import io.quorate.upgrade.migration.plan.NodeSettings;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Dynamic configs that change after the plan of a migration was made. */
+/** The start of brokers in KRaft mode, if their settings are not those that the plan of the migration saw. */
 class MigrationKraftStartTest {
     private final MigrationOperator operator = new MigrationOperator();
     private final SimulatedCluster cluster = operator.cluster;
@@ -65,6 +70,27 @@ class MigrationKraftStartTest {
                 operator.migration.mode(node) == BrokerMode.ZOOKEEPER ? List.of("num.io.threads") : List.of());
         assertThat(operator.run(plan, Mode.ROLL_BACK, Outcome.ROLLED_BACK).describe())
                 .contains("does not use the dynamic");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aBrokerThatIsDownWhileThePlanIsMadeGetsTheAuthorizerOfKraft(int down) {
+        String key = "authorizer.class.name";
+        for (int node : List.of(1, 2, 3)) {
+            cluster.node(node).files.put(key, "kafka.security.authorizer.AclAuthorizer");
+            cluster.node(node).loaded.putAll(cluster.node(node).files);
+        }
+        operator.crash(Mode.ROLL, "stop " + down, 2);
+        MigrationSurvey all = operator.migration.plan().survey();
+        Map<Integer, NodeSettings> reported = new TreeMap<>(all.settings());
+        reported.remove(down);
+        MigrationSurvey survey = new MigrationSurvey(all.cluster(), all.signs(), reported, all.obstacle(), all.note());
+
+        operator.run(MigrationPlan.of(survey, operator.migration.request().build()), Mode.ROLL, Outcome.ROLLED);
+
+        assertThat(List.of(1, 2, 3))
+                .extracting(node -> cluster.node(node).loaded.get(key))
+                .containsOnly("org.apache.kafka.metadata.authorizer.StandardAuthorizer");
     }
 
     @Test

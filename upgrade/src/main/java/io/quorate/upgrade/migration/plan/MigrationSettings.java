@@ -4,6 +4,7 @@ package io.quorate.upgrade.migration.plan;
 import io.quorate.cluster.Endpoint;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.internal.BrokerListeners;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -114,7 +115,7 @@ public final class MigrationSettings {
         Map<String, String> set = new TreeMap<>();
         set.put("process.roles", "broker");
         set.put("node.id", String.valueOf(nodeId));
-        if (now.value(AUTHORIZER).filter(OLD_AUTHORIZER::equals).isPresent()) {
+        if (usesBuiltInAuthorizer(nodeId)) {
             set.put(AUTHORIZER, NEW_AUTHORIZER);
         }
         Set<String> unset = new TreeSet<>(List.of(
@@ -145,11 +146,7 @@ public final class MigrationSettings {
             }
         });
         set.put(CONNECT, zooKeeper);
-        // The plan may have been made before or after the authorizer was replaced.
-        if (settingsOfBroker(nodeId)
-                .value(AUTHORIZER)
-                .filter(Set.of(OLD_AUTHORIZER, NEW_AUTHORIZER)::contains)
-                .isPresent()) {
+        if (usesBuiltInAuthorizer(nodeId)) {
             set.put(AUTHORIZER, OLD_AUTHORIZER);
         }
         return ConfigChange.of(set, Set.of("process.roles", "node.id"));
@@ -174,6 +171,14 @@ public final class MigrationSettings {
         return ofBrokers.isEmpty() ? request.controllerSettings().getOrDefault(CONNECT, "") : ofBrokers;
     }
 
+    /** Both of Kafka's authorizers count, because the plan may have seen this broker, or the one that stands in for it, in either mode. */
+    private boolean usesBuiltInAuthorizer(int nodeId) {
+        return settingsOfBroker(nodeId)
+                .value(AUTHORIZER)
+                .filter(Set.of(OLD_AUTHORIZER, NEW_AUTHORIZER)::contains)
+                .isPresent();
+    }
+
     private String withControllerListener(String now) {
         boolean isThere = BrokerListeners.contains(now, request.listener());
         String own = request.listener() + ":" + request.protocol();
@@ -188,11 +193,14 @@ public final class MigrationSettings {
 
     /**
      * The settings of a broker. One that is down reports nothing, so those of another broker stand in, on the assumption that all have the
-     * same listeners and security.
+     * same listeners and security. A broker that still uses ZooKeeper is preferred, because only it shows the keys that have to be removed.
      */
     private NodeSettings settingsOfBroker(int nodeId) {
         return Optional.ofNullable(brokers.get(nodeId))
-                .or(() -> new TreeMap<>(brokers).values().stream().findFirst())
+                .or(() -> new TreeMap<>(brokers)
+                        .values().stream()
+                                .min(Comparator.comparing(
+                                        one -> one.value(CONNECT).isEmpty())))
                 .orElseGet(() -> new NodeSettings(Map.of(), Set.of()));
     }
 
