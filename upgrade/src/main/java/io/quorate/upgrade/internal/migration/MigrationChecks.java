@@ -37,7 +37,7 @@ import java.util.function.Supplier;
 final class MigrationChecks {
     /** The preflight checks that {@link #replan} enforces again, because neither the gate nor another check of the run covers them. */
     private static final Set<PreflightCheck> CHECKS_ENFORCED_ON_REPLAN =
-            Set.of(PreflightCheck.VERSIONS, PreflightCheck.CONFIGS);
+            Set.of(PreflightCheck.VERSIONS, PreflightCheck.CONFIGS, PreflightCheck.DATA_LOSS);
 
     /** The value of a controller's {@code ZkMigrationState} metric from the copy until the finalization. */
     private static final int COPIED_STATE = 1;
@@ -82,7 +82,7 @@ final class MigrationChecks {
 
     /**
      * Returns the scope with a new plan for the same request, so that the controllers get the settings that the brokers have at present.
-     * Ends the run if the new plan fails its checks of versions or configs.
+     * Ends the run if the new plan fails its checks of versions, configs or data loss.
      */
     MigrationScope replan(MigrationScope scope) {
         Optional<MigrationPlan> freshPlan = access.details()

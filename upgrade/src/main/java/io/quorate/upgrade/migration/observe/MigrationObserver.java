@@ -4,8 +4,11 @@ package io.quorate.upgrade.migration.observe;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.internal.admin.OldestRecords;
+import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.unit.Durations;
 import io.quorate.upgrade.internal.QuorumClient;
 import io.quorate.upgrade.internal.zookeeper.ZooKeeperIdentity;
@@ -24,6 +27,8 @@ import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -107,6 +112,7 @@ public final class MigrationObserver {
                 });
         UpgradeSurvey cluster = observed.toBuilder()
                 .brokerSettings(bySource)
+                .oldestRecords(oldestRecords(observed))
                 .hostLimits(withLimitsOfControllers(observed.hostLimits()))
                 .build();
         Set<Integer> brokers = MigrationSurvey.brokerIds(cluster.state());
@@ -117,6 +123,18 @@ public final class MigrationObserver {
         }
         Optional<String> mismatch = findZooKeeperMismatch(survey).or(() -> findQuorumMismatch(survey));
         return new MigrationSurvey(cluster, survey.signs(), files, mismatch, survey.note());
+    }
+
+    /** Reads the oldest records if the request gives the brokers a new default for topics, and the survey has not read them yet. */
+    private Observed<Map<String, Instant>> oldestRecords(UpgradeSurvey observed) {
+        boolean changesTopicDefault = settings.request.brokerSettings().keySet().stream()
+                .anyMatch(key -> InheritedConfigs.topicKeyOf(key).isPresent());
+        if (!changesTopicDefault || observed.oldestRecords().isComplete()) {
+            return observed.oldestRecords();
+        }
+        Collection<Topic> topics = observed.state().topics().orElse(Map.of()).values();
+        AdminCalls calls = new AdminCalls(settings.admin, settings.callTimeout);
+        return Observed.present(OldestRecords.readByTopic(calls.leaders(topics), topics));
     }
 
     /** Adds the authorizer's settings from the broker's file if the lifecycle can read it, because a broker reports only that they are set. */

@@ -6,6 +6,7 @@ import io.quorate.cluster.ConfigValue.Source;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.migration.plan.internal.AnonymousAccessCheck;
 import io.quorate.upgrade.migration.state.BrokerMode;
@@ -32,6 +33,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Runs the preflight checks of a {@link MigrationPlan}: those of a restart of every broker, and those of the migration itself. The checks
@@ -77,7 +79,7 @@ final class MigrationPreflight {
         new AnonymousAccessCheck(survey.settings(), request, survey.signs().phase())
                 .finding()
                 .ifPresent(checks.findings::add);
-        if (survey.signs().phase().orElse(MigrationPhase.ZOOKEEPER).compareTo(MigrationPhase.COPIED) < 0) {
+        if (checks.isBeforeCopy()) {
             checks.addBrokerFindings();
             checks.addControllerFindings();
             checks.addHostFindings();
@@ -107,11 +109,31 @@ final class MigrationPreflight {
                 .oldestRecords(survey.cluster().oldestRecords())
                 .nextStarts(nextStarts())
                 .build();
-        Preflight.check(cluster, restart.build(), new UpgradePath.Unchanged(), List.of(), ReleaseTable.builtIn())
-                .findings()
-                .stream()
+        checkRestart(cluster, restart.build())
                 .filter(finding -> !REPLACED_CHECKS.contains(finding.check()))
                 .forEach(findings::add);
+        // The request's settings are judged only for losses. The other checks of a change do not know the controllers' listener.
+        if (!request.brokerSettings().isEmpty() && isBeforeCopy()) {
+            ConfigChange change = ConfigChange.of(request.brokerSettings(), Set.of());
+            survey.brokerIds().stream()
+                    .filter(node -> !survey.signs().in(BrokerMode.KRAFT).contains(node))
+                    .forEach(node -> restart.change(node, change));
+            findings.removeIf(finding -> finding.check() == PreflightCheck.DATA_LOSS);
+            checkRestart(cluster, restart.build())
+                    .filter(finding -> finding.check() == PreflightCheck.DATA_LOSS)
+                    .forEach(findings::add);
+        }
+    }
+
+    private static Stream<PreflightFinding> checkRestart(UpgradeSurvey cluster, UpgradeRequest restart) {
+        return Preflight.check(cluster, restart, new UpgradePath.Unchanged(), List.of(), ReleaseTable.builtIn())
+                .findings()
+                .stream();
+    }
+
+    /** Whether the copy of the metadata is not known to be done. */
+    private boolean isBeforeCopy() {
+        return survey.signs().phase().orElse(MigrationPhase.ZOOKEEPER).compareTo(MigrationPhase.COPIED) < 0;
     }
 
     /** The next starts of the brokers that still use ZooKeeper. The run checks the other nodes if it stops them. */

@@ -153,7 +153,7 @@ public final class MigrationRequest {
         /**
          * Adds a setting that every broker needs to connect to the controllers, for example {@code sasl.mechanism.controller.protocol}. The
          * setting takes effect when the broker restarts in migration mode. By default, only the settings that the migration itself needs
-         * are applied.
+         * are applied. A setting that would lose records, such as a shorter retention, fails {@link PreflightCheck#DATA_LOSS}.
          *
          * @param key the Kafka config key
          * @param value its value
