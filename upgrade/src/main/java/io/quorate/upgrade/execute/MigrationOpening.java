@@ -44,14 +44,23 @@ final class MigrationOpening {
     }
 
     /** {@code readSigns} asks the given brokers for their modes. It is called only if a start follows an abandoned or blocked run. */
-    void open(Mode mode, Function<Set<Integer>, MigrationSigns> readSigns) {
+    void open(Mode mode, boolean isResume, Function<Set<Integer>, MigrationSigns> readSigns) {
+        boolean isStart = mode == Mode.ROLL && !isResume;
+        CorrectedMigration correction = new CorrectedMigration(plan, journal);
         // Settled: no run has anything left to do, so a new one may begin.
         if (journal.isSettled()) {
             requireCanBegin(mode);
-            beginRun(continuesAbandonedRun(mode, readSigns));
+            if (isStart && isSamePlan()) {
+                correction.requireChecksToPass();
+            }
+            beginRun(continuesAbandonedRun(mode, readSigns), isStart ? correction.journalValues() : Map.of());
         } else {
             requireSamePlan(mode);
             requireDirectionAllowed(mode);
+            if (isStart) {
+                correction.requireChecksToPass();
+                correction.recordIfChanged();
+            }
             // No plan shows the losses of a rollback, so any new reason covers them.
             if (mode != Mode.ROLL_BACK) {
                 LaterConsent.recordIfGivenForPlannedLoss(plan, journal);
@@ -116,8 +125,8 @@ final class MigrationOpening {
         }
     }
 
-    private void beginRun(boolean continuesAbandonedRun) {
-        Map<String, String> values = new TreeMap<>();
+    private void beginRun(boolean continuesAbandonedRun, Map<String, String> checkedSettings) {
+        Map<String, String> values = new TreeMap<>(checkedSettings);
         values.put("runId", UUID.randomUUID().toString());
         values.put("plan", journalKey());
         values.put("clusterId", plan.clusterId());

@@ -107,6 +107,9 @@ public final class ZooKeeperMigration {
      * point, the controllers still write all metadata to ZooKeeper. The run checks the nodes' releases and settings again, and configures
      * the controllers from the brokers' current settings.
      *
+     * <p>A plan that continues an unfinished run may fail its checks, unless it changes the run's settings. It must then pass the checks of
+     * settings and {@code ANONYMOUS_ACCESS}, the latter even if the controllers already run.
+     *
      * <p>With {@code awaitApproval()}, the run also waits for an approval before the restart that starts the copy of the metadata.
      *
      * @param plan the plan to run. After a crash, pass the same plan or a new plan
@@ -266,7 +269,7 @@ public final class ZooKeeperMigration {
         UpgradePlan frame = rolls.asUpgradePlan(Era.ZOOKEEPER, rolls.brokerRoll(Roll.Purpose.MIGRATION_MODE));
         return coordinator.launcher().launch(frame, secretsOf(plan), context -> {
             RunLauncher.requireUnfinished(context.journal(), resumed);
-            new MigrationOpening(plan, context.journal()).open(mode, access.signs());
+            new MigrationOpening(plan, context.journal()).open(mode, resumed.isPresent(), access.signs());
             if (new MigrationJournal(context.journal()).isInFailback()) {
                 context.signals().deferAbortAndPause();
             }

@@ -103,7 +103,9 @@ public record MigrationAccess(
                 ? ""
                 : "If a controller refused before the copy, no ACL helps. Check its super.users, and that it has the"
                         + " brokers' sasl.kerberos.principal.to.local.rules or ssl.principal.mapping.rules. To change those, stop"
-                        + " the controllers, and plan again with that controllerSetting. ";
+                        + " the controllers, and plan again with that controllerSetting. Do not add User:ANONYMOUS to"
+                        + " super.users, because clients without a login would get all rights. If the controllers'"
+                        + " listener has no login, require one with MigrationRequest.Builder.listener. ";
         return new RunStoppedException(
                 Outcome.BLOCKED,
                 List.of(Reasons.concat(gap, "."), superUsersAdvice + RunStoppedException.remedyForDenial(gap)));

@@ -112,7 +112,8 @@ final class MigrationPreflight {
         checkRestart(cluster, restart.build())
                 .filter(finding -> !REPLACED_CHECKS.contains(finding.check()))
                 .forEach(findings::add);
-        // The request's settings are judged only for losses. The other checks of a change do not know the controllers' listener.
+        // The request's settings are judged only for losses. The other checks of a change do not know the controllers'
+        // listener.
         if (!request.brokerSettings().isEmpty() && isBeforeCopy()) {
             ConfigChange change = ConfigChange.of(request.brokerSettings(), Set.of());
             survey.brokerIds().stream()

@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.execute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Observed;
+import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.migration.plan.MigrationPlan;
+import io.quorate.upgrade.migration.plan.MigrationRequest;
+import io.quorate.upgrade.plan.PreflightCheck;
+import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A migration's settings must pass their checks. The brokers enforce ACLs, have a listener without a login, and keep 30 days. */
+class CorrectedMigrationTest {
+    private static final String HOURS = "log.retention.hours";
+
+    private final MigrationOperator operator = new MigrationOperator();
+    private final SimulatedCluster cluster = operator.cluster;
+
+    @BeforeEach
+    void configureBrokers() {
+        for (int node : List.of(1, 2, 3)) {
+            cluster.node(node)
+                    .files
+                    .putAll(Map.of(
+                            "listeners", "OPEN://:9092",
+                            "listener.security.protocol.map", "OPEN:PLAINTEXT",
+                            "authorizer.class.name", "kafka.security.authorizer.AclAuthorizer",
+                            "super.users", "User:node"));
+            cluster.node(node).files.put(HOURS, "720");
+            cluster.node(node).loaded.putAll(cluster.node(node).files);
+        }
+        cluster.surroundings = survey -> {
+            Map<Integer, Map<String, List<ConfigValue>>> settings = new TreeMap<>();
+            cluster.brokerSettings().orElse(Map.of()).forEach((node, broker) -> settings.put(node, broker.values()));
+            return survey.brokerSettings(settings).oldestRecords(Observed.present(Map.copyOf(cluster.oldestRecords)));
+        };
+        cluster.oldestRecords.put("t0", cluster.now().minus(Duration.ofDays(10)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anAnonymousSuperUserNeedsAnOverrideWhetherOrNotTheControllersRun(boolean areStopped) {
+        blockFirstStart(request());
+        if (areStopped) {
+            operator.stopControllers();
+        }
+
+        assertRefused(withAnonymous(), "User:ANONYMOUS is a super user");
+        assertRefused(withAnonymous(), "User:ANONYMOUS is a super user");
+
+        operator.stopControllers();
+        operator.run(
+                plan(withAnonymous().override(PreflightCheck.ANONYMOUS_ACCESS, "firewall")), Mode.ROLL, Outcome.ROLLED);
+    }
+
+    @Test
+    void aRollbackAcceptsThePlanThatAStartRefuses() {
+        blockFirstStart(request());
+        operator.stopControllers();
+
+        operator.run(plan(withAnonymous()), Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+    }
+
+    @Test
+    void unchangedSettingsAreNotCheckedAgain() {
+        blockFirstStart(withAnonymous().override(PreflightCheck.ANONYMOUS_ACCESS, "firewall"));
+        operator.stopControllers();
+        MigrationPlan failing = plan(withAnonymous());
+        assertThat(failing.isExecutable()).isFalse();
+
+        operator.run(failing, Mode.ROLL, Outcome.ROLLED);
+    }
+
+    @Test
+    void aShorterRetentionIsRefusedOnlyIfItDeletesRecords() {
+        assertRefused(request().brokerSetting(HOURS, "24"), "Topics: t0");
+        blockFirstStart(request());
+        operator.stopControllers();
+        assertRefused(request().brokerSetting(HOURS, "24"), "Topics: t0");
+
+        operator.run(plan(request().brokerSetting(HOURS, "480")), Mode.ROLL, Outcome.ROLLED);
+    }
+
+    @Test
+    void aShorterRetentionRunsWithConsent() {
+        cluster.losses.areExpected = true;
+        operator.access = operator.migration.accessWithDetails();
+
+        operator.run(
+                plan(request().brokerSetting(HOURS, "24").override(PreflightCheck.DATA_LOSS, "seen")),
+                Mode.ROLL,
+                Outcome.ROLLED);
+    }
+
+    @Test
+    void aLossThatAroseAfterThePlanBlocksTheRun() {
+        operator.access = operator.migration.accessWithDetails();
+        MigrationPlan harmless = plan(request().brokerSetting(HOURS, "480"));
+        cluster.oldestRecords.put("t0", cluster.now().minus(Duration.ofDays(25)));
+
+        assertThat(operator.run(harmless, Mode.ROLL, Outcome.BLOCKED).describe())
+                .contains("Topics: t0");
+        assertThat(operator.calls).isEmpty();
+    }
+
+    private void blockFirstStart(MigrationRequest.Builder request) {
+        operator.breakStart(5, settings -> true);
+        operator.run(plan(request), Mode.ROLL, Outcome.BLOCKED);
+        operator.afterCall = call -> {};
+    }
+
+    private void assertRefused(MigrationRequest.Builder request, String reason) {
+        operator.calls.clear();
+        assertThatThrownBy(() -> operator.run(plan(request), Mode.ROLL))
+                .isInstanceOf(UpgradeRefusedException.class)
+                .hasMessageContaining(reason);
+        assertThat(operator.calls).isEmpty();
+    }
+
+    private MigrationRequest.Builder withAnonymous() {
+        return request().controllerSetting("super.users", "User:node;User:ANONYMOUS");
+    }
+
+    private MigrationRequest.Builder request() {
+        MigrationRequest simulated = operator.migration.request().build();
+        MigrationRequest.Builder request = MigrationRequest.to(simulated.controllers());
+        simulated.overrides().keySet().stream()
+                .filter(check -> check != PreflightCheck.ANONYMOUS_ACCESS)
+                .forEach(check -> request.override(check, "simulated"));
+        return request.controllerSetting("super.users", "User:node");
+    }
+
+    private MigrationPlan plan(MigrationRequest.Builder request) {
+        return operator.migration.plan(request);
+    }
+}
