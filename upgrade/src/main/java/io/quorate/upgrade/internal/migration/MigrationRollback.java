@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 
 /**
  * Carries out {@code rollBack} for a migration: repairs what an interrupted call left behind, and then chooses and takes steps until the
@@ -32,6 +34,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  *   <li>A broker is the controller, and some brokers are in migration mode: {@code BACK_TO_ZOOKEEPER}.
  *   <li>A broker is the controller, and all brokers are in ZooKeeper mode: {@code REMOVE_CONTROLLERS}.
  * </ul>
+ *
+ * <p>{@link FailedKraftBrokers} report no mode, and count as being in KRaft mode.
  */
 final class MigrationRollback {
     private static final String REPAIR_CONTROLLERS_ADVICE =
@@ -54,6 +58,9 @@ final class MigrationRollback {
 
     /** The {@link StrandedBrokers} that were down when the current step was chosen. The scope leaves them out. */
     private Set<Integer> strandedBrokers = Set.of();
+
+    /** The {@link FailedKraftBrokers} that this call has yet to restore. */
+    private Set<Integer> failedKraftBrokers = Set.of();
 
     MigrationRollback(MigrationScope scope, MigrationAccess access, RunContext context, BaselineVerifier verifier) {
         this.scope = scope;
@@ -93,6 +100,42 @@ final class MigrationRollback {
         }
     }
 
+    /**
+     * Restores the {@link FailedKraftBrokers} if no broker runs. The cluster cannot be read then, so this precedes the checks that need a
+     * broker, including the sync of ZooKeeper. They follow before the failback.
+     */
+    void restoreBrokersIfAllAreDown() {
+        Set<Integer> brokers = new TreeSet<>(journal.initialBrokers(scope.plan()));
+        brokers.removeIf(node -> MigrationScope.statusIfKnown(context, node).isEmpty());
+        brokers.addAll(scope.brokers());
+        // If all were interrupted, recoverFromInterruptedCall() starts them, unless the run must first read its
+        // baseline.
+        if ((journal.interruptedNodes().containsAll(brokers)
+                        && !context.journal().baseline().isEmpty())
+                || journal.isRollbackCommitted()
+                || !brokers.stream().allMatch(node -> context.status(node).isStopped())
+                || !steps().failback().isQuorumInCharge()) {
+            return;
+        }
+        scope = scope.withBrokers(brokers);
+        FailedKraftBrokers failedBrokers = new FailedKraftBrokers(context, scope);
+        MigrationSigns signs = access.pollSigns(scope);
+        Set<Integer> failed = failedBrokers.find(signs, false);
+        if (failed.isEmpty()) {
+            return;
+        }
+        MigrationChecks identityChecks = new MigrationChecks(access, context);
+        identityChecks.requireOwnControllers(scope);
+        identityChecks.requireOwnZooKeeper(scope);
+        RollbackChecks.requireNotFinalized(FailedKraftBrokers.countAsKraft(signs, failed));
+        if (!steps().controllers().hasRunningMajority()) {
+            steps().controllers().startStoppedWithExistingStorage();
+        }
+        steps().zooKeeperSync().awaitWriteWithoutBrokers();
+        scope = checks.withZooKeeperConnect(scope);
+        failedBrokers.restore(failed, () -> steps().restoreFailedKraftBrokers(failed));
+    }
+
     /** Whether no majority of the controllers runs, although the rollback has not begun to remove the quorum. */
     private boolean isQuorumDownUnexpectedly() {
         return !journal.isRollbackCommitted() && !steps().controllers().hasRunningMajority();
@@ -100,6 +143,9 @@ final class MigrationRollback {
 
     private void takeSteps() {
         RepeatedStepGuard repeatGuard = new RepeatedStepGuard();
+        if (failedKraftBrokers.isEmpty()) {
+            failedKraftBrokers = findFailedKraftBrokers();
+        }
         while (true) {
             strandedBrokers = steps().strandedBrokers().stoppedIds();
             MigrationSigns signs = awaitBrokerModes();
@@ -111,6 +157,11 @@ final class MigrationRollback {
                 continue;
             }
             repeatGuard.recordOrRefuseRepeat(next, signs);
+            if (next == MigrationStep.BACK_TO_MIGRATION && !failedKraftBrokers.isEmpty()) {
+                new FailedKraftBrokers(context, scope)
+                        .restore(failedKraftBrokers, () -> steps().restoreFailedKraftBrokers(failedKraftBrokers));
+            }
+            failedKraftBrokers = Set.of();
             steps().takeStep(next);
             if (next == MigrationStep.REMOVE_CONTROLLERS) {
                 return;
@@ -149,6 +200,9 @@ final class MigrationRollback {
         }
         // Undoing ENTER_KRAFT needs zookeeper.connect if the broker's previous file was not saved.
         scope = checks.withZooKeeperConnect(scope);
+        if (mustRestoreFailedBrokersFirst()) {
+            return;
+        }
         switch (journal.interruptedStep().orElseThrow()) {
             case ENTER_MIGRATION -> {
                 // While a broker is the controller, the interrupted broker can go straight back to ZooKeeper mode.
@@ -174,23 +228,63 @@ final class MigrationRollback {
         }
     }
 
+    /**
+     * Whether the interrupted restarts must wait for {@link FailedKraftBrokers}, which this then remembers. A running broker may be unable
+     * to stop, or to rejoin its ISRs, while another one is down. An interrupted broker that is down never waits.
+     */
+    private boolean mustRestoreFailedBrokersFirst() {
+        MigrationStep step = journal.interruptedStep().orElseThrow();
+        Set<Integer> interrupted = journal.interruptedNodes();
+        if ((step != MigrationStep.ENTER_KRAFT && step != MigrationStep.BACK_TO_MIGRATION)
+                || scope.plan().brokerIds().size() == 1
+                || interrupted.stream().anyMatch(node -> context.status(node).isStopped())) {
+            return false;
+        }
+        Set<Integer> failed = findFailedKraftBrokers();
+        FailedKraftBrokers history = new FailedKraftBrokers(context, scope);
+        if (interrupted.containsAll(failed)
+                && (step == MigrationStep.ENTER_KRAFT || failed.stream().allMatch(history::hasRestoredFile))) {
+            return false;
+        }
+        failedKraftBrokers = failed;
+        return true;
+    }
+
+    /** There are none unless the quorum is in charge, because a broker cannot be restored to migration mode without it. */
+    private Set<Integer> findFailedKraftBrokers() {
+        if (journal.isRollbackCommitted() || !steps().failback().isQuorumInCharge()) {
+            return Set.of();
+        }
+        strandedBrokers = steps().strandedBrokers().stoppedIds();
+        MigrationSigns signs =
+                MigrationAccess.requireNotDenied(access.readSignsWithRetry(refreshScope(), context.lifecycle()));
+        return new FailedKraftBrokers(context, scope)
+                .find(signs, steps().controllers().hasRunningMajority());
+    }
+
     private MigrationScope refreshScope() {
         scope = scope.withCurrentBrokers(context).withoutBrokers(strandedBrokers);
         scope.requireLifecycleKnowsAllNodes(context);
         return scope;
     }
 
-    /** Waits until every broker reports its mode; the controllers need not respond. Ends the run if the migration may be finalized. */
+    /**
+     * Waits until every broker reports its mode, except the {@link FailedKraftBrokers}; the controllers need not respond. Ends the run if
+     * the migration may be finalized.
+     */
     private MigrationSigns awaitBrokerModes() {
         MigrationSigns signs = access.awaitSigns(this::refreshScope, context, found -> scope.brokers().stream()
-                .filter(node -> !found.brokers().containsKey(node))
+                .filter(node -> !found.brokers().containsKey(node) && !failedKraftBrokers.contains(node))
                 // A removed broker must be unregistered, because the quorum announces every registered broker, even a
                 // fenced one, to those in migration mode.
                 .map(node -> "broker " + node + " does not report its mode; if it was removed, unregister it;"
                         + " if it fails in migration mode, see " + STRANDED_BROKER_GUIDE)
                 .toList());
-        RollbackChecks.requireNotFinalized(signs);
-        return signs;
+        failedKraftBrokers =
+                failedKraftBrokers.stream().filter(scope.brokers()::contains).collect(Collectors.toSet());
+        MigrationSigns completed = FailedKraftBrokers.countAsKraft(signs, failedKraftBrokers);
+        RollbackChecks.requireNotFinalized(completed);
+        return completed;
     }
 
     /**

@@ -44,11 +44,13 @@ public final class MigrationRun {
 
     /**
      * Repairs what would keep a start or a rollback from reading the cluster: a failed {@link Takeover} and, in a rollback, brokers whose
-     * new settings refuse the run's client. Called before {@link #run}, and before the run reads the cluster for its baseline.
+     * new settings refuse the run's client, or that are all down in KRaft mode. Called before {@link #run}, and before the run reads the
+     * cluster for its baseline.
      */
     public void makeClusterReadable(RunJournal.Mode mode) {
         endAsBlockedOnFailure(() -> {
             if (mode == RunJournal.Mode.ROLL_BACK) {
+                new MigrationRollback(scope, access, context, verifier).restoreBrokersIfAllAreDown();
                 steps().rollBackBrokersThatRefuseClient();
             }
             steps().endFailedTakeover(mode);

@@ -160,6 +160,14 @@ final class MigrationSteps {
         restartOnly(purpose, nodes);
     }
 
+    /** For a rollback: restarts these {@link FailedKraftBrokers} in migration mode, and completes interrupted restarts into that mode. */
+    void restoreFailedKraftBrokers(Set<Integer> brokers) {
+        beginStep(MigrationStep.BACK_TO_MIGRATION);
+        Set<Integer> nodes = journal.interruptedNodes();
+        nodes.addAll(brokers);
+        restartOnly(Roll.Purpose.BACK_TO_MIGRATION_MODE, nodes);
+    }
+
     StrandedBrokers strandedBrokers() {
         return new StrandedBrokers(context, scope);
     }

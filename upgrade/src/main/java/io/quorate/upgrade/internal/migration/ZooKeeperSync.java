@@ -123,6 +123,22 @@ record ZooKeeperSync(
         comparison.topicDifferences().forEach(difference -> context.tracker().warn(difference.text()));
     }
 
+    /** Replaces the sync if no broker runs. It sees the quorum write to ZooKeeper, which proves that the migration is not finalized. */
+    void awaitWriteWithoutBrokers() {
+        long offset = readWrittenOffset();
+        context.await(
+                "the quorum to write its changes to ZooKeeper",
+                context.settings().nodeTimeout(),
+                () -> readWrittenOffset() > offset
+                        ? List.of()
+                        : List.of("The offset in /migration stays at " + offset + ". Check that the controllers have a"
+                                + " leader, that its log has no error of KRaftMigrationDriver, and that they run without "
+                                + IDLE_INTERVAL_CONFIG + "=0"));
+        context.tracker()
+                .warn("No broker was running, so ZooKeeper could not be compared with KRaft before the brokers started"
+                        + " with its configs. " + MANUAL_CHECK_ADVICE);
+    }
+
     /** Restarts the active controller, waits until the quorum writes to ZooKeeper again, and returns the differences that remain. */
     private List<Difference> syncOnceAndCompare() {
         context.signals().pauseOrEndIfRequested(context.tracker());

@@ -23,7 +23,7 @@
  *   <li>{@code HAND_OVER}, the <i>failback</i>: {@link ControllerFailback} stops the quorum, deletes {@code /migration}, and lets a
  *       broker become the controller. {@link PartitionEpochs} makes the brokers accept its partition states, and
  *       {@link IsrProbe} finds those that must restart first.
- *       {@link StrandedBrokers} knows the brokers that it must do without.
+ *       {@link StrandedBrokers} knows the brokers that it must do without, and {@link FailedKraftBrokers} those that it restores first.
  *   <li>{@code BACK_TO_ZOOKEEPER}: a roll restarts each broker with its original settings.
  *   <li>{@code REMOVE_CONTROLLERS}: {@link Controllers} stops and wipes the controllers, and {@link MigrationSteps} deletes
  *       {@code /migration} again, because a controller that has started meanwhile creates an empty one.

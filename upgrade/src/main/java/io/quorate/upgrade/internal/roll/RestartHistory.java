@@ -77,7 +77,7 @@ record RestartHistory(RunContext context, Roll roll) {
 
     /** Whether a rollback or a revert has restored the node, which has gone down since. It needs a start, and no second restore. */
     boolean hasDiedSinceRestore(NodeStep step) {
-        return roll.purpose() == Roll.Purpose.BACK && isDone(step) && isDownAndRestorable(step);
+        return isDownAndRestorable(step) && isDone(step);
     }
 
     /**
