@@ -133,14 +133,12 @@ class MigrationCrashedBrokerTest {
     @Test
     void aBrokerThatCrashesDuringTheRollbackIsRestoredNext() {
         operator.afterCall = call -> {
-            if (call.equals("start 2") && migration.mode(1) == BrokerMode.KRAFT) {
-                cluster.node(1).running = false;
+            if (call.equals("start 1") && migration.mode(3) == BrokerMode.KRAFT) {
+                cluster.node(3).running = false;
             }
         };
 
-        operator.run(plan, Mode.ROLL_BACK, Outcome.ROLLED_BACK);
-
-        assertThat(migration.brokers()).allMatch(node -> migration.mode(node) == BrokerMode.ZOOKEEPER);
+        assertRollsBackBeginningWith("stop 1", "start 1", "start 3", "stop 2");
     }
 
     @ParameterizedTest

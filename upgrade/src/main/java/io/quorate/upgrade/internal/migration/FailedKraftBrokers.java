@@ -73,8 +73,7 @@ record FailedKraftBrokers(RunContext context, MigrationScope scope) {
     void restore(Set<Integer> brokers, Runnable restartInMigrationMode) {
         for (int node : brokers) {
             // The intents discard the results of an earlier restore that has been undone. The roll would otherwise skip
-            // the broker, or take the next process of a crash loop for the restored one. With the intent of its update,
-            // the gate also lets a broker that is offline go first.
+            // the broker, or take the next process of a crash loop for the restored one.
             if (!hasRestoredFile(node)) {
                 journal().intendRestart(Purpose.BACK_TO_MIGRATION_MODE, context.status(node));
                 context.journal().recordIntent(Action.SWAP, key(Purpose.BACK_TO_MIGRATION_MODE, node), Map.of());

@@ -154,9 +154,12 @@ final class MigrationUpdate implements NodeUpdate {
                 && roll.purpose() != Roll.Purpose.WITHOUT_ZOOKEEPER;
     }
 
+    /** In the step back to migration mode, any broker may have the settings of KRaft mode, and may have failed because of them. */
     @Override
     public boolean mayBeApplied(RunContext context, int nodeId) {
-        return new MigrationJournal(context.journal()).isIntended(Action.SWAP, stepPurpose, nodeId);
+        return (stepPurpose == Roll.Purpose.BACK_TO_MIGRATION_MODE
+                        && scope.brokers().contains(nodeId))
+                || new MigrationJournal(context.journal()).isIntended(Action.SWAP, stepPurpose, nodeId);
     }
 
     /** Reads back only the settings that come from the request. The run observes the node's mode itself, after each step. */
