@@ -33,6 +33,8 @@
  * settings, and {@link MigrationGateway} reads the quorum. All steps share {@link MigrationScope} (the nodes), {@link MigrationAccess} (the
  * reads), {@link MigrationJournal} and {@link RetryingZooKeeper}. {@link RepeatedStepGuard} ends a run whose step had no effect.
  *
+ * <p>{@link SnapshotInterval} gives a controller the operator's snapshot interval back in the finalization.
+ *
  * <p>The <i>migration flag</i> is {@code zookeeper.metadata.migration.enable}. The <i>signs</i> are what the nodes report about the
  * migration, above all each broker's mode and each controller's flag. The quorum is <i>in charge</i> while {@code /controller} in ZooKeeper
  * names one of its members.
