@@ -2,8 +2,10 @@
 package io.quorate.upgrade.execute;
 
 import io.quorate.upgrade.internal.phase.PreviousSettings;
+import io.quorate.upgrade.internal.run.FoundReleases;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,11 +32,21 @@ record RollbackRefusals(RunContext context, boolean isSamePlan) {
         for (int node : plan.nodeIds()) {
             Optional<KafkaVersion> other =
                     context.status(node).version().filter(found -> !found.equals(previous) && !found.equals(target));
-            if (other.isPresent()) {
+            if (other.isPresent() && !isOverruledByKafka(node, other.get(), List.of(previous, target))) {
                 throw refusal("This plan upgrades from " + previous + " to " + target + ", but node " + node + " has "
                         + other.get() + "." + remedy);
             }
         }
+    }
+
+    /** Whether Kafka reports one of the plan's minor releases instead. The lifecycle may have taken an image's own version for the release. */
+    private boolean isOverruledByKafka(int node, KafkaVersion reported, List<KafkaVersion> releasesOfPlan) {
+        return Optional.ofNullable(
+                        new FoundReleases(context).tryDetect(Set.of(node)).get(node))
+                .flatMap(DetectedVersion::line)
+                .filter(line -> !line.equals(reported.line()))
+                .filter(line -> releasesOfPlan.stream().map(KafkaVersion::line).anyMatch(line::equals))
+                .isPresent();
     }
 
     void requirePreviousSettings(Set<Integer> nodes) {

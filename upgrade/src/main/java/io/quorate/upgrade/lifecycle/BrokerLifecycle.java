@@ -4,6 +4,7 @@ package io.quorate.upgrade.lifecycle;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,31 @@ public interface BrokerLifecycle {
      * @throws LifecycleException if the installation failed; the previous release remains installed
      */
     void install(Fence fence, int nodeId, KafkaVersion version);
+
+    /**
+     * Tells the lifecycle which release a run has found on a node, if {@link #status} reports none or another minor release. A lifecycle
+     * that cannot read the release from what is installed, such as a container image, records it for {@link #status} and {@link #install}.
+     * Planning never calls this method. The default does nothing. A lifecycle that wraps another one must forward the call.
+     *
+     * @param fence the caller's run id and fencing token
+     * @param found the node and its minor release. A patch number comes from the plan, because Kafka reports none
+     * @throws FencedException if another coordinator has taken over; nothing was done
+     * @throws LifecycleException if the release could not be recorded
+     */
+    default void recordRelease(Fence fence, DetectedVersion found) {}
+
+    /**
+     * Tells the lifecycle which release a node had before the upgrade, before a rollback {@linkplain #install installs} it.
+     * The lifecycle can then restore what it has replaced, even if it never learned its release. The default does nothing. A lifecycle that
+     * wraps another one must forward the call.
+     *
+     * @param fence the caller's run id and fencing token
+     * @param nodeId the node id
+     * @param previous the release from before the upgrade
+     * @throws FencedException if another coordinator has taken over; nothing was done
+     * @throws LifecycleException if the release could not be recorded
+     */
+    default void recordPreviousRelease(Fence fence, int nodeId, KafkaVersion previous) {}
 
     /**
      * Changes the static configuration for the node's next start, and returns once the configuration is written.

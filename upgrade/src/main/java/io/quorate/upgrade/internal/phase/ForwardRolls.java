@@ -3,6 +3,7 @@ package io.quorate.upgrade.internal.phase;
 
 import io.quorate.upgrade.internal.roll.BaselineVerifier;
 import io.quorate.upgrade.internal.roll.NodeRoller;
+import io.quorate.upgrade.internal.run.FoundReleases;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunStoppedException;
@@ -83,6 +84,7 @@ record ForwardRolls(RunContext context, BaselineVerifier verifier) {
         if (roll.version().isEmpty()) {
             return upgraded;
         }
+        new FoundReleases(context).recordBeforeUpgrade();
         for (NodeStep step : roll.steps()) {
             if (!context.plan().change(roll, step.nodeId()).isEmpty()) {
                 continue;

@@ -10,6 +10,7 @@ import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.upgrade.internal.roll.BaselineVerifier;
 import io.quorate.upgrade.internal.run.Canary;
+import io.quorate.upgrade.internal.run.FoundReleases;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.internal.run.RunLogins;
@@ -222,6 +223,12 @@ public final class UpgradeRun {
 
     private Outcome runWorkAndVerify() {
         context.tracker().enterPhase(RunPhase.PREPARING, "");
+        if (context.journal().mode().equals(Optional.of(Mode.ROLL_BACK))
+                && context.plan().request().target().isPresent()) {
+            UpgradeRollback.undoRollOf(UpgradeRollback.rollbackBeforeFinalization(context.plan(), context.journal()))
+                    .flatMap(Roll::version)
+                    .ifPresent(new FoundReleases(context)::recordPreviousRelease);
+        }
         // The run's own change may have made the cluster unreadable, so two repairs precede the baseline. The first
         // checks the mode itself, and acts only in the rollback of an upgrade or a restart that has not begun its
         // finalization. The second acts only in a migration.
@@ -247,6 +254,7 @@ public final class UpgradeRun {
                 yield Outcome.FINISHED;
             }
             case ROLL_BACK -> {
+                new FoundReleases(context).recordBeforeRollback();
                 new UpgradeRollback(context, verifier).run();
                 yield Outcome.ROLLED_BACK;
             }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.phase;
 
+import io.quorate.upgrade.internal.run.FoundReleases;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.NextStart;
@@ -99,6 +100,7 @@ final class VersionCheck {
      * lifecycle contradicts the target, and that at least one of them confirms it.
      */
     private Optional<String> describeIfUnproven(int node, KafkaVersion target, DetectedVersion detected) {
+        new FoundReleases(context).recordIfContradicted(detected);
         NodeStatus status = context.lifecycle().status(node);
         String description = "Node " + node + ": Kafka reports " + detected.describe() + " (" + detected.evidence()
                 + "), the lifecycle reports " + status.describe() + ".";

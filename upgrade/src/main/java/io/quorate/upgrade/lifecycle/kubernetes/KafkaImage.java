@@ -44,6 +44,11 @@ record KafkaImage(String name) {
         return Optional.of(new KafkaImage(tag.group("before") + other + (after == null ? "" : after)));
     }
 
+    /** The name without its tag and digest. */
+    String repository() {
+        return name.replaceFirst("(:[^/@]*)?(@.*)?$", "");
+    }
+
     boolean isApache() {
         return APACHE.matcher(name).matches();
     }

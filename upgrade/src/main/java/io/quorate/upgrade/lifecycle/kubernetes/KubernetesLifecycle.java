@@ -20,6 +20,7 @@ import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.StopRequest;
 import io.quorate.upgrade.lifecycle.SwapOrder;
+import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.KafkaVersion;
 import io.quorate.upgrade.version.internal.SettingTable;
 import java.time.Duration;
@@ -63,9 +64,6 @@ import org.jspecify.annotations.Nullable;
 public final class KubernetesLifecycle implements BrokerLifecycle {
     static final String OWNER = "quorate.io/upgrade-owner";
 
-    /** The run id for a dry run, which stores nothing. */
-    private static final String NO_RUN = "";
-
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final Pattern ERROR = Pattern.compile("\\b(ERROR|FATAL)\\b");
     private static final int MAX_ERROR_LINES = 100;
@@ -76,6 +74,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     private final KubernetesLifecycleBuilder settings;
     private final StatefulSets sets;
     private final PodConfigs configs;
+    private final ReleaseImages images;
     private final Time time;
 
     KubernetesLifecycle(KubernetesLifecycleBuilder settings) {
@@ -83,6 +82,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         this.settings = settings;
         this.sets = new StatefulSets(settings.client, settings.container);
         this.configs = new PodConfigs(client, sets);
+        this.images = new ReleaseImages(sets, settings);
         this.time = settings.time;
     }
 
@@ -132,7 +132,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     public Observed<List<ConfigProblem>> validateConfig(int nodeId, KafkaVersion version) {
         try {
             NodeSet set = resolveNodeSet(nodeId);
-            sets.dryRun(set, nodeId, installEdit(set, nodeId, version, NO_RUN));
+            images.requireInstallable(set, nodeId, version);
             configs.requireNode(set, nodeId);
             return configs.readOwnFile(set, nodeId)
                     .map(file -> Observed.present(problems(file, version)))
@@ -146,8 +146,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     /** Reports any reason why {@link #install} would refuse the release. This method cannot check whether the image exists. */
     @Override
     public Observed<Optional<String>> installObstacle(int nodeId, KafkaVersion version) {
-        Optional<String> refusal =
-                findRefusal(nodeId, set -> sets.dryRun(set, nodeId, installEdit(set, nodeId, version, NO_RUN)));
+        Optional<String> refusal = findRefusal(nodeId, set -> images.requireInstallable(set, nodeId, version));
         return refusal.isPresent() ? Observed.present(refusal) : BrokerLifecycle.super.installObstacle(nodeId, version);
     }
 
@@ -279,42 +278,21 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
 
     @Override
     public void install(Fence fence, int nodeId, KafkaVersion version) {
+        withNodeSet(nodeId, "install " + version + " on", set -> images.install(set, nodeId, fence, version));
+    }
+
+    /** Records the release for the image of the node's pod, in the StatefulSet's annotation {@code quorate.io/found-releases}. */
+    @Override
+    public void recordRelease(Fence fence, DetectedVersion found) {
+        withNodeSet(found.nodeId(), "record the release of", set -> images.recordRelease(set, fence, found));
+    }
+
+    @Override
+    public void recordPreviousRelease(Fence fence, int nodeId, KafkaVersion previous) {
         withNodeSet(
                 nodeId,
-                "install " + version + " on",
-                set -> sets.edit(set, nodeId, fence, installEdit(set, nodeId, version, fence.runId())));
-    }
-
-    private StatefulSets.Edit installEdit(NodeSet set, int nodeId, KafkaVersion version, String runId) {
-        return (template, annotations) -> {
-            ImageHistory history = new ImageHistory(annotations);
-            history.confirmImageOfEarlierRun(template, runId, image -> pod(set, nodeId)
-                    .filter(KafkaPod::isRunning)
-                    .flatMap(KafkaPod::template)
-                    .filter(running -> running.image().equals(image))
-                    .isPresent());
-            if (!history.tryInstall(template, version, runId, () -> imageForRelease(version, template))) {
-                throw StatefulSets.refusal(nodeId, explainUnknownImage(version, template));
-            }
-        };
-    }
-
-    private Optional<String> imageForRelease(KafkaVersion version, KafkaContainerSpec now) {
-        if (settings.image != null) {
-            return Optional.of(settings.image.apply(version));
-        }
-        return now.isBitnami()
-                ? Optional.empty()
-                : new KafkaImage(now.image()).withRelease(version).map(KafkaImage::name);
-    }
-
-    private static String explainUnknownImage(KafkaVersion version, KafkaContainerSpec now) {
-        return now.isBitnami()
-                ? now.image() + " is a Bitnami image, which has its own tags and does not read"
-                        + " KAFKA_* variables. Upgrade with its Helm chart, or set the"
-                        + " image with KubernetesLifecycleBuilder.image(...)."
-                : now.image() + " is pinned by a digest, or its tag is not a Kafka release. Set the image for "
-                        + version + " with KubernetesLifecycleBuilder.image(...).";
+                "record the previous release of",
+                set -> images.recordPreviousRelease(set, nodeId, fence, previous));
     }
 
     @Override

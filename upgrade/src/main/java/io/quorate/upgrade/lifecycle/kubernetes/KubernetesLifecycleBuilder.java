@@ -91,6 +91,7 @@ public final class KubernetesLifecycleBuilder {
     /**
      * Sets the mapping from release to image. By default, only the release in the current image's tag is replaced. The registry, the image
      * name and any tag suffix, such as {@code -jammy}, are kept. If a run has installed a wrong image, correct the function and repeat the call.
+     * The function is needed if a digest pins the image, or if its tag is no Kafka release.
      *
      * @param newImage a function that returns the image for a release. A rollback restores the previous image without calling the function
      * @return this builder

@@ -90,8 +90,13 @@ final class StatefulSets {
     }
 
     Optional<KafkaVersion> release(NodeSet set, String image) {
-        return new KafkaImage(image).release().or(() -> Optional.ofNullable(find(set))
-                .flatMap(found -> new ImageHistory(annotations(found)).release(image)));
+        return history(set).release(image);
+    }
+
+    /** Returns a copy, which is empty if the StatefulSet does not exist. */
+    ImageHistory history(NodeSet set) {
+        return new ImageHistory(new HashMap<>(
+                Optional.ofNullable(find(set)).map(StatefulSets::annotations).orElse(Map.of())));
     }
 
     /** Until the StatefulSet controller has seen the latest template, it would recreate a pod from an older one. */
