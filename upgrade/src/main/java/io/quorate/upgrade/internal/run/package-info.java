@@ -24,6 +24,7 @@
  *   <li>{@link RequiredReads}: repeats a read that the run cannot do without.
  *   <li>{@link RunLogins}: decides whether a failed login is waited out, or blamed on a restarted node.
  *   <li>{@link HostWait}: waits for a host that becomes unreachable while its node is stopped.
+ *   <li>{@link FoundReleases}: tells the lifecycle which releases the run has found.
  *   <li>{@link NodeUpdate}: what a roll changes on a node, and which roll undoes that.
  * </ul>
  *
