@@ -96,6 +96,16 @@ record KafkaPod(Pod pod, String container) {
                 .isPresent();
     }
 
+    /** Whether the StatefulSet controller counts the pod as running and ready. That takes all its containers, not only Kafka's. */
+    boolean isReady() {
+        return !isDeleted()
+                && Stream.ofNullable(pod.getStatus())
+                        .filter(status -> "Running".equals(status.getPhase()))
+                        .flatMap(status -> status.getConditions().stream())
+                        .anyMatch(condition ->
+                                "Ready".equals(condition.getType()) && "True".equals(condition.getStatus()));
+    }
+
     /** Kafka or an init container has exited, and the kubelet has not started it again yet. */
     boolean hasCrashed() {
         return decisiveContainerStatus()

@@ -227,6 +227,8 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
             if (podToStop.isEmpty()) {
                 return;
             }
+            new PodOrder(client, set, nodeId, settings.container)
+                    .awaitReplaceable(request.startId(), condition -> await(nodeId, settings.startTimeout, condition));
             Duration grace = podToStop.get().graceFor(request);
             deletePod(set, nodeId, request.startId(), grace);
             Duration atMost = Collections.max(List.of(grace, request.timeout())).plus(settings.startTimeout);
@@ -361,10 +363,13 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
                     .filter(pod -> !pod.isDeleted() && (pod.isRunning() || pod.hasCrashed()))
                     .isPresent());
             if (!started) {
+                String advice = new PodOrder(client, set, nodeId, settings.container)
+                        .explainMissingPod()
+                        .orElse("See the events of pod " + set.pod(nodeId) + ".");
                 throw new LifecycleException(
                         nodeId,
                         "Node " + nodeId + " did not start within " + Text.duration(atMost) + ": "
-                                + status(nodeId).describe() + ". See the events of pod " + set.pod(nodeId) + ".",
+                                + status(nodeId).describe() + ". " + advice,
                         null);
             }
         });

@@ -44,6 +44,10 @@ final class ControlPlane implements AutoCloseable {
     }
 
     void start() throws Exception {
+        start("statefulset,persistentvolume-binder,resourcequota,disruption");
+    }
+
+    void start(String controllers) throws Exception {
         String etcd = "http://127.0.0.1:" + freePort();
         String peer = "http://127.0.0.1:" + freePort();
         run(
@@ -81,9 +85,7 @@ final class ControlPlane implements AutoCloseable {
                 current-context: own
                 """.formatted(port, secret));
         String common = "--kubeconfig=kubeconfig --secure-port=0 --leader-elect=false";
-        run(
-                "kube-controller-manager",
-                common + " --controllers=statefulset,persistentvolume-binder,resourcequota,disruption");
+        run("kube-controller-manager", common + " --controllers=" + controllers);
         run("kube-scheduler", common);
     }
 

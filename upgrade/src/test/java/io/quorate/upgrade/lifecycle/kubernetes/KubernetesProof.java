@@ -57,6 +57,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * .ci/bench upgrade io.quorate.upgrade.lifecycle.kubernetes.KubernetesProof target/kubernetes/bin
  * .ci/bench upgrade io.quorate.upgrade.lifecycle.kubernetes.AdmissionProof target/kubernetes/bin
  * .ci/bench upgrade io.quorate.upgrade.lifecycle.kubernetes.DrainProof target/kubernetes/bin
+ * .ci/bench upgrade io.quorate.upgrade.lifecycle.kubernetes.PodOrderProof target/kubernetes/bin
  * }</pre>
  */
 final class KubernetesProof {
