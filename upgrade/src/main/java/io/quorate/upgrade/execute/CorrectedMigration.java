@@ -5,11 +5,13 @@ import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.internal.secret.Secrets;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
+import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.MigrationRequest;
+import io.quorate.upgrade.migration.plan.MigrationSettings;
 import io.quorate.upgrade.migration.plan.internal.AnonymousAccessCheck;
 import io.quorate.upgrade.migration.state.MigrationPhase;
-import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.PreflightReport;
 import java.nio.charset.StandardCharsets;
@@ -18,16 +20,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * Checks, for {@link MigrationOpening}, a start whose settings differ from those of the journal's run. A start that continues a run skips
- * the preflight, because a node that the run left down would fail it. Changed settings were never checked, so they must pass the checks of
- * settings, as those of a corrected upgrade do, and {@code ANONYMOUS_ACCESS}.
+ * Checks, for {@link MigrationOpening}, a start or a resume whose settings differ from those of the journal's run. A call that continues a
+ * run skips the preflight, because a node that the run left down would fail it. Changed settings were never checked, so they must pass the
+ * checks of settings, as those of a corrected upgrade do, and {@code ANONYMOUS_ACCESS}.
  */
 final class CorrectedMigration {
-    private static final Set<PreflightCheck> SETTINGS_CHECKS =
-            Set.of(PreflightCheck.CONFIGS, PreflightCheck.DATA_LOSS, PreflightCheck.CLIENT_BREAK);
+    /** The controllers' settings that decide what a client without a login may do. */
+    private static final Set<String> ACCESS_KEYS =
+            Set.of("authorizer.class.name", "super.users", "allow.everyone.if.no.acl.found");
 
     /** An optional value of RUN_BEGUN: the digest of the settings that the run was started with. */
     private static final String DIGEST = "settingsDigest";
@@ -50,18 +54,19 @@ final class CorrectedMigration {
 
     /**
      * Refuses changed settings that fail their checks. A run has no digest if a rollback, a finalization or an earlier release began it.
-     * Its settings then count as changed only in the first phase, where a refusal leaves nothing half done.
+     * Its settings then count as changed if a controller's file shows that, and for a start also in the first phase, where a refusal leaves
+     * nothing half done.
      */
-    void requireChecksToPass() {
+    void requireChecksToPass(boolean isResume, BrokerLifecycle lifecycle) {
         boolean isChanged = recordedDigest().isEmpty()
-                ? isBeforeControllers()
+                ? (!isResume && isBeforeControllers()) || changesAccessInAnyFile(lifecycle)
                 : !recordedDigest().equals(digest());
         if (!isChanged) {
             return;
         }
         List<String> reasons = new ArrayList<>();
         plan.preflight().blocking().stream()
-                .filter(finding -> SETTINGS_CHECKS.contains(finding.check()))
+                .filter(finding -> RunOpening.SETTINGS_CHECKS.contains(finding.check()))
                 .forEach(finding -> reasons.add(finding.describe()));
         for (PreflightFinding finding : checkAnonymousAccess().blocking()) {
             reasons.add(finding.describe());
@@ -88,6 +93,26 @@ final class CorrectedMigration {
         return new PreflightReport(new AnonymousAccessCheck(
                         plan.survey().settings(), plan.request(), Optional.of(MigrationPhase.ZOOKEEPER))
                 .finding().stream().toList());
+    }
+
+    /** Whether the request replaces a setting of access in a controller's file. Only a file that is set up for the migration counts. */
+    private boolean changesAccessInAnyFile(BrokerLifecycle lifecycle) {
+        Set<String> keys = new TreeSet<>(ACCESS_KEYS);
+        keys.add(MigrationSettings.FLAG);
+        return plan.request().controllers().keySet().stream()
+                .flatMap(node -> lifecycle.nextStart(node, keys).value().stream())
+                .filter(file -> file.settings().containsKey(MigrationSettings.FLAG))
+                .anyMatch(this::changesAccessIn);
+    }
+
+    private boolean changesAccessIn(NextStart file) {
+        Map<String, String> requested = plan.request().controllerSettings();
+        return ACCESS_KEYS.stream()
+                .filter(key -> requested.containsKey(key) && !file.unreadable().containsKey(key))
+                .anyMatch(key -> !requested
+                        .getOrDefault(key, "")
+                        .strip()
+                        .equals(file.settings().getOrDefault(key, "").strip()));
     }
 
     private boolean isBeforeControllers() {

@@ -5,6 +5,7 @@ import io.quorate.upgrade.internal.migration.MigrationJournal;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.internal.secret.PlanKeys;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.migration.state.MigrationPhase;
@@ -44,21 +45,22 @@ final class MigrationOpening {
     }
 
     /** {@code readSigns} asks the given brokers for their modes. It is called only if a start follows an abandoned or blocked run. */
-    void open(Mode mode, boolean isResume, Function<Set<Integer>, MigrationSigns> readSigns) {
-        boolean isStart = mode == Mode.ROLL && !isResume;
+    void open(
+            Mode mode, boolean isResume, BrokerLifecycle lifecycle, Function<Set<Integer>, MigrationSigns> readSigns) {
+        boolean isForward = mode == Mode.ROLL;
         CorrectedMigration correction = new CorrectedMigration(plan, journal);
         // Settled: no run has anything left to do, so a new one may begin.
         if (journal.isSettled()) {
             requireCanBegin(mode);
-            if (isStart && isSamePlan()) {
-                correction.requireChecksToPass();
+            if (isForward && isSamePlan()) {
+                correction.requireChecksToPass(isResume, lifecycle);
             }
-            beginRun(continuesAbandonedRun(mode, readSigns), isStart ? correction.journalValues() : Map.of());
+            beginRun(continuesAbandonedRun(mode, readSigns), isForward ? correction.journalValues() : Map.of());
         } else {
             requireSamePlan(mode);
             requireDirectionAllowed(mode);
-            if (isStart) {
-                correction.requireChecksToPass();
+            if (isForward) {
+                correction.requireChecksToPass(isResume, lifecycle);
                 correction.recordIfChanged();
             }
             // No plan shows the losses of a rollback, so any new reason covers them.

@@ -77,7 +77,8 @@ final class RunOpening {
     private static final String FINALIZE = "finalize the upgrade";
     static final String ROLL_BACK = "roll back";
 
-    private static final Set<PreflightCheck> SETTINGS_CHECKS =
+    /** The checks that corrected settings must pass, in an upgrade and in a {@link CorrectedMigration}. */
+    static final Set<PreflightCheck> SETTINGS_CHECKS =
             Set.of(PreflightCheck.CONFIGS, PreflightCheck.DATA_LOSS, PreflightCheck.CLIENT_BREAK);
 
     private final RunContext context;

@@ -160,7 +160,8 @@ public final class ZooKeeperMigration {
      * The run uses a new plan from {@link #plan}. This method never begins a new finalization.
      *
      * @return the resumed run, which keeps its id; empty if there is no run to resume
-     * @throws UpgradeRefusedException if the unfinished run does not belong to this migration
+     * @throws UpgradeRefusedException if the unfinished run does not belong to this migration, or if the request changes the settings of an
+     *     unfinished {@link #start}, and they fail the checks described there
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if the process that owns the run is still alive
      */
     public Optional<UpgradeExecution> resume() {
@@ -259,7 +260,8 @@ public final class ZooKeeperMigration {
         return begin(coordinator, plan, mode, access, Optional.empty());
     }
 
-    private static UpgradeExecution begin(
+    /** {@code resumed} is the id of the run that {@link #resume} continues. */
+    static UpgradeExecution begin(
             RollingUpgradeCoordinator coordinator,
             MigrationPlan plan,
             Mode mode,
@@ -269,7 +271,8 @@ public final class ZooKeeperMigration {
         UpgradePlan frame = rolls.asUpgradePlan(Era.ZOOKEEPER, rolls.brokerRoll(Roll.Purpose.MIGRATION_MODE));
         return coordinator.launcher().launch(frame, secretsOf(plan), context -> {
             RunLauncher.requireUnfinished(context.journal(), resumed);
-            new MigrationOpening(plan, context.journal()).open(mode, resumed.isPresent(), access.signs());
+            new MigrationOpening(plan, context.journal())
+                    .open(mode, resumed.isPresent(), context.lifecycle(), access.signs());
             if (new MigrationJournal(context.journal()).isInFailback()) {
                 context.signals().deferAbortAndPause();
             }

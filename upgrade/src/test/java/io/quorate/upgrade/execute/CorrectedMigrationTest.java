@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.journal.MemoryUpgradeJournal;
+import io.quorate.upgrade.journal.UpgradeJournal;
+import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.MigrationRequest;
 import io.quorate.upgrade.plan.PreflightCheck;
@@ -14,7 +19,9 @@ import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +69,73 @@ class CorrectedMigrationTest {
         operator.stopControllers();
         operator.run(
                 plan(withAnonymous().override(PreflightCheck.ANONYMOUS_ACCESS, "firewall")), Mode.ROLL, Outcome.ROLLED);
+    }
+
+    @Test
+    void aResumeWithAnAnonymousSuperUserNeedsAnOverride() {
+        crashFirstStart(request());
+
+        assertThatThrownBy(() -> operator.resume(plan(withAnonymous())))
+                .isInstanceOf(UpgradeRefusedException.class)
+                .hasMessageContaining("User:ANONYMOUS is a super user");
+
+        MigrationPlan accepted = plan(withAnonymous().override(PreflightCheck.ANONYMOUS_ACCESS, "firewall"));
+        assertThat(operator.resume(accepted).outcome()).isEqualTo(Outcome.ROLLED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aResumeWithUnchangedSettingsIsNotChecked(boolean isOfEarlierRelease) {
+        crashFirstStart(withAnonymous().override(PreflightCheck.ANONYMOUS_ACCESS, "firewall"));
+        operator.stopControllers();
+        if (isOfEarlierRelease) {
+            removeDigest();
+        }
+
+        assertThat(operator.resume(plan(withAnonymous())).outcome()).isEqualTo(Outcome.ROLLED);
+    }
+
+    @Test
+    void withoutADigestTheControllersFilesShowTheChange() {
+        crashFirstStart(request());
+        removeDigest();
+
+        assertRefused(withAnonymous(), "User:ANONYMOUS is a super user");
+        assertThatThrownBy(() -> operator.resume(plan(withAnonymous())))
+                .hasMessageContaining("User:ANONYMOUS is a super user");
+
+        assertThat(operator.resume(plan(request())).outcome()).isEqualTo(Outcome.ROLLED);
+    }
+
+    @Test
+    void logDirsAreRefusedOnlyIfTheyLeaveOneOut() {
+        for (int node : List.of(1, 2, 3)) {
+            cluster.node(node).files.put("log.dirs", "/data");
+            cluster.node(node).loaded.put("log.dirs", "/data");
+        }
+        List<LogDir> dirs = List.of(
+                new LogDir("/data", Optional.empty(), Optional.empty(), Map.of(new TopicPartition("t0", 0), 100L)));
+        cluster.details = state -> state.logDirs(Observed.present(Map.of(1, dirs, 2, dirs, 3, dirs)));
+
+        assertRefused(request().brokerSetting("log.dirs", "/other"), "would no longer use /data");
+        assertThat(plan(request().brokerSetting("log.dirs", "/data,/other"))
+                        .preflight()
+                        .blocking())
+                .isEmpty();
+    }
+
+    @Test
+    void aLossDoesNotKeepAResumeFromStartingTheBrokerThatIsDown() {
+        operator.access = operator.migration.accessWithDetails();
+        crashAfter("stop 2", request().brokerSetting(HOURS, "480"));
+        assertThat(cluster.node(2).running).isFalse();
+        cluster.losses.areExpected = true;
+        cluster.oldestRecords.put("t0", cluster.now().minus(Duration.ofDays(25)));
+
+        operator.resume(plan(request().brokerSetting(HOURS, "480")));
+
+        assertThat(cluster.node(2).running).isTrue();
+        operator.run(plan(request().brokerSetting(HOURS, "480")), Mode.ROLL_BACK, Outcome.ROLLED_BACK);
     }
 
     @Test
@@ -118,6 +192,34 @@ class CorrectedMigrationTest {
         operator.breakStart(5, settings -> true);
         operator.run(plan(request), Mode.ROLL, Outcome.BLOCKED);
         operator.afterCall = call -> {};
+    }
+
+    private void crashFirstStart(MigrationRequest.Builder request) {
+        crashAfter("start 6", request);
+    }
+
+    private void crashAfter(String lastCall, MigrationRequest.Builder request) {
+        operator.afterCall = call -> {
+            if (call.equals(lastCall)) {
+                throw new KillingJournal.Killed();
+            }
+        };
+        assertThatThrownBy(() -> operator.run(plan(request), Mode.ROLL))
+                .hasCauseInstanceOf(KillingJournal.Killed.class);
+        operator.afterCall = call -> {};
+    }
+
+    /** Makes the journal that of an earlier release. */
+    private void removeDigest() {
+        UpgradeJournal earlier = new MemoryUpgradeJournal();
+        try (JournalSession session = earlier.open(SimulatedCluster.ID)) {
+            for (UpgradeRecord record : operator.journal.read(SimulatedCluster.ID)) {
+                Map<String, String> values = new TreeMap<>(record.values());
+                values.remove("settingsDigest");
+                session.append(new UpgradeRecord(record.at(), record.kind(), values));
+            }
+        }
+        operator.journal = earlier;
     }
 
     private void assertRefused(MigrationRequest.Builder request, String reason) {

@@ -79,6 +79,14 @@ final class MigrationOperator {
         return begin(plan, mode).await(Duration.ofMinutes(1));
     }
 
+    /** Resumes the unfinished start, as a process would whose request gives this plan. */
+    UpgradeResult resume(MigrationPlan plan) {
+        RollingUpgradeCoordinator coordinator = coordinator();
+        String runId = coordinator.launcher().resumableRun().orElseThrow().runId();
+        return ZooKeeperMigration.begin(coordinator, plan, Mode.ROLL, access, Optional.of(runId))
+                .await(Duration.ofMinutes(1));
+    }
+
     private UpgradeExecution begin(MigrationPlan plan, Mode mode) {
         execution = new CompletableFuture<>();
         UpgradeExecution started = ZooKeeperMigration.begin(coordinator(), plan, mode, access);
