@@ -95,7 +95,9 @@ public interface BrokerLifecycle {
      * @param nodeId the node id
      * @param change the keys to set and remove
      * @throws FencedException if another coordinator has taken over; nothing was done
-     * @throws LifecycleException if the configuration could not be changed
+     * @throws LifecycleException if the configuration could not be changed. A run assumes that the write may still take effect, as after a
+     *     lost reply, so a finalization then forbids the rollback. If the write has certainly ended, give the exception a
+     *     {@link java.nio.file.FileSystemException} as its cause: the run then decides by what {@link #nextStart} reports
      */
     void applyConfig(Fence fence, int nodeId, ConfigChange change);
 

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -110,7 +109,7 @@ final class CommandRunner {
                         nodeId,
                         command + forNodeSuffix(nodeId) + " timed out after " + Text.duration(timeout)
                                 + " and was killed; its effect is unknown. Output: " + tail(output),
-                        new TimeoutException());
+                        null);
             }
             return process.exitValue();
         } catch (InterruptedException e) {

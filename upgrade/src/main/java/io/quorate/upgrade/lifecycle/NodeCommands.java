@@ -5,6 +5,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.CommandRunner.Finished;
+import io.quorate.upgrade.lifecycle.internal.WriteRefusedException;
 import java.net.ConnectException;
 import java.util.Collection;
 import java.util.HashMap;
@@ -19,6 +20,11 @@ import org.jspecify.annotations.Nullable;
 final class NodeCommands {
     private static final int NOTHING_KEPT = 3;
     private static final int FENCED = 75;
+    /** The exit code of {@code timeout}. */
+    private static final int TIMED_OUT = 124;
+    /** A shell adds the signal's number to this code. */
+    private static final int KILLED_BY_SIGNAL = 128;
+
     private static final int SSH_FAILED = 255;
     private static final Pattern OWNER = Pattern.compile("(.+)/([0-9]{1,18})");
 
@@ -58,17 +64,20 @@ final class NodeCommands {
 
     /** A command that fails may print its input, so the values are removed from the message. */
     void configure(Fence fence, int nodeId, String input, Collection<String> values) {
+        boolean hasEnded = !has(CommandKind.CONFIGURE);
         try {
-            requireSuccess(
-                    run(nodeId, CommandKind.CONFIGURE, withFenceValues(fence, Map.of()), input),
-                    fence,
-                    nodeId,
-                    CommandKind.CONFIGURE);
+            Finished finished = run(nodeId, CommandKind.CONFIGURE, withFenceValues(fence, Map.of()), input);
+            hasEnded = finished.exitCode() != TIMED_OUT && finished.exitCode() < KILLED_BY_SIGNAL;
+            requireSuccess(finished, fence, nodeId, CommandKind.CONFIGURE);
         } catch (FencedException e) {
             throw e;
         } catch (LifecycleException e) {
             String message = Secrets.redactWholeValues(String.valueOf(e.getMessage()), values);
-            throw new LifecycleException(nodeId, message, e.getCause());
+            LifecycleException redacted = new LifecycleException(nodeId, message, e.getCause());
+            if (hasEnded) {
+                WriteRefusedException.mark(redacted);
+            }
+            throw redacted;
         }
     }
 

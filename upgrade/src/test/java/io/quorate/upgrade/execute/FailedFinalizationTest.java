@@ -44,7 +44,9 @@ class FailedFinalizationTest {
         REFUSED_AND_UNREADABLE,
         REFUSED_AT_THE_SECOND_NODE,
         WRITTEN,
-        REPLY_LOST
+        REPLY_LOST,
+        UNKNOWN_CAUSE,
+        NO_CAUSE
     }
 
     private Simulation simulation = Simulation.withZooKeeper(SimulatedCluster.Weather.CALM);
@@ -174,9 +176,12 @@ class FailedFinalizationTest {
             throw new LifecycleException(
                     (Integer) arguments[1],
                     "The write failed.",
-                    fault == Fault.REPLY_LOST
-                            ? new TimeoutException()
-                            : new AccessDeniedException("server.properties"));
+                    switch (fault) {
+                        case REPLY_LOST -> new TimeoutException();
+                        case UNKNOWN_CAUSE -> new IllegalStateException("504 Gateway Timeout");
+                        case NO_CAUSE -> null;
+                        default -> new AccessDeniedException("server.properties");
+                    });
         });
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.quorate.upgrade.lifecycle.internal.WriteRefusedException;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -47,6 +48,17 @@ class CommandLifecycleTest {
                 .isThrownBy(() -> lifecycle.applyConfig(FENCE, 1, ConfigChange.setting("a", "1")))
                 .withNoCause();
         assertThat(lifecycle.metrics(1, "a:*", "Count").value()).isEmpty();
+    }
+
+    @Test
+    void aWriteHasEndedOnlyIfItsCommandWasNotCutOff() {
+        Map.of(1, true, 124, false, 137, false, 255, false).forEach((exitCode, hasEnded) -> {
+            CommandLifecycle lifecycle = complete(builder().configure("sh", "-c", "exit " + exitCode));
+
+            assertThatExceptionOfType(LifecycleException.class)
+                    .isThrownBy(() -> lifecycle.applyConfig(FENCE, 1, ConfigChange.setting("a", "1")))
+                    .matches(failure -> WriteRefusedException.isMarked(failure) == hasEnded, "exit code " + exitCode);
+        });
     }
 
     @Test

@@ -163,7 +163,7 @@ final class NodeRestart {
     }
 
     /**
-     * Decides whether a stop may be sent again after an outage of the host, during which the cluster may have changed. A refusal returns
+     * Decides whether a stop may be sent again after a wait or an outage of the host, during which the cluster may have changed. A refusal returns
      * false and does not end the run yet, because the first stop may have arrived and the node may be shutting down.
      */
     private boolean isStopStillSafe() {

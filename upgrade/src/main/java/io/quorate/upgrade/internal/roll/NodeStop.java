@@ -9,6 +9,7 @@ import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.StopMode;
 import io.quorate.upgrade.lifecycle.StopRequest;
+import io.quorate.upgrade.lifecycle.internal.StopPostponedException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -32,7 +33,7 @@ public final class NodeStop {
     }
 
     /**
-     * Like the public method, but a stop that may not have reached the host is repeated once, if the same process still runs and
+     * Like the public method, but a stop that was postponed or may not have reached the host is repeated once, if the same process still runs and
      * {@code mayRepeat} agrees.
      */
     static Optional<LifecycleException> stopAndAwaitExit(
@@ -49,6 +50,9 @@ public final class NodeStop {
         } catch (FencedException e) {
             throw e;
         } catch (LifecycleException e) {
+            if (e.getCause() instanceof StopPostponedException) {
+                return mayRepeat.getAsBoolean() ? stopAndAwaitExit(context, nodeId, startId) : Optional.of(e);
+            }
             context.tracker().warn("The stop of node " + nodeId + " was not confirmed in time: " + e.getMessage());
             HostWait hostWait = new HostWait(context, nodeId);
             BooleanSupplier hasExited = () -> {

@@ -3,12 +3,11 @@ package io.quorate.upgrade.internal.run;
 
 import io.quorate.upgrade.lifecycle.FencedException;
 import io.quorate.upgrade.lifecycle.LifecycleException;
+import io.quorate.upgrade.lifecycle.internal.WriteRefusedException;
 import java.io.FileNotFoundException;
-import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
@@ -29,21 +28,20 @@ public record FinalizingWrite(RunContext context, Set<Integer> nodes, Set<String
         } catch (FencedException e) {
             throw e;
         } catch (LifecycleException e) {
-            if (!mayHaveLostReply(e) && nodes.stream().allMatch(this::isReadBackWithKeys)) {
+            if (isKnownToHaveEnded(e) && nodes.stream().allMatch(this::isReadBackWithKeys)) {
                 ifUnchanged.run();
             }
             throw e;
         }
     }
 
-    /** A write whose reply was lost may still take effect after the files have been read. */
-    private static boolean mayHaveLostReply(LifecycleException failure) {
+    /** After any other failure, such as a timeout or a server error, the write may still take effect after the files have been read. */
+    private static boolean isKnownToHaveEnded(LifecycleException failure) {
         return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(MAX_CAUSES)
-                .anyMatch(cause -> cause instanceof TimeoutException
-                        || cause instanceof InterruptedException
-                        || (cause instanceof IOException
-                                && !(cause instanceof FileSystemException || cause instanceof FileNotFoundException)));
+                .anyMatch(cause -> WriteRefusedException.isMarked(cause)
+                        || cause instanceof FileSystemException
+                        || cause instanceof FileNotFoundException);
     }
 
     private boolean isReadBackWithKeys(int node) {

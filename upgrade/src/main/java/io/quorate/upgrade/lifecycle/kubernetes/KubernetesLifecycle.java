@@ -18,6 +18,7 @@ import io.quorate.upgrade.lifecycle.Fence;
 import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.lifecycle.NodeStatus;
+import io.quorate.upgrade.lifecycle.StopMode;
 import io.quorate.upgrade.lifecycle.StopRequest;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.version.DetectedVersion;
@@ -227,8 +228,11 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
             if (podToStop.isEmpty()) {
                 return;
             }
-            new PodOrder(client, set, nodeId, settings.container)
-                    .awaitReplaceable(request.startId(), condition -> await(nodeId, settings.startTimeout, condition));
+            if (request.mode() == StopMode.CONTROLLED) {
+                new PodOrder(client, set, nodeId, settings.container)
+                        .requireReplaceable(
+                                request.startId(), condition -> await(nodeId, settings.startTimeout, condition));
+            }
             Duration grace = podToStop.get().graceFor(request);
             deletePod(set, nodeId, request.startId(), grace);
             Duration atMost = Collections.max(List.of(grace, request.timeout())).plus(settings.startTimeout);
@@ -299,7 +303,12 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
 
     @Override
     public void applyConfig(Fence fence, int nodeId, ConfigChange change) {
-        withNodeSet(nodeId, "configure", set -> configs.apply(set, nodeId, fence, change));
+        try {
+            withNodeSet(nodeId, "configure", set -> configs.apply(set, nodeId, fence, change));
+        } catch (LifecycleException e) {
+            StatefulSets.markIfRejected(e);
+            throw e;
+        }
     }
 
     /**

@@ -4,6 +4,8 @@ package io.quorate.upgrade.lifecycle.kubernetes;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.quorate.upgrade.lifecycle.LifecycleException;
+import io.quorate.upgrade.lifecycle.internal.StopPostponedException;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -17,20 +19,27 @@ import org.jspecify.annotations.Nullable;
 record PodOrder(KubernetesClient client, NodeSet set, int nodeId, String container) {
 
     /**
-     * Returns once the pod with that uid can be deleted without leaving a running broker down, and refuses if that does not happen in time.
-     * It waits, because a readiness probe can pass long after its broker has rejoined the cluster. A pod in which Kafka does not run is never
-     * held back.
+     * Returns only if the pod with that uid can be deleted at once without leaving a running broker down. Otherwise it waits, because a
+     * readiness probe can pass long after its broker has rejoined the cluster, and then throws. The cause is a
+     * {@link StopPostponedException} if the obstacle is gone. A pod in which Kafka does not run is never held back.
      *
      * @param await waits for a condition, and returns whether it was met in time
      */
-    void awaitReplaceable(String uid, Predicate<BooleanSupplier> await) {
-        if (await.test(() -> obstacleToDeletion(uid).isEmpty())) {
+    void requireReplaceable(String uid, Predicate<BooleanSupplier> await) {
+        if (obstacleToDeletion(uid).isEmpty()) {
             return;
         }
-        Optional<String> obstacle = obstacleToDeletion(uid);
+        Optional<String> obstacle =
+                await.test(() -> obstacleToDeletion(uid).isEmpty()) ? Optional.empty() : obstacleToDeletion(uid);
         if (obstacle.isPresent()) {
             throw StatefulSets.refusal(nodeId, "its pod was left running. " + obstacle.get());
         }
+        throw new LifecycleException(
+                nodeId,
+                "Pod " + set.pod(nodeId)
+                        + " was not deleted, because it had to wait for a lower pod, and the stop may no"
+                        + " longer be safe. Check the cluster, then repeat the call.",
+                new StopPostponedException());
     }
 
     private Optional<String> obstacleToDeletion(String uid) {

@@ -10,12 +10,14 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.quorate.upgrade.lifecycle.Fence;
 import io.quorate.upgrade.lifecycle.FencedException;
 import io.quorate.upgrade.lifecycle.LifecycleException;
+import io.quorate.upgrade.lifecycle.internal.WriteRefusedException;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StatefulSets {
     private static final Pattern FENCE = Pattern.compile("(.+)/([0-9]{1,18})");
+    private static final Set<Integer> REJECTIONS = Set.of(400, 401, 403, 404, 409, 422);
     private static final int CONFLICT = 409;
     private static final int ATTEMPTS = 10;
 
@@ -171,6 +174,16 @@ final class StatefulSets {
                     throw e;
                 }
             }
+        }
+    }
+
+    /** Marks a failed write that was never sent, or that the API server rejected. After a server error, a write may still be applied. */
+    static void markIfRejected(LifecycleException failure) {
+        boolean isRejected = failure.getCause() == null
+                || (failure.getCause() instanceof KubernetesClientException answer
+                        && REJECTIONS.contains(answer.getCode()));
+        if (isRejected) {
+            WriteRefusedException.mark(failure);
         }
     }
 

@@ -14,6 +14,7 @@ import io.quorate.upgrade.lifecycle.Fence;
 import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.StopMode;
 import io.quorate.upgrade.lifecycle.StopRequest;
+import io.quorate.upgrade.lifecycle.internal.StopPostponedException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -97,18 +98,28 @@ class PodOrderIT {
     }
 
     @Test
-    void waitsForALowerPodWhoseProbePassesLate() {
+    void aStopThatWaitedForALowerPodMustBeRepeated() {
         create("OrderedReady", "ready missing ready ready");
 
-        new PodOrder(CLIENT, new NodeSet(namespace, "set", 11, List.of(), 5), 13, "kafka")
-                .awaitReplaceable(uid(), condition -> {
-                    assertThat(condition.getAsBoolean()).isFalse();
-                    createPod("set-6", "ready");
-                    assertThat(condition.getAsBoolean()).isTrue();
-                    return true;
-                });
+        assertThatThrownBy(() -> new PodOrder(CLIENT, new NodeSet(namespace, "set", 11, List.of(), 5), 13, "kafka")
+                        .requireReplaceable(uid(), condition -> {
+                            assertThat(condition.getAsBoolean()).isFalse();
+                            createPod("set-6", "ready");
+                            return condition.getAsBoolean();
+                        }))
+                .hasCauseInstanceOf(StopPostponedException.class);
+        stop();
 
-        assertThat(pod("set-6")).isNotNull();
+        assertThat(pod("set-7")).isNull();
+    }
+
+    @Test
+    void killsAHungPodBehindAnUnreadyOne() {
+        create("OrderedReady", "unready ready unready ready");
+
+        lifecycle.stop(FENCE, 13, new StopRequest(uid(), StopMode.KILL, Duration.ofSeconds(1)));
+
+        assertThat(pod("set-7")).isNull();
     }
 
     @Test
