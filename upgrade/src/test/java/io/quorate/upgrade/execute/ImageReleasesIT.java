@@ -4,6 +4,7 @@ package io.quorate.upgrade.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.server.mock.KubernetesCrudDispatcher;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.logging.Level;
@@ -136,6 +138,40 @@ class ImageReleasesIT {
         startUntil(plan, NEVER);
 
         assertRollsBack(plan, tag);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DIGEST, 4.2.2", "CONFLUENT, 4.3.1", "COMPANY, 4.2.2"})
+    void theRollbackOfARunThatChangedNothingInstallsNothing(Tag tag, String target) {
+        createCluster(tag);
+        UpgradePlan plan = plan(tag.image.apply(target), target);
+        sets.failsAtOnce = true;
+        assertThatThrownBy(() -> await(coordinator().start(plan))).hasStackTraceContaining("has crashed");
+        sets.failsAtOnce = false;
+
+        assertRollsBack(plan, tag);
+    }
+
+    @Test
+    void theRollbackOfAPlanThatWasNeverStartedInstallsNothing() {
+        createCluster(Tag.CONFLUENT);
+
+        assertRollsBack(plan(Tag.CONFLUENT.image.apply("4.3.1"), "4.3.1"), Tag.CONFLUENT);
+    }
+
+    @Test
+    void theRollbackWritesNothingToAStatefulSetThatOnlyAnEarlierUpgradeChanged() {
+        createCluster(Tag.RELEASE);
+        StatefulSet single = sets.statefulSet("single");
+        single.getMetadata().setAnnotations(Map.of("quorate.io/former-image", "apache/kafka:4.1.0"));
+        single.getSpec().getUpdateStrategy().setType("RollingUpdate");
+        StatefulSet before = CLIENT.resource(single).update();
+        UpgradePlan plan = plan("apache/kafka:4.3.1", "4.3.1");
+        startUntil(plan, 1);
+
+        assertRollsBack(plan, Tag.RELEASE);
+
+        assertThat(sets.statefulSet("single")).isEqualTo(before);
     }
 
     @Test

@@ -42,6 +42,9 @@ final class SimulatedStatefulSets implements BrokerLifecycle {
     /** Whether the lifecycle is told of releases. Earlier releases of Quorate did not tell it. */
     boolean isTold = true;
 
+    /** Whether the call fails before it has recorded or changed anything. */
+    boolean failsAtOnce;
+
     int stops;
 
     private final Simulation simulation;
@@ -136,6 +139,9 @@ final class SimulatedStatefulSets implements BrokerLifecycle {
 
     @Override
     public void recordRelease(Fence fence, DetectedVersion found) {
+        if (failsAtOnce) {
+            throw new IllegalStateException("The coordinator has crashed.");
+        }
         if (isTold) {
             kubernetes.recordRelease(fence, found);
         }

@@ -27,7 +27,7 @@ public record FoundReleases(RunContext context) {
     }
 
     /**
-     * Before a rollback, so that it leaves alone what the run has not changed. If the run has updated no node, the nodes may have been
+     * Before a rollback, so that it leaves alone what the run has not changed. If the run was never started, the nodes may have been
      * upgraded by hand, so the plan's releases are not trusted.
      */
     public void recordBeforeRollback() {
@@ -35,7 +35,7 @@ public record FoundReleases(RunContext context) {
                 context.plan().nodeIds().stream()
                         .filter(node -> !context.journal().mayBeUpdated(node))
                         .toList(),
-                hasUpdatedAnyNode());
+                context.journal().wasStarted() || hasUpdatedAnyNode());
     }
 
     /** At the start of a rollback. It does not ask Kafka, because the cluster may respond only after the first node is rolled back. */
@@ -86,8 +86,12 @@ public record FoundReleases(RunContext context) {
             boolean isContradicted =
                     reported.map(found -> contradicts(found, status)).orElseGet(() -> isOutsidePlan(status));
             if (status.version().isEmpty() || isContradicted) {
+                // A node that reports another minor release than the target's was not upgraded by hand.
+                boolean isNotUpgraded =
+                        reported.filter(now -> !now.line().equals(targetLine())).isPresent();
                 planned(node)
-                        .filter(found -> isPlanTrusted && found.line().isPresent())
+                        .filter(found ->
+                                (isPlanTrusted || isNotUpgraded) && found.line().isPresent())
                         .filter(found ->
                                 reported.stream().allMatch(now -> now.line().equals(found.line())))
                         .or(() -> reported)
@@ -99,8 +103,11 @@ public record FoundReleases(RunContext context) {
     /** Whether the lifecycle reports neither the planned minor release nor the target's. A run cannot ask every controller itself. */
     private boolean isOutsidePlan(NodeStatus status) {
         Optional<ReleaseLine> line = status.version().map(KafkaVersion::line);
-        return !line.equals(planned(status.nodeId()).flatMap(DetectedVersion::line))
-                && !line.equals(context.plan().request().target().map(KafkaVersion::line));
+        return !line.equals(planned(status.nodeId()).flatMap(DetectedVersion::line)) && !line.equals(targetLine());
+    }
+
+    private Optional<ReleaseLine> targetLine() {
+        return context.plan().request().target().map(KafkaVersion::line);
     }
 
     private Optional<DetectedVersion> planned(int node) {

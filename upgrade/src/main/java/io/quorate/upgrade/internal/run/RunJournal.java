@@ -214,6 +214,7 @@ public final class RunJournal {
     private Map<String, String> endValues = Map.of();
 
     private Optional<Mode> mode = Optional.empty();
+    private boolean wasStarted;
     private Optional<Outcome> outcome = Optional.empty();
 
     /** Replays the journal for a caller that owns it, and so may add records. */
@@ -265,6 +266,7 @@ public final class RunJournal {
                 interruptedRestarts.clear();
                 endValues = Map.of();
                 mode = Optional.empty();
+                wasStarted = false;
                 outcome = Optional.empty();
                 // An earlier release of Quorate may have written secrets into the plan key. They are hidden in memory,
                 // so that they reach no message and the key still matches its plan. The stored record stays as it is.
@@ -275,6 +277,7 @@ public final class RunJournal {
             case PHASE -> {
                 // A new call begins, so the outcome of the previous call no longer applies.
                 mode = Optional.of(Mode.valueOf(record.value("mode")));
+                wasStarted |= mode.get() == Mode.ROLL;
                 runValues.put(PlanKeys.SAVED_PLAN, record.value(PlanKeys.SAVED_PLAN));
                 runValues.put(ACCEPTED_LOSSES, record.value(ACCEPTED_LOSSES));
                 Stream.of(PREVIOUS_RELEASE, SETTINGS_REMAIN)
@@ -449,6 +452,11 @@ public final class RunJournal {
 
     public synchronized Optional<Mode> mode() {
         return mode;
+    }
+
+    /** Whether the run has had a call of {@code start}. A finalization or a rollback can begin a run too. */
+    synchronized boolean wasStarted() {
+        return wasStarted;
     }
 
     /** How the latest call ended; empty if it is still running, or was killed, detached or fenced. */

@@ -112,19 +112,25 @@ final class ImageHistory {
     }
 
     /**
-     * Records the release of the former image if the template was changed from it, and nothing reliable is known of it. That is so if the
-     * change was made without {@link #recordFoundRelease}, as by earlier releases of Quorate.
+     * Whether the template was changed from the former image, and nothing reliable is known of that image. That is so if the change was
+     * made without {@link #recordFoundRelease}, as by earlier releases of Quorate.
      */
-    void recordPreviousRelease(KafkaContainerSpec template, KafkaVersion previous) {
+    boolean lacksPreviousRelease(KafkaContainerSpec template, KafkaVersion previous) {
         String currentImage = template.image();
-        if (installedRelease(currentImage)
-                .filter(release -> !release.equals(previous))
-                .isPresent()) {
-            formerImage()
-                    .filter(former -> agreesWithFoundRelease(former, previous))
-                    .filter(former -> release(former).isEmpty()
-                            || (hasOverruledTag(currentImage) && !new KafkaImage(former).isApache()))
-                    .ifPresent(former -> recordFoundRelease(former, DetectedVersion.ofExact(0, previous, "")));
+        return installedRelease(currentImage)
+                        .filter(release -> !release.equals(previous))
+                        .isPresent()
+                && formerImage()
+                        .filter(former -> agreesWithFoundRelease(former, previous))
+                        .filter(former -> release(former).isEmpty()
+                                || (hasOverruledTag(currentImage) && !new KafkaImage(former).isApache()))
+                        .isPresent();
+    }
+
+    /** Records the release of the former image, if the history {@linkplain #lacksPreviousRelease lacks} it. */
+    void recordPreviousRelease(KafkaContainerSpec template, KafkaVersion previous) {
+        if (lacksPreviousRelease(template, previous)) {
+            recordFoundRelease(formerImage().orElseThrow(), DetectedVersion.ofExact(0, previous, ""));
         }
     }
 

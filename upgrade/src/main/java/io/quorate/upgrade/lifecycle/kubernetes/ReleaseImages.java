@@ -27,8 +27,7 @@ record ReleaseImages(StatefulSets sets, KubernetesLifecycleBuilder settings) {
 
     void recordPreviousRelease(NodeSet set, int nodeId, Fence fence, KafkaVersion previous) {
         ImageHistory history = sets.history(set);
-        if (history.formerImage().isEmpty()
-                || history.formerImage().flatMap(history::release).equals(Optional.of(previous))) {
+        if (history.formerImage().isEmpty() || !history.lacksPreviousRelease(sets.template(set, nodeId), previous)) {
             return;
         }
         sets.edit(set, nodeId, fence, (template, annotations) -> new ImageHistory(annotations)
