@@ -33,7 +33,6 @@ import io.quorate.reassignment.internal.steps.StepMeter;
 import io.quorate.reassignment.journal.JournalOwnershipException;
 import io.quorate.reassignment.journal.PlanId;
 import io.quorate.reassignment.journal.TopicJournal;
-import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.progress.DurabilityEvent;
 import io.quorate.reassignment.progress.DurabilityEvent.Position;
 import io.quorate.reassignment.progress.DurabilityListener;
@@ -302,7 +301,7 @@ final class DurabilityRun {
         if (step instanceof ReplicaChange) {
             replicas.planChanges(steps.stream().map(ReplicaChange.class::cast).toList())
                     .ifPresent(moves -> throwIfMovesFailed(
-                            step, runReassignment(moves, new StepMeter(group, moves, this::report))));
+                            step, runReassignment(moves, new StepMeter(group, moves.plan(), this::report))));
         } else if (step instanceof DurabilityStep.SpreadLeaders leaders) {
             replicas.planReorder(leaders)
                     .ifPresent(moves -> runReassignment(moves, event -> {
@@ -336,13 +335,13 @@ final class DurabilityRun {
 
     /** Runs a reassignment in this thread. A target that is not online is waited for, or another broker takes its place. */
     @CanIgnoreReturnValue
-    private ReassignmentResult runReassignment(ReassignmentPlan moves, ReassignmentListener meter) {
+    private ReassignmentResult runReassignment(ReplicaSteps.StepPlan moves, ReassignmentListener meter) {
         if (stepPlanId.isEmpty() && executor.leftovers().journal() instanceof TopicJournal journal) {
             journal.createTopicsFor(plan.clusterId(), plan.policy());
         }
         ReassignmentRun run = executor.prepareStep(moves, control, meter);
         moving = Optional.of(run.context().reporter());
-        stepPlanId = Optional.of(PlanId.of(moves));
+        stepPlanId = Optional.of(PlanId.of(moves.plan()));
         ReassignmentResult result = run.run();
         if (result.failure()
                 .filter(e -> e instanceof JournalOwnershipException || e instanceof ClaimException)

@@ -10,6 +10,7 @@ import io.quorate.internal.unit.Durations;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.ending.Unregistration;
+import io.quorate.reassignment.internal.moves.Adoption;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.Route.Pace;
 import io.quorate.reassignment.internal.run.AdminGateway;
@@ -22,6 +23,7 @@ import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.internal.run.RunRates;
 import io.quorate.reassignment.internal.run.RunReporter;
 import io.quorate.reassignment.internal.run.ThrottleKeeper;
+import io.quorate.reassignment.internal.steps.ReplicaSteps;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.journal.MemoryJournal;
@@ -363,12 +365,14 @@ public final class ReassignmentExecutor {
     }
 
     /** Prepares a step of a durability run, which has checked the cluster itself. */
-    ReassignmentRun prepareStep(ReassignmentPlan plan, RunControl control, ReassignmentListener also) {
+    ReassignmentRun prepareStep(ReplicaSteps.StepPlan step, RunControl control, ReassignmentListener also) {
+        ReassignmentPlan plan = step.plan();
         String planId = PlanId.of(plan);
         MoveTable table = leftovers
                 .resumable(plan.clusterId(), planId)
                 .map(run -> run.table(plan))
                 .orElseGet(() -> MoveTable.of(plan));
+        Adoption.adoptStepsOfMoves(table, step.adopted());
         return openRun(plan, new StartCheck.Result(planId, table, List.of(), Map.of()), control, also);
     }
 

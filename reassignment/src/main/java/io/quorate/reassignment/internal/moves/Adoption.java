@@ -19,7 +19,7 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * Adds to a run's table the reassignments that an earlier process left in flight. A plan counts them as finished, so its run must take them
- * over. {@code StartCheck} calls it. Pure.
+ * over. {@code StartCheck}, {@code Takeover} and {@code ReassignmentExecutor} call it. Pure.
  */
 public final class Adoption {
     private Adoption() {}
@@ -74,7 +74,8 @@ public final class Adoption {
 
     /**
      * Adopts those of these reassignments that are steps of the table's moves. A run that lost its journal in a crash has no other way to
-     * recognize its copies, so only a new run may do this, and only at its start.
+     * recognize its copies, so a new run does this, but only at its start. A step of a durability run does it also when it is resumed,
+     * because a durability plan adopts every copy that its policy wants.
      */
     public static void adoptStepsOfMoves(MoveTable table, Collection<OngoingReassignment> inFlight) {
         for (OngoingReassignment found : inFlight) {

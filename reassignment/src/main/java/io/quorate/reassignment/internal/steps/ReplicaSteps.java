@@ -3,6 +3,7 @@ package io.quorate.reassignment.internal.steps;
 
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.observe.Section;
@@ -42,8 +43,15 @@ import org.apache.kafka.common.Uuid;
  * admission, throttle, health gate and journal as any other reassignment. Used by {@code DurabilityRun}.
  */
 public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integer> dataLossAllowedOn) {
+    /**
+     * A plan that a durability run carries out as a step.
+     *
+     * @param adopted the reassignments in flight that already lead to the target of one of its moves, whoever has started them
+     */
+    public record StepPlan(ReassignmentPlan plan, List<OngoingReassignment> adopted) {}
+
     /** Plans what is left to do of steps that add or remove replicas. Empty if the run was asked to stop. */
-    public Optional<ReassignmentPlan> planChanges(List<ReplicaChange> steps) {
+    public Optional<StepPlan> planChanges(List<ReplicaChange> steps) {
         Set<String> topics = steps.stream().map(ReplicaChange::topic).collect(Collectors.toSet());
         var sections = Set.of(Section.TOPICS, Section.REASSIGNMENTS, Section.TOPIC_CONFIGS, Section.LOG_DIRS);
         return observe(steps.get(0), sections, topics).map(state -> {
@@ -57,7 +65,14 @@ public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integ
                                         move, topic.partition(move.partition().partition())))
                         .forEach(moves::add);
             }
-            return plan(state, moves);
+            List<OngoingReassignment> adopted = moves.stream()
+                    .flatMap(move ->
+                            ongoing
+                                    .of(move.partition())
+                                    .filter(found -> Route.same(found.target(), move.to()))
+                                    .stream())
+                    .toList();
+            return new StepPlan(plan(state, moves), adopted);
         });
     }
 
@@ -72,7 +87,7 @@ public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integ
     }
 
     /** Plans the new order of replicas. A partition that somebody else has changed is skipped: its leader does not affect safety. */
-    public Optional<ReassignmentPlan> planReorder(DurabilityStep.SpreadLeaders step) {
+    public Optional<StepPlan> planReorder(DurabilityStep.SpreadLeaders step) {
         Set<String> topics =
                 step.reorders().stream().map(move -> move.partition().topic()).collect(Collectors.toSet());
         return observe(step, Set.of(Section.TOPICS, Section.REASSIGNMENTS), topics)
@@ -85,7 +100,7 @@ public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integ
                                 .filter(now -> ongoing.of(move.partition()).isEmpty() && Route.same(now, move.to()))
                                 .ifPresent(now -> moves.add(new PartitionMove(move.partition(), now, move.to())));
                     }
-                    return plan(state, moves);
+                    return new StepPlan(plan(state, moves), List.of());
                 });
     }
 
