@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A rate in bytes per second. A megabyte is 1,000,000 bytes, and a mebibyte is 1,048,576 bytes.
@@ -15,7 +16,7 @@ import java.util.regex.Pattern;
  */
 public record DataRate(long bytesPerSecond) implements Comparable<DataRate> {
     private static final Pattern TEXT =
-            Pattern.compile("(\\d+(?:\\.\\d+)?)\\s*([kmgt]?i?)b(?:/s|ps)?", Pattern.CASE_INSENSITIVE);
+            Pattern.compile("(\\d+(?:\\.\\d+)?)\\s*([kmgt]?i?)(b)(/s|ps)?", Pattern.CASE_INSENSITIVE);
 
     /**
      * Checks the rate.
@@ -50,12 +51,14 @@ public record DataRate(long bytesPerSecond) implements Comparable<DataRate> {
     }
 
     /**
-     * Parses a rate such as {@code 50MB/s}, {@code 1.5 GB/s}, {@code 64 MiB/s} or {@code 800000 B/s}. Case is ignored, so {@code Mb/s} and
-     * {@code Mbps} also mean megabytes per second, never megabits. The unit is required.
+     * Parses a rate such as {@code 50MB/s}, {@code 1.5 GB/s}, {@code 64 MiB/s} or {@code 800000 B/s}. The unit is required.
+     *
+     * <p>Units that usually mean bits are refused: those that end in {@code bps}, such as {@code Mbps}, and those with a small {@code b}
+     * after a capital prefix, such as {@code Mb/s}. Otherwise, case is ignored, so {@code MBps} and {@code mb/s} mean megabytes per second.
      *
      * @param text the text
      * @return the rate
-     * @throws IllegalArgumentException if the text is not a valid rate
+     * @throws IllegalArgumentException if the text is not a valid rate, or its unit may mean bits
      */
     public static DataRate parse(String text) {
         Matcher matcher = TEXT.matcher(text.strip());
@@ -65,6 +68,9 @@ public record DataRate(long bytesPerSecond) implements Comparable<DataRate> {
                     "Invalid rate: \"" + text
                             + "\". Expected a number and one of the units B/s, kB/s, MB/s, GB/s, KiB/s, MiB/s or GiB/s, for example 50MB/s.");
         }
+        if (mayMeanBits(matcher.group(2), matcher.group(3), matcher.group(4))) {
+            throw new IllegalArgumentException(describeBothReadings(text, matcher.group(1), matcher.group(2)));
+        }
         try {
             BigDecimal bytes = new BigDecimal(matcher.group(1)).multiply(BigDecimal.valueOf(unit.get()));
             return new DataRate(bytes.stripTrailingZeros().longValueExact());
@@ -72,6 +78,20 @@ public record DataRate(long bytesPerSecond) implements Comparable<DataRate> {
             throw new IllegalArgumentException(
                     "Invalid rate: \"" + text + "\" is not an integer number of bytes per second, or is too large.", e);
         }
+    }
+
+    private static boolean mayMeanBits(String prefix, String letter, @Nullable String perSecond) {
+        return letter.equals("b")
+                && ("ps".equalsIgnoreCase(perSecond) || prefix.chars().anyMatch(Character::isUpperCase));
+    }
+
+    private static String describeBothReadings(String text, String number, String prefix) {
+        String capitals = prefix.toUpperCase(Locale.ROOT);
+        String unit = " " + (capitals.equals("K") ? "k" : capitals.replace('I', 'i')) + "B/s";
+        BigDecimal eighth = new BigDecimal(number).multiply(new BigDecimal("0.125"));
+        return "Ambiguous rate: \"" + text + "\". If you mean bits, write "
+                + eighth.stripTrailingZeros().toPlainString() + unit + ". If you mean bytes, write " + number + unit
+                + ".";
     }
 
     /**
