@@ -46,6 +46,7 @@ public final class DurabilityPlan implements Plan {
     private final Predicate<String> isGone;
     private final List<QuorumReplica> voters;
     private final boolean isQuorumWeak;
+    private final Optional<String> throttleText;
 
     DurabilityPlan(
             ClusterState state,
@@ -73,6 +74,33 @@ public final class DurabilityPlan implements Plan {
         this.notes = List.copyOf(notes);
         this.throttleAdvice = throttleAdvice;
         this.scope = scope;
+        this.throttleText = Optional.empty();
+    }
+
+    private DurabilityPlan(DurabilityPlan plan, String throttleText) {
+        this.voters = plan.voters;
+        this.isQuorumWeak = plan.isQuorumWeak;
+        this.isGone = plan.isGone;
+        this.clusterId = plan.clusterId;
+        this.policy = plan.policy;
+        this.policyText = plan.policyText;
+        this.steps = plan.steps;
+        this.problems = plan.problems;
+        this.advice = plan.advice;
+        this.notes = plan.notes;
+        this.throttleAdvice = plan.throttleAdvice;
+        this.scope = plan.scope;
+        this.throttleText = Optional.of(throttleText);
+    }
+
+    /**
+     * {@return a copy whose {@linkplain #describe() text} names a throttle, if the plan has steps} {@code Reassignments} calls this method
+     * for its plans. It throttles nothing, and changes neither the facts nor the fingerprint.
+     *
+     * @param text the sentence that names the throttle
+     */
+    public DurabilityPlan withThrottleText(String text) {
+        return new DurabilityPlan(this, text);
     }
 
     /** {@return the cluster that the plan is for} */
@@ -186,6 +214,7 @@ public final class DurabilityPlan implements Plan {
         if (!steps.isEmpty()) {
             lines.add("Total to copy between brokers: " + Text.bytes(bytesToCopy()) + ".");
             throttleAdvice.ifPresent(lines::add);
+            throttleText.ifPresent(lines::add);
         }
         Repeats.same(notes).forEach(note -> lines.add("  * Note: " + note));
         lines.addAll(Repeats.same(

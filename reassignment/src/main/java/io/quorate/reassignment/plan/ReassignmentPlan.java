@@ -40,6 +40,8 @@ public final class ReassignmentPlan implements Plan {
     /** The facts of its ticket, so that it keeps the approved fingerprint while other topics come and go. */
     private final @Nullable SortedMap<String, String> approved;
 
+    private final Optional<String> throttleText;
+
     /**
      * The planner's findings that accompany the moves.
      *
@@ -72,6 +74,7 @@ public final class ReassignmentPlan implements Plan {
         this.explanation = explanation;
         this.elections = new int[0];
         this.approved = null;
+        this.throttleText = Optional.empty();
     }
 
     private ReassignmentPlan(
@@ -79,6 +82,16 @@ public final class ReassignmentPlan implements Plan {
             Explanation explanation,
             int[] elections,
             @Nullable SortedMap<String, String> approved) {
+        this(plan, explanation, elections, approved, plan.throttleText);
+    }
+
+    private ReassignmentPlan(
+            ReassignmentPlan plan,
+            Explanation explanation,
+            int[] elections,
+            @Nullable SortedMap<String, String> approved,
+            Optional<String> throttleText) {
+        this.throttleText = throttleText;
         this.approved = approved;
         this.clusterId = plan.clusterId;
         this.request = plan.request;
@@ -253,6 +266,20 @@ public final class ReassignmentPlan implements Plan {
     public String toString() {
         return "ReassignmentPlan of " + Text.count(moves.size(), "partition") + ", "
                 + Text.count(bound().moves(), "replica") + " to copy";
+    }
+
+    /**
+     * {@return a copy whose {@linkplain #describe() text} names a throttle, if the plan has moves} {@code Reassignments} calls this method
+     * for its plans. It throttles nothing, and changes neither the facts nor the fingerprint.
+     *
+     * @param text the sentence that names the throttle
+     */
+    public ReassignmentPlan withThrottleText(String text) {
+        return new ReassignmentPlan(this, explanation, elections, approved, Optional.of(text));
+    }
+
+    Optional<String> throttleText() {
+        return throttleText;
     }
 
     ReassignmentPlan withWarnings(List<PlanWarning> first) {
