@@ -2,12 +2,10 @@
 package io.quorate.reassignment.execute;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.quorate.reassignment.internal.admission.MoveOrder;
-import io.quorate.reassignment.internal.admission.Slots;
 import io.quorate.reassignment.internal.moves.Route.Pace;
 import io.quorate.reassignment.internal.run.RunContext;
+import io.quorate.reassignment.internal.run.RunLimits;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -29,16 +27,11 @@ import java.util.Optional;
  *       large copy on the same brokers.
  * </ul>
  *
- * <p>Setting {@code replicasIntoBroker} or {@code replicasOutOfBroker} turns these extra limits off. All other limits apply in addition
- * to them.
+ * <p>Setting {@code replicasIntoBroker} replaces these extra limits for the brokers that receive a copy, and {@code replicasOutOfBroker}
+ * for those that send one. All other limits apply in addition to them. The journal stores the limits, so a resumed run keeps them.
  */
 public final class AdmissionLimits {
-    private final Slots slots;
-    private final boolean limitsLargeCopies;
-    private final int startsPerSecond;
-    private final Pace pace;
-    private final Order order;
-    private final boolean oneTopicAtATime;
+    private final RunLimits chosen;
 
     /**
      * The order in which a run starts equally urgent moves. If moves differ in urgency, the more urgent move starts first. A move is most
@@ -54,18 +47,15 @@ public final class AdmissionLimits {
     }
 
     private AdmissionLimits(Builder builder) {
-        this.slots = new Slots(
+        this.chosen = new RunLimits(
                 builder.replicasIntoBroker,
                 builder.replicasOutOfBroker,
                 builder.partitionsInFlight,
-                builder.withSmallInFlight,
                 builder.bytesIntoBroker,
-                builder.countsSmall ? -1 : Slots.ONE_FETCH);
-        this.limitsLargeCopies = !builder.countsSmall;
-        this.startsPerSecond = builder.startsPerSecond;
-        this.pace = builder.pace;
-        this.order = builder.order;
-        this.oneTopicAtATime = builder.oneTopicAtATime;
+                builder.startsPerSecond,
+                builder.allReplicasAtOnce,
+                builder.order == Order.LARGE_FIRST,
+                builder.oneTopicAtATime);
     }
 
     /** {@return the default limits, as listed in {@link Builder}} */
@@ -79,30 +69,19 @@ public final class AdmissionLimits {
     }
 
     RunContext.Limits forRun(Optional<Pace> otherPace, Duration stalledAfter, Duration brokerGrace, boolean reroutes) {
-        Comparator<Long> bySize = order == Order.SMALL_FIRST ? Comparator.naturalOrder() : Comparator.reverseOrder();
-        return new RunContext.Limits(
-                slots,
-                limitsLargeCopies,
-                startsPerSecond,
-                otherPace.orElse(pace),
-                new MoveOrder.Policy(bySize, oneTopicAtATime),
-                stalledAfter,
-                brokerGrace,
-                reroutes);
+        return new RunContext.Limits(chosen, otherPace, stalledAfter, brokerGrace, reroutes);
     }
 
     /** Builds {@link AdmissionLimits}. Not thread-safe. */
     @CanIgnoreReturnValue
     public static final class Builder {
-        private int replicasIntoBroker = 20;
-        private int replicasOutOfBroker = 20;
-        private int partitionsInFlight = 500;
-        private int withSmallInFlight = 2_000;
-        private long bytesIntoBroker = Long.MAX_VALUE;
-        private int startsPerSecond = 1_000;
-        private boolean countsSmall;
+        private Optional<Integer> replicasIntoBroker = Optional.empty();
+        private Optional<Integer> replicasOutOfBroker = Optional.empty();
+        private Optional<Integer> partitionsInFlight = Optional.empty();
+        private Optional<Long> bytesIntoBroker = Optional.empty();
+        private Optional<Integer> startsPerSecond = Optional.empty();
         private boolean oneTopicAtATime;
-        private Pace pace = Pace.ONE_REPLICA_AT_A_TIME;
+        private boolean allReplicasAtOnce;
         private Order order = Order.SMALL_FIRST;
 
         private Builder() {}
@@ -118,23 +97,22 @@ public final class AdmissionLimits {
          * @throws IllegalArgumentException if the value is less than 1
          */
         public Builder replicasIntoBroker(int replicas) {
-            this.countsSmall = true;
-            this.replicasIntoBroker = positive("replicasIntoBroker", replicas);
+            this.replicasIntoBroker = Optional.of(positive("replicasIntoBroker", replicas));
             return this;
         }
 
         /**
          * Sets how many replicas are copied at the same time from any one broker. A replica is copied from the broker that leads its
          * partition. If you set this limit, every replica counts as one, regardless of its size. If not set, the limit is 20, and small
-         * replicas are weighted as described for {@link #replicasIntoBroker}.
+         * replicas are weighted as described for {@link #replicasIntoBroker}. A throttled run has a {@linkplain AdmissionLimits lower
+         * default} for large replicas.
          *
          * @param replicas the maximum number of replicas; must be at least 1
          * @return this builder
          * @throws IllegalArgumentException if the value is less than 1
          */
         public Builder replicasOutOfBroker(int replicas) {
-            this.countsSmall = true;
-            this.replicasOutOfBroker = positive("replicasOutOfBroker", replicas);
+            this.replicasOutOfBroker = Optional.of(positive("replicasOutOfBroker", replicas));
             return this;
         }
 
@@ -148,8 +126,7 @@ public final class AdmissionLimits {
          * @throws IllegalArgumentException if the value is less than 1
          */
         public Builder partitionsInFlight(int partitions) {
-            this.partitionsInFlight = positive("partitionsInFlight", partitions);
-            this.withSmallInFlight = partitions;
+            this.partitionsInFlight = Optional.of(positive("partitionsInFlight", partitions));
             return this;
         }
 
@@ -165,7 +142,7 @@ public final class AdmissionLimits {
             if (bytes < 1) {
                 throw new IllegalArgumentException("bytesIntoBroker must be at least 1, not " + bytes);
             }
-            this.bytesIntoBroker = bytes;
+            this.bytesIntoBroker = Optional.of(bytes);
             return this;
         }
 
@@ -178,7 +155,7 @@ public final class AdmissionLimits {
          * @throws IllegalArgumentException if the value is less than 1
          */
         public Builder startsPerSecond(int starts) {
-            this.startsPerSecond = positive("startsPerSecond", starts);
+            this.startsPerSecond = Optional.of(positive("startsPerSecond", starts));
             return this;
         }
 
@@ -190,7 +167,7 @@ public final class AdmissionLimits {
          * @return this builder
          */
         public Builder allReplicasAtOnce() {
-            this.pace = Pace.ALL_AT_ONCE;
+            this.allReplicasAtOnce = true;
             return this;
         }
 
@@ -221,7 +198,7 @@ public final class AdmissionLimits {
             return new AdmissionLimits(this);
         }
 
-        private static int positive(String name, int value) {
+        static int positive(String name, int value) {
             if (value < 1) {
                 throw new IllegalArgumentException(name + " must be at least 1, not " + value);
             }

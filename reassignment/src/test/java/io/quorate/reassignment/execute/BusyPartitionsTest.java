@@ -27,12 +27,18 @@ class BusyPartitionsTest {
     }
 
     @Test
-    void aLimitOnReplicasPerBrokerReplacesTheDefault() {
+    void aLimitOnReplicasPerBrokerReplacesTheDefaultOfItsDirection() {
+        assertThat(firstCopies(
+                        10,
+                        1000,
+                        AdmissionLimits.builder().replicasIntoBroker(8).replicasOutOfBroker(8)))
+                .isEqualTo(8);
         assertThat(Stream.of(
                         AdmissionLimits.builder().replicasIntoBroker(8),
                         AdmissionLimits.builder().replicasOutOfBroker(8)))
+                .as("the other direction still waits for the write rate of a long copy")
                 .map(limits -> firstCopies(10, 1000, limits))
-                .containsOnly(8);
+                .containsOnly(1);
         assertThat(firstCopies(10, 100, AdmissionLimits.builder().oneTopicAtATime()))
                 .isEqualTo(3);
     }

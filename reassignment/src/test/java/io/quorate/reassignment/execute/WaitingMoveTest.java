@@ -133,8 +133,10 @@ class WaitingMoveTest {
     @Test
     void theNextMoveStartsAsSoonAsAPauseEnds() {
         ReassignmentPlan plan = fiveSlowMoves();
-        rig.with(builder ->
-                builder.limits(AdmissionLimits.builder().replicasIntoBroker(2).build()));
+        rig.with(builder -> builder.limits(AdmissionLimits.builder()
+                .replicasIntoBroker(2)
+                .replicasOutOfBroker(2)
+                .build()));
         from(5, () -> {
             rig.control().setPaused(seconds() < 40);
             if (seconds() == 6) {

@@ -41,7 +41,8 @@ public final class LargeCopies {
 
     private final double rate;
     private final double minBytes;
-    private final boolean enforced;
+    private final boolean limitsReceivers;
+    private final boolean limitsLeaders;
     private final Slots slots;
     private final Traffic traffic;
     private final List<Copy> running = new ArrayList<>();
@@ -62,14 +63,20 @@ public final class LargeCopies {
             long bytes,
             OptionalDouble writeRate) {}
 
-    /** Without a throttle, no replica is large. Unless it is {@code enforced}, it admits every step and only explains waits. */
-    public LargeCopies(Optional<DataRate> throttle, Duration pollInterval, boolean enforced) {
-        this.enforced = enforced;
+    /** Without a throttle, no replica is large. A direction for which the run has an explicit limit is left to that limit. */
+    public LargeCopies(Optional<DataRate> throttle, Duration pollInterval, Slots limits) {
+        this.limitsReceivers = !limits.intoBroker().isExplicit();
+        this.limitsLeaders = !limits.outOfBroker().isExplicit();
         this.rate = throttle.map(limit -> (double) limit.bytesPerSecond()).orElse(Double.POSITIVE_INFINITY);
         this.minBytes = Math.max(Slots.ONE_FETCH + 1.0, rate * Math.max(LARGE.toSeconds(), pollInterval.toSeconds()));
         int most = Math.max(PER_BROKER, (int) (rate / RATE_PER_COPY));
-        // Only the copies per broker are limited. The -1 makes each copy take a whole slot, whatever its size.
-        this.slots = new Slots(most, most, Integer.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE, -1);
+        // Only the copies per broker are limited. Each copy takes a whole slot, whatever its size.
+        this.slots = new Slots(
+                new Slots.PerBroker(limitsReceivers ? most : Integer.MAX_VALUE, true),
+                new Slots.PerBroker(limitsLeaders ? most : Integer.MAX_VALUE, true),
+                Integer.MAX_VALUE,
+                Integer.MAX_VALUE,
+                Long.MAX_VALUE);
         this.traffic = new Traffic(slots);
     }
 
@@ -159,11 +166,11 @@ public final class LargeCopies {
     }
 
     private boolean appliesTo(Candidate step) {
-        return enforced && step.bytes() >= minBytes && !step.adding().isEmpty();
+        return step.bytes() >= minBytes && !step.adding().isEmpty();
     }
 
     private boolean hasRoom(Traffic copies, Candidate step) {
-        return copies.hasRoom(step.leader(), step.adding(), 0) && spareRate(step.leader()) > 0;
+        return copies.hasRoom(step.leader(), step.adding(), 0) && (!limitsLeaders || spareRate(step.leader()) > 0);
     }
 
     /** Whether a step may start beside the copies that are counted so far. Changes nothing. */
@@ -172,11 +179,12 @@ public final class LargeCopies {
             return true;
         }
         return hasRoom(traffic, step)
-                && writesOut.getOrDefault(step.leader(), 0.0) < BUSY * rate
-                && step.adding().stream().allMatch(node -> writesIn.getOrDefault(node, 0.0) < BUSY * rate);
+                && (!limitsLeaders || writesOut.getOrDefault(step.leader(), 0.0) < BUSY * rate)
+                && (!limitsReceivers
+                        || step.adding().stream().allMatch(node -> writesIn.getOrDefault(node, 0.0) < BUSY * rate));
     }
 
-    /** Counts a step that will start, if it is a large copy and the limit is enforced. */
+    /** Counts a step that will start, if it is a large copy. */
     void countStarting(Candidate step) {
         if (appliesTo(step)) {
             add(step.leader(), step.adding(), 0, assumedWriteRate(step.bytes()));

@@ -9,24 +9,38 @@ package io.quorate.reassignment.internal.admission;
  * @param partitions how many partitions of the whole cluster
  * @param withSmall how many partitions of the whole cluster, including the small ones that take no slot of a broker
  * @param bytesIntoBroker how many bytes to one broker
- * @param free a replica of so many bytes, or fewer, takes no slot of a broker; if negative, each takes a whole one
  */
-public record Slots(int intoBroker, int outOfBroker, int partitions, int withSmall, long bytesIntoBroker, long free) {
+public record Slots(PerBroker intoBroker, PerBroker outOfBroker, int partitions, int withSmall, long bytesIntoBroker) {
     /** A replica that fits in one fetch ({@code replica.fetch.max.bytes}) is copied at once, and causes hardly any load. */
     public static final long ONE_FETCH = 1L << 20;
 
     private static final long SINGLE_REPLICA_BYTES = 256L << 20;
     private static final long SLOT_BYTES = 64L << 20;
 
+    /**
+     * The slots of a broker in one direction.
+     *
+     * @param isExplicit whether each replica takes a whole slot. Such a limit also replaces those of {@link LargeCopies} in its direction
+     */
+    public record PerBroker(int replicas, boolean isExplicit) {
+        PerBroker halved() {
+            return new PerBroker(Math.max(1, replicas / 2), isExplicit);
+        }
+
+        /** Returns how much of a slot a replica takes. */
+        double share(long bytes) {
+            return isExplicit ? 1 : weight(bytes);
+        }
+    }
+
     /** The same with half of the slots, at least one of each. */
     Slots halved() {
         return new Slots(
-                Math.max(1, intoBroker / 2),
-                Math.max(1, outOfBroker / 2),
+                intoBroker.halved(),
+                outOfBroker.halved(),
                 Math.max(1, partitions / 2),
                 Math.max(1, withSmall / 2),
-                bytesIntoBroker,
-                free);
+                bytesIntoBroker);
     }
 
     /**
@@ -36,14 +50,14 @@ public record Slots(int intoBroker, int outOfBroker, int partitions, int withSma
     Slots forSingleReplicas() {
         Slots few = halved();
         long bytes = Math.min(bytesIntoBroker, SINGLE_REPLICA_BYTES);
-        return new Slots(few.intoBroker, few.outOfBroker, few.partitions, few.withSmall, bytes, free);
+        return new Slots(few.intoBroker, few.outOfBroker, few.partitions, few.withSmall, bytes);
     }
 
-    /** Returns how much of a slot a replica takes: the load comes from its bytes. One of unknown size takes a whole slot. */
-    double share(long bytes) {
-        if (bytes < 0 || free < 0) {
+    /** Returns how much of a slot a replica takes by default: the load comes from its bytes. One of unknown size takes a whole slot. */
+    static double weight(long bytes) {
+        if (bytes < 0) {
             return 1;
         }
-        return bytes <= free ? 0 : Math.min(1, (double) bytes / SLOT_BYTES);
+        return bytes <= ONE_FETCH ? 0 : Math.min(1, (double) bytes / SLOT_BYTES);
     }
 }

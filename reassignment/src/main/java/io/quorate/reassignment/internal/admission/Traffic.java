@@ -24,36 +24,45 @@ final class Traffic {
     /** Counts a partition: each new replica is a slot of its broker, and one of the leader that it is copied from. */
     void add(int leader, Collection<Integer> adding, long bytes) {
         withSmall++;
-        partitions += slots.share(bytes) > 0 ? 1 : 0;
+        partitions += Slots.weight(bytes) > 0 ? 1 : 0;
         for (int node : adding) {
             bytesIn.merge(node, Math.max(0, bytes), Long::sum);
-            in.merge(node, slots.share(bytes), Double::sum);
-            out.merge(leader, slots.share(bytes), Double::sum);
+            in.merge(node, slots.intoBroker().share(bytes), Double::sum);
+            out.merge(leader, slots.outOfBroker().share(bytes), Double::sum);
         }
     }
 
     boolean hasRoom(int leader, Collection<Integer> adding, long bytes) {
-        double needed = slots.share(bytes) * adding.size();
-        if (withSmall >= slots.withSmall() || (needed > 0 && partitions >= slots.partitions())) {
+        boolean isLarge = Slots.weight(bytes) > 0 && !adding.isEmpty();
+        if (withSmall >= slots.withSmall() || (isLarge && partitions >= slots.partitions())) {
             return false;
         }
+        double arriving = slots.intoBroker().share(bytes);
         for (int node : adding) {
             // A limit on bytes or on a leader's slots does not apply to an idle broker, because one replica or one
             // partition alone may exceed it.
-            if ((needed > 0 && in.getOrDefault(node, 0.0) + slots.share(bytes) > slots.intoBroker())
+            if ((arriving > 0
+                            && in.getOrDefault(node, 0.0) + arriving
+                                    > slots.intoBroker().replicas())
                     || (bytesIn(node) > 0 && bytesIn(node) > slots.bytesIntoBroker() - Math.max(0, bytes))) {
                 return false;
             }
         }
+        double needed = slots.outOfBroker().share(bytes) * adding.size();
         double leaving = out.getOrDefault(leader, 0.0);
-        return needed == 0 || leaving == 0 || leaving + needed <= slots.outOfBroker();
+        return needed == 0
+                || leaving == 0
+                || leaving + needed <= slots.outOfBroker().replicas();
     }
 
     /** How busy the busiest broker of a copy is, as a share of its slots. */
     double load(int leader, Collection<Integer> adding) {
-        double load = adding.isEmpty() ? 0 : out.getOrDefault(leader, 0.0) / slots.outOfBroker();
+        double load = adding.isEmpty()
+                ? 0
+                : out.getOrDefault(leader, 0.0) / slots.outOfBroker().replicas();
         for (int node : adding) {
-            load = Math.max(load, in.getOrDefault(node, 0.0) / slots.intoBroker());
+            load = Math.max(
+                    load, in.getOrDefault(node, 0.0) / slots.intoBroker().replicas());
         }
         return load;
     }

@@ -9,6 +9,7 @@ import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * What all parts of a run share.
@@ -36,14 +37,31 @@ public record RunContext(
         ReceiverGuard receivers) {
     /** The settings of {@code AdmissionLimits} and of the executor that a run goes by. */
     public record Limits(
-            Slots slots,
-            boolean limitsLargeCopies,
-            int startsPerSecond,
-            Pace pace,
-            MoveOrder.Policy order,
+            RunLimits chosen,
+            Optional<Pace> requiredPace,
             Duration stalledAfter,
             Duration brokerGrace,
-            boolean reroutesExplicitTargets) {}
+            boolean reroutesExplicitTargets) {
+        public Limits with(RunLimits other) {
+            return new Limits(other, requiredPace, stalledAfter, brokerGrace, reroutesExplicitTargets);
+        }
+
+        Slots slots() {
+            return chosen.slots();
+        }
+
+        int startsPerSecond() {
+            return chosen.mostStartsPerSecond();
+        }
+
+        Pace pace() {
+            return requiredPace.orElse(chosen.allReplicasAtOnce() ? Pace.ALL_AT_ONCE : Pace.ONE_REPLICA_AT_A_TIME);
+        }
+
+        MoveOrder.Policy order() {
+            return chosen.order();
+        }
+    }
 
     /** Returns the time by which durations are measured. */
     public long nanos() {
@@ -56,6 +74,6 @@ public record RunContext(
 
     /** Returns a new count of large copies, for the throttle that applies now. */
     LargeCopies largeCopies() {
-        return new LargeCopies(throttle.rate(), control.pollInterval(), limits.limitsLargeCopies());
+        return new LargeCopies(throttle.rate(), control.pollInterval(), limits.slots());
     }
 }

@@ -22,7 +22,7 @@ class AdmissionTest {
     private static final TopicPartition ORDERS_0 = new TopicPartition("orders", 0);
     private static final long SECOND = 1_000_000_000L;
 
-    private final Slots three = new Slots(3, 3, 20, 500, Long.MAX_VALUE, Slots.ONE_FETCH);
+    private final Slots three = slots(new Slots.PerBroker(3, false), 20, 500);
 
     @Test
     void spreadsStartsOverBrokersAndTakesRepairsFirst() {
@@ -51,7 +51,7 @@ class AdmissionTest {
 
         assertThat(choose(small, new Traffic(three), 100)).hasSize(40);
         assertThat(choose(unknown, new Traffic(three), 100)).hasSize(3);
-        Slots cluster = new Slots(50, 50, 10, 30, Long.MAX_VALUE, Slots.ONE_FETCH);
+        Slots cluster = slots(new Slots.PerBroker(50, false), 10, 30);
         assertThat(choose(small, new Traffic(cluster), 100)).hasSize(30);
         assertThat(choose(unknown, new Traffic(cluster), 100)).hasSize(10);
     }
@@ -61,7 +61,7 @@ class AdmissionTest {
         List<Candidate> quarters = Collections.nCopies(40, candidate(0, 1, 4, 16 << 20, Urgency.USUAL));
 
         assertThat(choose(quarters, new Traffic(three), 100)).hasSize(12);
-        assertThat(choose(quarters, new Traffic(new Slots(3, 3, 20, 500, Long.MAX_VALUE, -1)), 100))
+        assertThat(choose(quarters, new Traffic(slots(new Slots.PerBroker(3, true), 20, 500)), 100))
                 .hasSize(3);
     }
 
@@ -151,5 +151,9 @@ class AdmissionTest {
 
     private static List<Candidate> choose(List<Candidate> candidates, Traffic traffic, int most) {
         return Admission.choose(candidates, traffic, most, any -> true);
+    }
+
+    private static Slots slots(Slots.PerBroker eachWay, int partitions, int withSmall) {
+        return new Slots(eachWay, eachWay, partitions, withSmall, Long.MAX_VALUE);
     }
 }
