@@ -468,7 +468,9 @@ final class Operations {
                 ? ReassignmentRequest.builder(goal)
                         .topics(topic -> !topic.equals(ClusterInUse.SCRATCH))
                         .build()
-                : ReassignmentRequest.of(goal);
+                : goal instanceof ReassignmentGoal.EmptyLogDir
+                        ? ReassignmentRequest.builder(goal).keepDisk().build()
+                        : ReassignmentRequest.of(goal);
         var operation = new Operation<>(
                 goal.toString(),
                 () -> tool.moves(step).plan(request),

@@ -127,7 +127,10 @@ class LogDirsIT {
             quorate.claims().enable();
             Reassignments moves = Reassignments.of(quorate);
             for (String dir : dirs(admin, 1).keySet()) {
-                String ticket = moves.plan(ReassignmentGoal.emptyLogDir(1, dir)).toJson();
+                String ticket = moves.plan(ReassignmentRequest.builder(ReassignmentGoal.emptyLogDir(1, dir))
+                                .keepDisk()
+                                .build())
+                        .toJson();
                 run(moves, moves.restorePlan(ticket));
             }
 

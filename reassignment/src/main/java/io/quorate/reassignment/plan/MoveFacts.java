@@ -69,6 +69,7 @@ final class MoveFacts {
                 .addTerms(request.dataLossAllowedOn().stream()
                         .map(node -> "data loss on broker " + node)
                         .toList())
+                .addTerms(request.keepsDisk() ? List.of("the disk stays") : List.of())
                 .addTerms(List.of(
                         "racks " + request.racks().name(), "excluded brokers " + new TreeSet<>(request.excluded())))
                 .addTerms(plan.warnings().stream()

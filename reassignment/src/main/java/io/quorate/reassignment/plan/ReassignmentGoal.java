@@ -236,7 +236,8 @@ public sealed interface ReassignmentGoal {
      * unless you have cordoned the log dir (possible in Kafka 4.3 or later).
      *
      * <p>The metadata log of a KRaft node does not move. By default it is in the first of {@code log.dirs}. The plan and the result warn
-     * if the log dir may hold it ({@link PlanWarning.Kind#METADATA_LOG}).
+     * if the log dir may hold it ({@link PlanWarning.Kind#METADATA_LOG}). If it certainly holds that of a controller, the run moves the
+     * replicas and ends as incomplete, unless the request {@linkplain ReassignmentRequest.Builder#keepDisk keeps the disk}.
      *
      * @param broker the node id of the broker
      * @param logDir the path, as the broker reports it

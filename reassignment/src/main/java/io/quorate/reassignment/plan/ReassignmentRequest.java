@@ -33,6 +33,7 @@ public final class ReassignmentRequest {
     private final PartitionFilter pinned;
     private final Set<Integer> excluded;
     private final Set<Integer> dataLossAllowedOn;
+    private final boolean keepsDisk;
     private final Map<Integer, Double> capacities;
     private final Limits limits;
     private final PlacementStrategy strategy;
@@ -49,6 +50,7 @@ public final class ReassignmentRequest {
         this.excluded = Collections.unmodifiableSet(new TreeSet<>(builder.excluded));
         this.dataLossAllowedOn = Collections.unmodifiableSet(new TreeSet<>(builder.dataLossAllowedOn));
         this.capacities = Collections.unmodifiableMap(new TreeMap<>(builder.capacities));
+        this.keepsDisk = builder.keepsDisk;
         this.limits = builder.limits();
         this.strategy = builder.strategy;
         this.traffic = builder.traffic;
@@ -171,6 +173,11 @@ public final class ReassignmentRequest {
         return dataLossAllowedOn;
     }
 
+    /** {@return whether the disk of an emptied log dir stays in use, as set by {@link Builder#keepDisk}} */
+    public boolean keepsDisk() {
+        return keepsDisk;
+    }
+
     /** {@return the relative broker capacities that the request sets, by node id; a standard broker has capacity 1} */
     public Map<Integer, Double> capacities() {
         return capacities;
@@ -220,7 +227,7 @@ public final class ReassignmentRequest {
 
     private List<?> values() {
         return List.of(
-                List.of(goal, filtered ? List.of(scope) : List.of(), pinned, excluded, dataLossAllowedOn),
+                List.of(goal, filtered ? List.of(scope) : List.of(), pinned, excluded, dataLossAllowedOn, keepsDisk),
                 List.of(movement, weight, racks, capacities, limits, strategy, traffic));
     }
 
@@ -236,6 +243,7 @@ public final class ReassignmentRequest {
         private PartitionFilter pinned = NO_PARTITION;
         private Set<Integer> excluded = Set.of();
         private Set<Integer> dataLossAllowedOn = Set.of();
+        private boolean keepsDisk;
         private Map<Integer, Double> capacities = Map.of();
         private OptionalInt replicasPerTopicAndBroker = OptionalInt.empty();
         private OptionalInt replicasPerBroker = OptionalInt.empty();
@@ -347,14 +355,26 @@ public final class ReassignmentRequest {
         /**
          * Lets these brokers receive replicas and leadership even if they would delete records that the current leader keeps. Records can
          * be lost because a replica uses its own broker's retention settings and cleanup policy, unless the topic overrides them. By
-         * default, a plan that would lose records is refused. A loss on one of these brokers causes only a warning. This setting is stored
-         * with the plan.
+         * default, a plan that would lose records is refused, and so is one for which that cannot be ruled out. A loss on one of these
+         * brokers causes only a warning. This setting is stored with the plan.
          *
          * @param brokers their node ids
          * @return this builder
          */
         public Builder allowDataLossOn(Set<Integer> brokers) {
             this.dataLossAllowedOn = Set.copyOf(brokers);
+            return this;
+        }
+
+        /**
+         * Declares that the disk of the log dir that {@link ReassignmentGoal.EmptyLogDir} empties will not be removed. The run then
+         * succeeds even if the log dir holds a controller's metadata log; by default, it ends as incomplete. Other goals ignore this
+         * setting. It is stored with the plan.
+         *
+         * @return this builder
+         */
+        public Builder keepDisk() {
+            this.keepsDisk = true;
             return this;
         }
 

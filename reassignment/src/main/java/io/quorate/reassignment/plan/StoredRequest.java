@@ -36,6 +36,8 @@ import org.apache.kafka.common.TopicPartition;
  * steers the search, such as the strategy and the traffic rates, is not stored.
  */
 final class StoredRequest {
+    private static final String DISK_STAYS = "stays";
+
     private StoredRequest() {}
 
     static JsonObject write(ReassignmentRequest request, ReplicaMap cluster) {
@@ -65,6 +67,7 @@ final class StoredRequest {
                 .put(
                         "dataLossAllowedOn",
                         Optional.of(request.dataLossAllowedOn()).filter(all -> !all.isEmpty()))
+                .put("disk", Optional.of(DISK_STAYS).filter(any -> request.keepsDisk()))
                 .put("maxReplicasPerBroker", request.limits().replicasPerBroker())
                 .put("maxReplicasPerTopicAndBroker", request.limits().replicasPerTopicAndBroker())
                 .put("byteTolerance", PlanFacts.formatDecimal(request.limits().byteTolerance()))
@@ -163,6 +166,9 @@ final class StoredRequest {
                 .ifPresent(request::maxReplicasPerTopicAndBroker);
         json.optional("dataLossAllowedOn", all -> Set.copyOf(all.list(JsonTree::integer)))
                 .ifPresent(request::allowDataLossOn);
+        if (json.optional("disk", JsonTree::text).equals(Optional.of(DISK_STAYS))) {
+            request.keepDisk();
+        }
         json.optional("byteTolerance", StoredRequest::readDecimal).ifPresent(request::byteTolerance);
         json.optional("capacities", all -> all.fields(Integer::valueOf, "a node id", StoredRequest::readDecimal))
                 .ifPresent(request::capacities);

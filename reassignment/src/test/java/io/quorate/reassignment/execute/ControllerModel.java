@@ -55,6 +55,8 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  */
 @CanIgnoreReturnValue
 final class ControllerModel implements ModelGateway {
+    final Set<TopicPartition> unknownAges = new HashSet<>();
+    final Map<String, String> brokerFile = new HashMap<>();
     static final String CLUSTER = "cluster";
 
     /** Partitions are larger than what takes no slot. */
@@ -292,16 +294,22 @@ final class ControllerModel implements ModelGateway {
     public Map<Integer, BrokerSettings> brokerSettings(Set<Integer> asked) {
         return asked.stream().collect(Collectors.toMap(node -> node, node -> {
             var hours = new ConfigValue(retentionHours.getOrDefault(node, "720"), ConfigValue.Source.STATIC_BROKER);
-            return new BrokerSettings(Map.of("log.retention.hours", List.of(hours)));
+            Map<String, List<ConfigValue>> all = new HashMap<>(Map.of("log.retention.hours", List.of(hours)));
+            brokerFile.forEach(
+                    (key, value) -> all.put(key, List.of(new ConfigValue(value, ConfigValue.Source.STATIC_BROKER))));
+            return new BrokerSettings(all);
         }));
     }
 
     @Override
     public Map<TopicPartition, Instant> oldestRecords(Set<TopicPartition> asked) {
-        return asked.stream().filter(partitions::containsKey).collect(Collectors.toMap(name -> name, name -> {
-            boolean isOld = partition(name.topic(), name.partition()).hasOldRecords;
-            return States.NOW.minus(Duration.ofDays(isOld ? 10 : 0));
-        }));
+        return asked.stream()
+                .filter(partitions::containsKey)
+                .filter(name -> !unknownAges.contains(name))
+                .collect(Collectors.toMap(name -> name, name -> {
+                    boolean isOld = partition(name.topic(), name.partition()).hasOldRecords;
+                    return States.NOW.minus(Duration.ofDays(isOld ? 10 : 0));
+                }));
     }
 
     private Map<String, Topic> topics() {

@@ -3,16 +3,22 @@ package io.quorate.reassignment.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.observe.Section;
 import io.quorate.reassignment.execute.PartitionModel.Rules;
 import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.PlanWarning;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
+import io.quorate.reassignment.plan.ReassignmentRequest;
+import io.quorate.reassignment.plan.StoredPlan;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Broker 1 empties {@code /data} into {@code /other}, while its log dirs change. */
 class EmptyLogDirTest {
@@ -31,6 +37,30 @@ class EmptyLogDirTest {
         assertThat(rig.run(cluster, plan).describe())
                 .startsWith("COMPLETED")
                 .contains("may hold the node's metadata log");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "broker,controller | /data,/other | false | INCOMPLETE",
+                "broker,controller | /data,/other | true | COMPLETED",
+                "broker,controller | /other,/data | false | COMPLETED",
+                "broker | /data,/other | false | COMPLETED"
+            })
+    void theMetadataLogOfAControllerIsNotLeftOnADiskThatGoes(
+            String roles, String logDirs, boolean keepsDisk, String outcome) {
+        cluster.brokerFile.put("process.roles", roles);
+        cluster.brokerFile.put("log.dirs", logDirs);
+        var request = ReassignmentRequest.builder(plan().request().goal());
+        ReassignmentPlan plan = Plans.observed(cluster, (keepsDisk ? request.keepDisk() : request).build());
+
+        assertThat(StoredPlan.restore(plan.toJson(), cluster.observe(Set.of(Section.values()), any -> true))
+                        .request()
+                        .keepsDisk())
+                .isEqualTo(keepsDisk);
+        assertThat(rig.run(cluster, plan).describe()).startsWith(outcome);
+        assertThat(disks.moves()).containsExactly(MOVE);
     }
 
     @Test

@@ -246,7 +246,8 @@ class InterruptedRunsIT extends LiveReassignments {
     }
 
     private ReassignmentPlan plan(ReassignmentGoal goal) {
-        return ReassignmentPlanner.plan(state(), ReassignmentRequest.of(goal));
+        return ReassignmentPlanner.plan(
+                state(), ReassignmentRequest.builder(goal).keepDisk().build());
     }
 
     private void fill(Integer... replicas) throws Exception {

@@ -3,6 +3,7 @@ package io.quorate.reassignment.internal.ending;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.LogDir;
+import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.moves.Ongoing;
@@ -47,12 +48,25 @@ public record LogDirDrain(
     /** {@code incoming} has the partitions that the broker is copying into the log dir from its other log dirs. */
     private record Reading(ClusterState state, List<TopicPartition> incoming) {}
 
-    /** Returns whether no replica in scope is left or on its way into the log dir, and adds what it found to {@code facts}. */
+    /**
+     * Returns whether no replica in scope is left or on its way into the log dir, and adds what it found to {@code facts}. A controller's
+     * metadata log counts as left, unless the request keeps the disk.
+     */
     public boolean run(List<String> facts) {
-        MetadataLogWarning.describe(goal, context.gateway().brokerSettings(Set.of(goal.broker())))
-                .ifPresent(context.reporter()::warn);
+        Map<Integer, BrokerSettings> settings = context.gateway().brokerSettings(Set.of(goal.broker()));
         Round last = context.control().retry(MAX_ROUNDS, this::checkAndMoveRemaining, Round::isLast);
         facts.addAll(last.facts());
+        if (settings.isEmpty() && last.isEmpty()) {
+            // The rounds wait for a broker that is down, so it may answer now.
+            settings = context.gateway().brokerSettings(Set.of(goal.broker()));
+        }
+        MetadataLogWarning.describe(goal, settings).ifPresent(context.reporter()::warn);
+        if (!context.plan().request().keepsDisk() && MetadataLogWarning.holdsLogOfController(goal, settings)) {
+            facts.add("log dir " + goal.logDir() + " still holds the metadata log of controller " + goal.broker()
+                    + ". Do not remove its disk before you have moved that log (\"Removing a disk\" in docs/reassignment.md)."
+                    + " If the disk stays, add keepDisk() to the request.");
+            return false;
+        }
         return last.isEmpty();
     }
 

@@ -27,13 +27,8 @@ public final class MetadataLogWarning {
                 && value(settings, "zookeeper.connect").isPresent()) {
             return Optional.empty();
         }
-        List<String> logDirs = value(settings, "log.dirs").or(() -> value(settings, "log.dir")).stream()
-                .flatMap(paths -> Arrays.stream(paths.split(",")))
-                .map(MetadataLogWarning::normalize)
-                .toList();
-        Optional<String> metadataDir = value(settings, "metadata.log.dir")
-                .map(MetadataLogWarning::normalize)
-                .or(() -> logDirs.stream().findFirst());
+        List<String> logDirs = logDirs(settings);
+        Optional<String> metadataDir = metadataDir(settings);
         String emptied = normalize(goal.logDir());
         String name = "Log dir " + goal.logDir() + " of broker " + goal.broker();
         if (metadataDir.equals(Optional.of(emptied))) {
@@ -47,6 +42,28 @@ public final class MetadataLogWarning {
                 : Optional.of(
                         name + " may hold" + REMEDY
                                 + " The broker's configs could not be read or have relative paths, so look for that directory on the disk.");
+    }
+
+    /** Whether the configs show that the node is a controller, and that its metadata log is in the log dir. A broker can fetch its log again. */
+    public static boolean holdsLogOfController(
+            ReassignmentGoal.EmptyLogDir goal, Map<Integer, BrokerSettings> brokers) {
+        BrokerSettings settings = brokers.get(goal.broker());
+        return settings != null
+                && value(settings, "process.roles").orElse("").contains("controller")
+                && metadataDir(settings).equals(Optional.of(normalize(goal.logDir())));
+    }
+
+    private static List<String> logDirs(BrokerSettings settings) {
+        return value(settings, "log.dirs").or(() -> value(settings, "log.dir")).stream()
+                .flatMap(paths -> Arrays.stream(paths.split(",")))
+                .map(MetadataLogWarning::normalize)
+                .toList();
+    }
+
+    private static Optional<String> metadataDir(BrokerSettings settings) {
+        return value(settings, "metadata.log.dir")
+                .map(MetadataLogWarning::normalize)
+                .or(() -> logDirs(settings).stream().findFirst());
     }
 
     private static Optional<String> value(BrokerSettings settings, String key) {
