@@ -59,9 +59,10 @@ import org.apache.kafka.common.TopicPartition;
  * defaults of each broker, and those defaults can differ. The check compares a partition's current leader with each broker that receives a
  * replica or leadership. If the receiving broker would delete records that the leader keeps, the plan is refused. To accept the loss, use
  * {@link ReassignmentRequest.Builder#allowDataLossOn}. If the receiving broker would delete records sooner than the leader, but no existing
- * record is affected yet, the plan has a warning and is not refused. The check does not refuse a plan merely because configs or offsets
- * cannot be read. A run (one execution of a plan) repeats the check while it moves replicas, using configs that are up to a minute old. If
- * the check finds that records would be deleted, the run cancels its reassignments and stops. A rollback skips the retention check.
+ * record is affected yet, the plan has a warning and is not refused. If the age of the records or the topic's configs cannot be read, so
+ * that a loss on such a broker cannot be ruled out, the plan and its first start are refused too. A run (one execution of a plan) repeats
+ * the check while it moves replicas, using configs that are up to a minute old. If records would be deleted, the run cancels its
+ * reassignments and stops. If that is unknown, only the next step or election of that partition waits. A rollback never waits for the check.
  *
  * <p>Needs Kafka 2.4 or later. Immutable and thread-safe.
  */

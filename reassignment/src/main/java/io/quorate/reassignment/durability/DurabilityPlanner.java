@@ -104,7 +104,7 @@ public final class DurabilityPlanner {
      * @return the plan, which has problems if it cannot be run
      */
     public DurabilityPlan plan(ClusterState state) {
-        return plan(state, partitions -> Map.of());
+        return plan(state, ReceiverRetention::leaveRecordsToStart);
     }
 
     /**
@@ -112,7 +112,8 @@ public final class DurabilityPlanner {
      * broker that receives a replica or leadership. Changes nothing.
      *
      * @param state the observed cluster state, which must include every part: brokers, topics, configs, log dirs and so on
-     * @param oldestRecords returns the timestamp of the first record of each partition, if known. The function is called only if a
+     * @param oldestRecords returns the timestamp of the first record of each partition, or {@link Instant#MAX} if it is empty. The
+     *     records of a partition that it omits may be of any age. The function is called only if a
      *     receiving broker has a stricter retention or cleanup policy than the leader
      * @return the plan, which has problems if it cannot be run
      */

@@ -6,6 +6,7 @@ import io.quorate.reassignment.plan.internal.leaders.LeaderCorrection;
 import io.quorate.reassignment.plan.internal.leaders.LeaderGoals;
 import io.quorate.reassignment.plan.internal.placement.Placement;
 import io.quorate.reassignment.plan.internal.placement.PlacementTask;
+import io.quorate.reassignment.plan.internal.retention.ReceiverRetention;
 import io.quorate.reassignment.plan.internal.spread.SpreadPlacement;
 import io.quorate.reassignment.plan.internal.targeted.LogDirBalance;
 import io.quorate.reassignment.plan.internal.targeted.Relief;
@@ -51,7 +52,7 @@ public final class ReassignmentPlanner {
      * @return the plan, which lists the blocking problems if the goal cannot be reached
      */
     public static ReassignmentPlan plan(ClusterState state, ReassignmentRequest request) {
-        return plan(state, request, partitions -> Map.of());
+        return plan(state, request, ReceiverRetention::leaveRecordsToStart);
     }
 
     /**
@@ -62,7 +63,8 @@ public final class ReassignmentPlanner {
      *
      * @param state the cluster, with the configs of its brokers and topics
      * @param request what to plan
-     * @param oldestRecords a function that returns the timestamp of each partition's first record, if known. The function is called only if
+     * @param oldestRecords a function that returns the timestamp of each partition's first record, or {@link Instant#MAX} if it is
+     *     empty. The records of a partition that it omits may be of any age. The function is called only if
      *     a receiving broker has stricter retention settings than the leader
      * @return the plan, which lists the blocking problems if the goal cannot be reached
      */

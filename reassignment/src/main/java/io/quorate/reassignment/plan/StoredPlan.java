@@ -7,6 +7,7 @@ import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.planning.StoredPlanJson;
+import io.quorate.reassignment.plan.internal.retention.ReceiverRetention;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
@@ -76,7 +77,7 @@ public final class StoredPlan {
      * @param state the cluster as it is now
      */
     public static ReassignmentPlan restore(String json, ClusterState state) {
-        return restore(json, state, partitions -> Map.of());
+        return restore(json, state, ReceiverRetention::leaveRecordsToStart);
     }
 
     /**
@@ -85,7 +86,8 @@ public final class StoredPlan {
      * {@link ReassignmentPlanner#plan(ClusterState, ReassignmentRequest, Function)}.
      * @param json the JSON returned by {@link ReassignmentPlan#toJson()}
      * @param state the cluster as it is now
-     * @param oldestRecords a function that returns the timestamp of each partition's first record, omitting unknown timestamps
+     * @param oldestRecords a function that returns the timestamp of each partition's first record, or {@link Instant#MAX} if it is
+     *     empty. The records of a partition that it omits may be of any age
      */
     public static ReassignmentPlan restore(
             String json,

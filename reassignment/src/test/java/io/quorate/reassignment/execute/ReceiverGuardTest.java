@@ -17,7 +17,9 @@ import io.quorate.reassignment.plan.States;
 import io.quorate.time.ManualTime;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 /** Brokers keep 30 days unless a test says otherwise, and every partition has a record that is ten days old. */
@@ -25,6 +27,8 @@ class ReceiverGuardTest {
     private static final String LOSS =
             "Broker 3: with log.retention.hours=168, it would delete records of topic orders";
     private static final ReassignmentGoal REPLACE = ReassignmentGoal.replaceBroker(1, 3);
+
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
     private final Rig rig = new Rig();
     private final ControllerModel cluster =
@@ -39,6 +43,44 @@ class ReceiverGuardTest {
                 .isInstanceOf(PlanRejectedException.class)
                 .hasMessageContaining(LOSS);
         assertThat(cluster.submitted()).isZero();
+    }
+
+    @Test
+    void refusesToStartIfALossCannotBeRuledOut() {
+        cluster.retentionHours.put(3, "168");
+        cluster.unknownAges.add(ORDERS);
+
+        assertThatThrownBy(() -> rig.run(cluster, Plans.observed(cluster, REPLACE)))
+                .isInstanceOf(PlanRejectedException.class)
+                .hasMessageContainingAll("The age of the records could not be read", "allowDataLossOn(Set.of(3))");
+        assertThat(cluster.submitted()).isZero();
+    }
+
+    @Test
+    void anUnknownAgeCancelsNoCopyButHoldsBackTheElection() {
+        cluster.copying(1);
+        rig.atFirstFlight(rig::detach);
+        rig.run(cluster, Plans.of(cluster, Map.of(ORDERS, List.of(3, 1, 2))));
+        cluster.retentionHours.put(3, "168");
+        cluster.unknownAges.add(ORDERS);
+
+        assertThat(rig.resume(cluster).orElseThrow().describe()).contains("The election of orders-0 is waiting");
+        assertThat(cluster.partition("orders", 0).replicas).containsExactly(3, 1, 2);
+        assertThat(cluster.partition("orders", 0).leader).isEqualTo(1);
+    }
+
+    @Test
+    void anUnknownAgeDelaysNoRollback() {
+        cluster.retentionHours.put(1, "168");
+        cluster.unknownAges.add(ORDERS);
+        rig.on(event -> {
+            if (!cluster.partition("orders", 0).replicas.contains(1)) {
+                rig.cancel();
+            }
+        });
+
+        assertThat(rig.run(cluster, Plans.observed(cluster, REPLACE)).outcome()).isEqualTo(Outcome.CANCELLED);
+        assertThat(cluster.partition("orders", 0).leader).isEqualTo(1);
     }
 
     @Test

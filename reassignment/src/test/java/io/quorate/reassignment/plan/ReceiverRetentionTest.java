@@ -9,6 +9,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.admin.OldestRecords;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
 import java.time.Duration;
@@ -66,7 +67,7 @@ class ReceiverRetentionTest {
     @ParameterizedTest
     @CsvSource({
         "3.6, 720, 2, 1, 0",
-        "3.8, 720, 2, 0, 1",
+        "3.8, 720, 2, 1, 0",
         "3.8, 200, 2, 1, 0",
         "3.9, 720, 2, 0, 0",
         "3.6, 720, 1, 0, 0",
@@ -163,12 +164,26 @@ class ReceiverRetentionTest {
     }
 
     @Test
-    void onlyWarnsOfWhatItSaw() {
+    void recordsOfUnknownAgeNeedConsentButAnEmptyPartitionDoesNot() {
+        keepThirtyDaysExceptOn2();
+        var allowed = ReassignmentRequest.builder(REPLACE.goal())
+                .allowDataLossOn(Set.of(2))
+                .build();
+
+        assertFinds(ReassignmentPlanner.plan(state, REPLACE, any -> Map.of()), 1, 0);
+        assertFinds(ReassignmentPlanner.plan(state, allowed, any -> Map.of()), 0, 1);
+        assertFinds(ReassignmentPlanner.plan(state, REPLACE, any -> Map.of(AUDIT, OldestRecords.EMPTY)), 0, 1);
+    }
+
+    @Test
+    void unreadTopicConfigsNeedConsentUnlessTheRecordsAreYoungOrThePlanIsFromASnapshot() {
         keepThirtyDaysExceptOn2();
         assertFinds(ReassignmentPlanner.plan(state, REPLACE), 0, 1);
 
         state = state.toBuilder().topicConfigs(Observed.present(Map.of())).build();
-        assertFinds(plan(REPLACE), 0, 1);
+        assertFinds(plan(REPLACE), 1, 0);
+        assertFinds(ReassignmentPlanner.plan(state, REPLACE), 0, 1);
+        assertFinds(ReassignmentPlanner.plan(state, REPLACE, any -> Map.of(AUDIT, States.NOW)), 0, 1);
 
         state = state.toBuilder().brokerConfigs(Observed.present(Map.of())).build();
         assertFinds(plan(REPLACE), 0, 0);
@@ -237,8 +252,10 @@ class ReceiverRetentionTest {
     }
 
     private static void assertFinds(ReassignmentPlan plan, int problems, int warnings) {
-        assertThat(plan.problems()).hasSize(problems).allMatch(one -> one.describe()
-                .contains("would delete"));
+        assertThat(plan.problems())
+                .hasSize(problems)
+                .allMatch(one -> one.describe().contains("would delete")
+                        || one.describe().contains("a loss cannot be ruled out"));
         assertThat(plan.warnings())
                 .filteredOn(one -> one.kind() == PlanWarning.Kind.RECEIVER_SETTINGS)
                 .hasSize(warnings);

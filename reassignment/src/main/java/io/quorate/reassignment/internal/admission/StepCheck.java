@@ -12,19 +12,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * The two questions before each step of a move or of its rollback: to whom would it hand the lead, and would it leave too few replicas in
  * sync? Both are answered from the last poll, because no plan has judged an intermediate step or a rollback, and ISRs change.
  */
 public final class StepCheck {
-    /** Knows which brokers would delete records. Neither method sends a request if there is no handover. */
+    /** Knows which brokers would delete records. No method sends a request if there is no handover. */
     public interface Receivers {
         /** Whether none of the receivers would delete records, by configs that may be a minute old. */
         boolean acceptsAll(ClusterState state, List<Handover> handovers);
 
         /** Returns why receivers would delete records. It reads the configs again before it refuses. */
         List<String> confirmedRefusals(ClusterState state, List<Handover> handovers);
+
+        /** Returns why a partition must not move forward for now: its last check could not rule out a loss. Sends no request. */
+        Optional<String> reasonToDelay(TopicPartition partition);
     }
 
     private StepCheck() {}

@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -186,19 +187,25 @@ public record GoalCheck(RunContext context, List<String> facts) {
         if (!partitions.isEmpty()) {
             // A leader that would delete records halts a forward run. A rollback skips it, and finishes the rest.
             Map<TopicPartition, String> skipped = new LinkedHashMap<>();
-            BiFunction<ClusterState, List<TopicPartition>, List<TopicPartition>> check =
-                    context.reporter().phase() == ReassignmentPhase.GOING_BACK
-                            ? (state, due) -> {
-                                skipped.clear();
-                                return context.receivers().skipRefusedElections(state, due, skipped::put);
-                            }
-                            : context.receivers()::checkElections;
+            boolean isGoingBack = context.reporter().phase() == ReassignmentPhase.GOING_BACK;
+            BiFunction<ClusterState, List<TopicPartition>, List<TopicPartition>> check = isGoingBack
+                    ? (state, due) -> {
+                        skipped.clear();
+                        return context.receivers().skipRefusedElections(state, due, skipped::put);
+                    }
+                    : context.receivers()::checkElections;
             context.reporter().enter(ReassignmentPhase.ELECTING_LEADERS);
             Map<TopicPartition, List<Integer>> expected = new LinkedHashMap<>();
             partitionsWithNewPreferredLeader(table)
                     .forEach(name ->
                             expected.put(name, table.route(table.find(name)).to()));
-            new LeaderElection(context.gateway(), context.control(), check)
+            new LeaderElection(
+                            context.gateway(),
+                            context.control(),
+                            check,
+                            name -> isGoingBack
+                                    ? Optional.empty()
+                                    : context.receivers().reasonToDelay(name))
                     .run(partitions, expected).stream().limit(MAX_FACTS).forEach(facts::add);
             skipped.entrySet().stream()
                     .limit(MAX_FACTS)

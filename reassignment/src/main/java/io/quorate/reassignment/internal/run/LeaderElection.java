@@ -8,11 +8,14 @@ import io.quorate.internal.topic.Partitions;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -22,16 +25,26 @@ import org.apache.kafka.common.TopicPartition;
  * its leader until an election (seen on 4.3.1). {@code GoalCheck} and {@code DurabilityRun} use it.
  *
  * @param check is given the elections that are due, and returns those that may be made; it may also throw
+ * @param delay is asked after {@code check}, and returns why an election must wait for a later poll
  */
 public record LeaderElection(
         ClusterGateway gateway,
         RunControl control,
-        BiFunction<ClusterState, List<TopicPartition>, List<TopicPartition>> check) {
+        BiFunction<ClusterState, List<TopicPartition>, List<TopicPartition>> check,
+        Function<TopicPartition, Optional<String>> delay) {
     /** The number of polls after which it gives up, plus one for each full batch of elections. */
     private static final int MAX_POLLS = 50;
 
     /** After this many polls, unexpected replicas are another client's change, and not outdated metadata. */
     private static final int MAX_OUTDATED_POLLS = 15;
+
+    /** Delays no election. */
+    public LeaderElection(
+            ClusterGateway gateway,
+            RunControl control,
+            BiFunction<ClusterState, List<TopicPartition>, List<TopicPartition>> check) {
+        this(gateway, control, check, name -> Optional.empty());
+    }
 
     /** Elects until no election is due, or the polls are used up. Returns a sentence for each election that is still due. */
     public List<String> run(Set<TopicPartition> partitions) {
@@ -53,7 +66,11 @@ public record LeaderElection(
         try {
             ClusterState state = gateway.observe(Set.of(Section.TOPICS), topics::contains);
             List<String> missing = RunControl.describeGapsOrHalt(state.topics());
-            List<TopicPartition> due = check.apply(state, PreferredLeaders.dueForElection(state, partitions));
+            List<TopicPartition> due = new ArrayList<>();
+            for (TopicPartition name : check.apply(state, PreferredLeaders.dueForElection(state, partitions))) {
+                delay.apply(name)
+                        .ifPresentOrElse(reason -> missing.add("The election of " + reason), () -> due.add(name));
+            }
             Map<TopicPartition, KafkaException> errors =
                     PreferredLeaders.electOneRound(due, gateway::electPreferredLeaders);
             errors.values().forEach(CallErrors::throwIfFatal);

@@ -34,12 +34,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a run from handing records to a broker that would delete them. It reads the configs of the brokers that it is asked about, and
  * anything else only where they differ. {@code StartCheck} asks it before a new run, and a run and its rollback before each step and
- * election. Not thread-safe.
+ * election. A loss that cannot be ruled out refuses a new run. Later it only delays the next step or election of its partition, and never
+ * a rollback. Not thread-safe.
  */
 public final class ReceiverGuard implements StepCheck.Receivers {
     /** Settings change and records age during a long run. */
     private static final Duration READ_EVERY = Duration.ofMinutes(1);
 
+    /** The shortest time after which what was unknown about the delayed partitions is read again. */
+    private static final Duration REVIEW_EVERY = Duration.ofSeconds(5);
+
+    private record Delay(String reason, List<Handover> handovers) {}
+
+    private final Map<TopicPartition, Delay> delays = new HashMap<>();
     private final ClusterGateway gateway;
     private final Time time;
     private final Set<Integer> allowed;
@@ -47,6 +54,7 @@ public final class ReceiverGuard implements StepCheck.Receivers {
     private final Map<String, Optional<ConfigSet>> topics = new HashMap<>();
     private final Map<TopicPartition, Optional<Instant>> oldest = new HashMap<>();
     private long readAt;
+    private long nextReviewAt;
 
     /** The poll for which the configs were last read again, so that many refusals in one poll cost one reading. */
     private @Nullable ClusterState confirmedFor;
@@ -57,6 +65,7 @@ public final class ReceiverGuard implements StepCheck.Receivers {
         this.time = time;
         this.allowed = allowed;
         this.readAt = time.nanos();
+        this.nextReviewAt = readAt;
     }
 
     /** Why a plan must not start. It may have been made long ago, or without reading the records. */
@@ -78,8 +87,12 @@ public final class ReceiverGuard implements StepCheck.Receivers {
                 .map(TopicPartition::topic)
                 .collect(Collectors.toSet());
         ClusterState state = gateway.observe(Set.of(Section.TOPICS, Section.LOG_DIRS), names::contains);
-        return refusals(
-                state, Handover.forMovesAndElections(state, moves, elections).toList());
+        return judge(
+                        state,
+                        Handover.forMovesAndElections(state, moves, elections).toList())
+                .filter(ReceiverRetention.Difference::refuses)
+                .map(ReceiverRetention.Difference::describe)
+                .toList();
     }
 
     /** Whether a broker may be chosen as a receiver. */
@@ -106,9 +119,18 @@ public final class ReceiverGuard implements StepCheck.Receivers {
         return refusals(state, handovers);
     }
 
-    /** Halts the run if a preferred leader would delete records. Otherwise it returns all of the partitions. */
+    @Override
+    public Optional<String> reasonToDelay(TopicPartition partition) {
+        return Optional.ofNullable(delays.get(partition)).map(Delay::reason);
+    }
+
+    /**
+     * Halts the run if a preferred leader would delete records, and {@linkplain #reasonToDelay delays} a partition if that cannot be ruled
+     * out. Returns all of the partitions.
+     */
     public List<TopicPartition> checkElections(ClusterState state, List<TopicPartition> partitions) {
-        check(state, electionHandovers(state, partitions));
+        List<Handover> handovers = electionHandovers(state, partitions);
+        check(state, handovers, handovers);
         return partitions;
     }
 
@@ -150,12 +172,52 @@ public final class ReceiverGuard implements StepCheck.Receivers {
                 .toList();
     }
 
-    /** Halts the run if a receiver would delete records. */
-    void check(ClusterState state, List<Handover> handovers) {
-        List<String> refusals = confirmedRefusals(state, handovers);
+    /** Halts the run if a receiver of {@code all} would delete records, and delays those of the {@code starting} handovers that may. */
+    void check(ClusterState state, List<Handover> all, List<Handover> starting) {
+        long startedAt = time.nanos();
+        boolean isReviewDue = startedAt - nextReviewAt >= 0;
+        List<Handover> toJudge = new ArrayList<>(starting);
+        if (isReviewDue) {
+            toJudge.addAll(reopenDelays(state));
+        }
+        List<String> refusals = confirmedRefusals(state, all);
         if (!refusals.isEmpty()) {
             throw new HaltException("checking the retention of brokers", refusals);
         }
+        delayThoseInDoubt(state, toJudge);
+        if (isReviewDue) {
+            // A leader that does not answer makes a reading slow, and the other partitions need the run's time.
+            nextReviewAt = time.nanos() + Math.max(REVIEW_EVERY.toNanos(), 4 * (time.nanos() - startedAt));
+        }
+    }
+
+    void check(ClusterState state, List<Handover> handovers) {
+        check(state, handovers, List.of());
+    }
+
+    /** Ends all delays and forgets what was unknown about their partitions. Returns the handovers that this state can judge again. */
+    private List<Handover> reopenDelays(ClusterState state) {
+        List<Handover> handovers = delays.values().stream()
+                .flatMap(delay -> delay.handovers().stream())
+                .filter(one -> state.topic(one.partition().topic()).isPresent())
+                .toList();
+        for (TopicPartition name : delays.keySet()) {
+            oldest.remove(name);
+            topics.remove(name.topic(), Optional.empty());
+        }
+        delays.clear();
+        return handovers;
+    }
+
+    private void delayThoseInDoubt(ClusterState state, List<Handover> handovers) {
+        Map<TopicPartition, String> doubts = new HashMap<>();
+        judge(state, handovers)
+                .forEach(found -> found.inDoubt().forEach(name -> doubts.putIfAbsent(name, found.describe())));
+        handovers.stream()
+                .filter(one -> doubts.containsKey(one.partition()))
+                .distinct()
+                .collect(Collectors.groupingBy(Handover::partition))
+                .forEach((name, its) -> delays.put(name, new Delay(name + " is waiting. " + doubts.get(name), its)));
     }
 
     /** Names the receivers that lack tiered storage, among the brokers that were read before copies started. */
@@ -171,18 +233,23 @@ public final class ReceiverGuard implements StepCheck.Receivers {
                 .toList();
     }
 
+    /** Returns the certain losses only. */
     private List<String> refusals(ClusterState state, List<Handover> handovers) {
         forgetOutdated(state);
+        return judge(state, handovers)
+                .filter(ReceiverRetention.Difference::isCertainLoss)
+                .map(ReceiverRetention.Difference::describe)
+                .toList();
+    }
+
+    private Stream<ReceiverRetention.Difference> judge(ClusterState state, List<Handover> handovers) {
         return retention(onlineBrokersOf(state, handovers))
                 .judge(
                         state,
                         handovers.stream().filter(one -> !allowed.contains(one.receiver())),
                         names -> readCached(topics, names, gateway::topicConfigs),
                         partitions -> readCached(oldest, partitions, gateway::oldestRecords))
-                .stream()
-                .filter(ReceiverRetention.Difference::refuses)
-                .map(ReceiverRetention.Difference::describe)
-                .toList();
+                .stream();
     }
 
     private void forgetOutdated(ClusterState state) {

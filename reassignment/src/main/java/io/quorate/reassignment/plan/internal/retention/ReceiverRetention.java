@@ -6,6 +6,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
 import io.quorate.error.ConsentRequiredException;
+import io.quorate.internal.admin.OldestRecords;
 import io.quorate.internal.bugs.IgnoredDefaults;
 import io.quorate.internal.bugs.RetentionReset;
 import io.quorate.internal.config.BrokerRelease;
@@ -39,7 +40,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <p>{@code ClusterReading} and {@code DurabilityPlanner} call {@link #findDifferences} for a finished plan. A run's {@code ReceiverGuard} calls
  * {@link #judge} with configs that it reads itself. A difference is only a warning, unless existing records would be deleted without the
- * user's consent. A broker whose configs were not read is not judged.
+ * user's consent, or that cannot be ruled out. A broker whose configs were not read is not judged.
  */
 public final class ReceiverRetention {
     private static final String RETENTION_TIME_KEY = "retention.ms";
@@ -76,11 +77,38 @@ public final class ReceiverRetention {
      * A setting of a receiver that puts records or a copy at risk.
      *
      * @param reason the text that follows the broker's name; it includes the remedy
-     * @param refuses whether the plan or run must be refused, because existing records would be deleted without consent
+     * @param refuses whether a plan or its first start must be refused, because existing records would or may be deleted without consent
+     * @param inDoubt the partitions for which it refuses although the loss is not certain
      */
-    public record Difference(int broker, String reason, boolean refuses) {
+    public record Difference(int broker, String reason, boolean refuses, Set<TopicPartition> inDoubt) {
+        Difference(int broker, String reason, boolean refuses) {
+            this(broker, reason, refuses, Set.of());
+        }
+
+        /** Whether existing records would certainly be deleted without consent. Only this stops a run that has begun. */
+        public boolean isCertainLoss() {
+            return refuses && inDoubt.isEmpty();
+        }
+
         public String describe() {
             return Reasons.concat("Broker " + broker + ": ", reason);
+        }
+    }
+
+    /** Whether existing records would be deleted now. */
+    private enum Loss {
+        NONE(""),
+        CERTAIN(""),
+        AGE_UNKNOWN(
+                " The age of the records could not be read, so a loss cannot be ruled out; try again when their leaders answer."),
+        CONFIGS_UNKNOWN(
+                " The configs of each topic could not be read, which needs DESCRIBE_CONFIGS on it, so a loss cannot be ruled out."),
+        RELEASE_UNKNOWN(" Only some patch releases of its Kafka version have the fix, so a loss cannot be ruled out.");
+
+        private final String doubt;
+
+        Loss(String doubt) {
+            this.doubt = doubt;
         }
     }
 
@@ -92,10 +120,8 @@ public final class ReceiverRetention {
      *
      * @param key the topic config that differs
      * @param isReset whether it differs only because of the reset on the receiver
-     * @param losesRecords whether existing records would be deleted now
      */
-    private record Cause(
-            int receiver, String key, Optional<String> leaderValue, boolean isReset, boolean losesRecords) {}
+    private record Cause(int receiver, String key, Optional<String> leaderValue, boolean isReset, Loss loss) {}
 
     /** Compares these brokers. Those in {@code dataLossAllowedOn} may delete records, so their differences never refuse. */
     public ReceiverRetention(Map<Integer, BrokerSettings> settingsByNode, Set<Integer> dataLossAllowedOn) {
@@ -140,9 +166,30 @@ public final class ReceiverRetention {
                 retention.brokers, handovers, topic -> Tiering.isTiered(state, topic)));
         if (!retention.isUniform()) {
             found.addAll(retention.judge(
-                    state, handovers.get(), topics -> state.topicConfigs().orElse(Map.of()), oldestRecords));
+                    state,
+                    handovers.get(),
+                    topics -> state.topicConfigs().orElse(Map.of()),
+                    partitions -> withEmptyLogs(state, partitions, oldestRecords.apply(partitions))));
         }
         return found;
+    }
+
+    /** A caller's function may omit an empty partition, because it has no first record. Its size then shows that nothing is unknown. */
+    private static Map<TopicPartition, Instant> withEmptyLogs(
+            ClusterState state, Set<TopicPartition> partitions, Map<TopicPartition, Instant> oldest) {
+        Map<TopicPartition, Instant> all = new HashMap<>(oldest);
+        partitions.stream()
+                .filter(name -> state.sizeOf(name).orElse(-1) == 0 && !Tiering.isTiered(state, name.topic()))
+                .forEach(name -> all.putIfAbsent(name, OldestRecords.EMPTY));
+        return all;
+    }
+
+    /**
+     * Stands in for reading the oldest records in a plan from a snapshot. It reports no records, so each difference is a warning, and the
+     * check before the start decides.
+     */
+    public static Map<TopicPartition, Instant> leaveRecordsToStart(Set<TopicPartition> partitions) {
+        return partitions.stream().collect(Collectors.toMap(name -> name, name -> OldestRecords.EMPTY));
     }
 
     /** Warns of receivers that do not use the cluster's dynamic defaults. The supplier is called only if there is such a broker. */
@@ -174,9 +221,7 @@ public final class ReceiverRetention {
      * <ol>
      *   <li>Keep the handovers whose two brokers have different defaults.
      *   <li>Find the suspects: settings that the topic does not override, and that are riskier on the receiver.
-     *   <li>Read the time of the oldest record of these partitions, and decide whether records would be deleted now. That is never assumed
-     *       if the time or the topic's configs are unknown, if the setting is the batch size, or if the cause is the reset and the
-     *       receiver's release may have the fix for it.
+     *   <li>Read the time of the oldest record of these partitions, and decide whether records would be deleted now, or may be.
      * </ol>
      */
     public List<Difference> judge(
@@ -192,11 +237,9 @@ public final class ReceiverRetention {
         List<Suspect> suspects = differing.stream()
                 .flatMap(one -> findSuspects(one, state, configs))
                 .toList();
-        // No loss is certain if the topic's configs were not read (isRead), because it may have its own retention.
         // A smaller batch size rejects new records, but deletes none.
         Set<TopicPartition> partitionsAtRisk = suspects.stream()
-                .filter(one ->
-                        one.change().areOverridesKnown() && !one.change().key().equals(BATCH_SIZE_KEY))
+                .filter(one -> !one.change().key().equals(BATCH_SIZE_KEY))
                 .map(one -> one.handover().partition())
                 .collect(Collectors.toSet());
         Map<TopicPartition, Instant> oldest =
@@ -206,25 +249,39 @@ public final class ReceiverRetention {
         for (Suspect suspect : suspects) {
             Handover handover = suspect.handover();
             InheritedChange change = suspect.change();
-            Instant oldestRecordTime = oldest.get(handover.partition());
             boolean isReset = change.key().equals(RETENTION_TIME_KEY) && onlyReceiverMayBeReset(handover);
-            // Some patch releases of 3.7 and 3.8 have the fix for the reset, so the loss is not certain there.
-            boolean mayBeFixed = isReset
-                    && BrokerRelease.mayRunLineBetween(
-                            Objects.requireNonNull(brokers.get(handover.receiver())), "3.7", "3.8");
-            // The lambda compares the partition with retention.bytes. An unknown size is negative, so it never exceeds.
-            boolean losesRecords = oldestRecordTime != null
-                    && !mayBeFixed
-                    && !change.key().equals(BATCH_SIZE_KEY)
-                    && change.areOverridesKnown()
-                    && change.losesRecords(oldestRecordTime, state.observedAt(), limit -> handover.bytes() > limit);
+            Loss loss = judgeLoss(suspect, isReset, oldest, state.observedAt());
             Cause cause = new Cause(
-                    handover.receiver(), change.key(), change.before().map(ConfigValue::value), isReset, losesRecords);
+                    handover.receiver(), change.key(), change.before().map(ConfigValue::value), isReset, loss);
             causes.computeIfAbsent(cause, any -> new ArrayList<>()).add(handover);
         }
         return causes.entrySet().stream()
                 .map(one -> describe(one.getKey(), one.getValue()))
                 .toList();
+    }
+
+    private Loss judgeLoss(Suspect suspect, boolean isReset, Map<TopicPartition, Instant> oldest, Instant now) {
+        Handover handover = suspect.handover();
+        InheritedChange change = suspect.change();
+        // Records of unknown age may be of any age.
+        Instant oldestRecordTime = oldest.getOrDefault(handover.partition(), Instant.EPOCH);
+        // The lambda compares the partition with retention.bytes. An unknown size is negative, so it never exceeds.
+        if (change.key().equals(BATCH_SIZE_KEY)
+                || oldestRecordTime.equals(OldestRecords.EMPTY)
+                || !change.losesRecords(oldestRecordTime, now, limit -> handover.bytes() > limit)) {
+            return Loss.NONE;
+        }
+        if (!change.areOverridesKnown()) {
+            return Loss.CONFIGS_UNKNOWN;
+        }
+        if (!oldest.containsKey(handover.partition())) {
+            return Loss.AGE_UNKNOWN;
+        }
+        // Some patch releases of 3.7 and 3.8 have the fix for the reset.
+        boolean mayBeFixed = isReset
+                && BrokerRelease.mayRunLineBetween(
+                        Objects.requireNonNull(brokers.get(handover.receiver())), "3.7", "3.8");
+        return mayBeFixed ? Loss.RELEASE_UNKNOWN : Loss.CERTAIN;
     }
 
     private boolean hasDifferentSettings(Handover handover) {
@@ -281,7 +338,7 @@ public final class ReceiverRetention {
         Setting leaderSetting = effectiveSetting(leader, brokerKey);
         String leaderValue = cause.leaderValue().orElseThrow();
         String topics = Text.named("topic", topicNames(handovers.stream()));
-        boolean refuses = cause.losesRecords() && !dataLossAllowedOn.contains(cause.receiver());
+        boolean refuses = cause.loss() != Loss.NONE && !dataLossAllowedOn.contains(cause.receiver());
         // If the leader has the setting as a dynamic cluster default and the receiver has no dynamic value of its own,
         // both should use that default, so one of them ignores it. Otherwise the receiver needs the leader's value.
         String remedy = !cause.isReset()
@@ -295,18 +352,24 @@ public final class ReceiverRetention {
                         + (receiverSetting.isDynamic()
                                 ? " as its dynamic config, which overrides its file"
                                 : " in its file and restart it");
-        String reason = "with " + receiverSetting.text() + (cause.losesRecords() ? ", it would" : ", it may")
+        String reason = "with " + receiverSetting.text() + (cause.loss() == Loss.CERTAIN ? ", it would" : ", it may")
                 + (rejects ? " reject" : " delete")
                 + " records of " + topics
                 + " that broker " + leader + (rejects ? " accepts" : " keeps") + " with " + leaderSetting.text()
                 + ". " + remedy
                 + ", or set " + cause.key() + "=" + leaderValue + " on each topic."
                 + (refuses
-                        ? " To accept the loss, add allowDataLossOn(Set.of(" + cause.receiver()
+                        ? cause.loss().doubt + " To accept the loss, add allowDataLossOn(Set.of(" + cause.receiver()
                                 + ")) to the request or policy."
                         : "");
+        Set<TopicPartition> inDoubt = refuses && cause.loss() != Loss.CERTAIN
+                ? handovers.stream().map(Handover::partition).collect(Collectors.toSet())
+                : Set.of();
         return new Difference(
-                cause.receiver(), refuses ? Reasons.typed(reason, ConsentRequiredException::new) : reason, refuses);
+                cause.receiver(),
+                refuses ? Reasons.typed(reason, ConsentRequiredException::new) : reason,
+                refuses,
+                inDoubt);
     }
 
     /** A broker config as messages show it; {@code text} is usually {@code key=value}. */
