@@ -1,17 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.execute;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.error.OperationInterruptedException;
 import io.quorate.reassignment.durability.DurabilityStep;
+import io.quorate.reassignment.internal.ending.InFlightCancellation;
 import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
+import io.quorate.reassignment.internal.run.RunHistory;
 import io.quorate.reassignment.internal.steps.ReplicaSteps;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.JournalState;
+import io.quorate.reassignment.journal.PlanRecords;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Carries out the cancellation of a {@link DurabilityRun}, also if the run was detached right afterwards. If a step is left unfinished in
@@ -31,35 +39,67 @@ record DurabilityCancellation(String clusterId, Leftovers leftovers, ReplicaStep
         return journal.phase().equals(Optional.of(PHASE));
     }
 
+    static JournalRecord.PhaseEntered phaseAt(Instant now) {
+        return new JournalRecord.PhaseEntered(PHASE, now);
+    }
+
     /**
      * Cancels the copies of these steps, and ends the step that is unfinished in the journal.
      *
      * @param stepPlanId the id under which the run's latest step is journaled, if there is one
+     * @param recorded is completed once the journal is up to date
      */
-    void carryOut(List<DurabilityStep> steps, Optional<String> stepPlanId) {
+    void carryOut(List<DurabilityStep> steps, Optional<String> stepPlanId, CompletableFuture<Void> recorded) {
         boolean isUnfinished = false;
         try {
             isUnfinished = stepPlanId.isPresent() && recordIfUnfinished(stepPlanId.get());
+            recorded.complete(null);
         } finally {
             cancelCopies(steps);
         }
         if (isUnfinished) {
-            List<String> owed = leftovers.settle(clusterId, Leftovers.Successor.none(), logged -> {});
+            List<String> owed = endStep(stepPlanId.orElseThrow());
             if (!owed.isEmpty()) {
                 throw new OperationHaltedException("restoring throttles", owed, null);
             }
         }
     }
 
-    private boolean recordIfUnfinished(String planId) {
+    /** Returns the cleanup that stays pending. A copy that cannot be cancelled keeps its throttle, as after a cancellation without a detach. */
+    private List<String> endStep(String planId) {
+        RunControl control = newDetachedControl();
+        boolean keepsThrottle;
+        try (JournalSession session = leftovers.journal().open(clusterId, planId)) {
+            RunHistory history = RunHistory.of(session);
+            keepsThrottle = !history.state().throttlesOwed().isEmpty()
+                    && !new InFlightCancellation(leftovers.gateway(), control)
+                            .runToEnd(history.topicIds(), history.requests()::hasRequested)
+                            .orElseThrow(() -> new OperationInterruptedException("the cancellation of reassignments"))
+                            .isEmpty();
+            if (keepsThrottle) {
+                PlanRecords.markIncomplete(session, leftovers.time().now());
+            }
+        }
+        return keepsThrottle
+                ? leftovers.restoreAfterEndedRuns(
+                        control.retryOnce(() -> leftovers.gateway().observe(Set.of(), name -> false)), planId::equals)
+                : leftovers.settle(clusterId, Leftovers.Successor.none(), logged -> {});
+    }
+
+    private RunControl newDetachedControl() {
+        return new RunControl(leftovers.time(), DETACHED_STALL_TIMEOUT, DETACHED_POLL);
+    }
+
+    /** Returns whether the step is unfinished. Only for the run's thread, while it has no session open. */
+    @CanIgnoreReturnValue
+    boolean recordIfUnfinished(String planId) {
         if (!leftovers.journal().unfinished(clusterId).contains(planId)) {
             return false;
         }
         try (JournalSession session = leftovers.journal().open(clusterId, planId)) {
             boolean isInterrupted = JournalState.of(session).isInterrupted();
             if (isInterrupted) {
-                session.append(
-                        new JournalRecord.PhaseEntered(PHASE, leftovers.time().now()));
+                session.append(phaseAt(leftovers.time().now()));
             }
             return isInterrupted;
         }
@@ -72,7 +112,7 @@ record DurabilityCancellation(String clusterId, Leftovers leftovers, ReplicaStep
         replicas.cancel(steps);
         // A detach ends every wait of the run's own control, including the one above.
         if (replicas.control().requested() == Stop.DETACH) {
-            var control = new RunControl(leftovers.time(), DETACHED_STALL_TIMEOUT, DETACHED_POLL);
+            var control = newDetachedControl();
             new ReplicaSteps(replicas.gateway(), control, replicas.dataLossAllowedOn()).cancel(steps);
         }
     }

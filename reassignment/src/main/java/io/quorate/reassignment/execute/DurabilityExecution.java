@@ -47,14 +47,17 @@ public final class DurabilityExecution implements AutoCloseable {
     /**
      * Asks the run to stop in a consistent state. The run cancels its reassignments in flight, so those partitions return to their original
      * replicas. Completed changes are kept. If all original replicas of a partition are out of sync, its reassignment continues in Kafka,
-     * because cancelling it would leave the partition without a leader. Returns at once; use {@link #await} to wait for the stop. Does
+     * because cancelling it would leave the partition without a leader. Use {@link #await} to wait for the stop. Does
      * nothing if the run has ended.
      *
-     * <p>The request is not journaled at once. If the process is killed before {@link #await} or {@link #close()} has returned,
-     * {@link DurabilityExecutor#resume()} may continue the plan; cancel that run again.
+     * <p>Returns once the request is in the journal, so that {@link DurabilityExecutor#resume()} finishes the cancellation and not the plan.
+     * If that write fails or takes more than 5 seconds, the method logs a warning and returns; the run still cancels its reassignments.
      */
     public void cancel() {
         run.stop(RunControl.Stop.ABANDON);
+        if (!completion.isDone()) {
+            RunThread.awaitJournaled(run.recordCancellation(RunThread.isCurrent(completion)));
+        }
     }
 
     /**

@@ -47,6 +47,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
@@ -84,6 +85,13 @@ final class DurabilityRun {
     /** Stays set if a detach overrides the request in {@code control}. */
     private volatile boolean cancelled;
 
+    /** Whether the journal has, or is about to have, a step from which another process could resume the run. */
+    private volatile boolean mayBeResumed;
+
+    private boolean wasResumed;
+    private volatile @Nullable SharedSession stepJournal;
+    private final CompletableFuture<Void> cancellationRecorded = new CompletableFuture<>();
+
     private Optional<Position> current = Optional.empty();
     private volatile @Nullable DurabilityEvent lastEvent;
     private volatile Optional<RunReporter> moving = Optional.empty();
@@ -100,6 +108,8 @@ final class DurabilityRun {
     /** Makes this run the continuation of an interrupted one. Must be called before {@link #run}. */
     void continueFrom(UnfinishedRun interrupted) {
         stepPlanId = Optional.of(interrupted.planId());
+        wasResumed = true;
+        mayBeResumed = true;
         resumesCancellation =
                 DurabilityCancellation.isRecordedIn(interrupted.history().state());
     }
@@ -109,6 +119,30 @@ final class DurabilityRun {
             cancelled = true;
         }
         control.stop(stop);
+    }
+
+    /** Journals the cancellation that {@link #stop} has signalled. While no step has the journal open, the run's thread does that. */
+    CompletableFuture<Void> recordCancellation(boolean isRunThread) {
+        SharedSession journal = stepJournal;
+        if (journal != null && !journal.isClosed()) {
+            return journal.recordCancellation(
+                    DurabilityCancellation.phaseAt(control.time().now()));
+        } else if (!isRunThread && mayBeResumed) {
+            return cancellationRecorded;
+        }
+        try {
+            // A step of this process has ended by now, or may have lost its journal to another process.
+            if (isRunThread && journal == null) {
+                stepPlanId.ifPresent(cancellation()::recordIfUnfinished);
+            }
+            return CompletableFuture.completedFuture(null);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private DurabilityCancellation cancellation() {
+        return new DurabilityCancellation(plan.clusterId(), executor.leftovers(), replicas);
     }
 
     boolean isCancelled() {
@@ -138,6 +172,7 @@ final class DurabilityRun {
             outcome = Outcome.FAILED;
             failure = Optional.of(OperationHaltedException.translate("applying a durability plan", e));
         }
+        failure.ifPresentOrElse(cancellationRecorded::completeExceptionally, () -> cancellationRecorded.complete(null));
         Duration took = Duration.ofNanos(control.time().nanos() - began);
         LOGGER.info("Durability run ended (clusterId: {}, outcome: {})", plan.clusterId(), outcome);
         try {
@@ -176,9 +211,8 @@ final class DurabilityRun {
     }
 
     private Outcome runSteps() {
-        var cancellation = new DurabilityCancellation(plan.clusterId(), executor.leftovers(), replicas);
         if (resumesCancellation) {
-            cancellation.carryOut(List.of(), stepPlanId);
+            cancellation().carryOut(List.of(), stepPlanId, cancellationRecorded);
             return Outcome.CANCELLED;
         }
         boolean isStopped = false;
@@ -202,7 +236,7 @@ final class DurabilityRun {
             // A cancellation must leave no copy in flight, also after a failure, and also if an earlier run started it.
             isCancelled = isCancelled();
             if (isCancelled) {
-                cancellation.carryOut(plan.steps(), stepPlanId);
+                cancellation().carryOut(plan.steps(), stepPlanId, cancellationRecorded);
             }
         }
         if (!isStopped) {
@@ -232,6 +266,8 @@ final class DurabilityRun {
     /** Returns false if the run was asked to stop. */
     private boolean runGroup(List<Position> group) {
         current = Optional.of(group.get(0));
+        DurabilityStep step = group.get(0).step();
+        mayBeResumed = wasResumed || step instanceof ReplicaChange || step instanceof DurabilityStep.SpreadLeaders;
         control.reportStallsTo(this::reportWaiting);
         awaitWindowAndClaim(group.get(0));
         if (control.requested() != null) {
@@ -342,6 +378,10 @@ final class DurabilityRun {
         ReassignmentRun run = executor.prepareStep(moves, control, meter);
         moving = Optional.of(run.context().reporter());
         stepPlanId = Optional.of(PlanId.of(moves.plan()));
+        stepJournal = (SharedSession) run.context().journal();
+        if (cancelled) {
+            var unused = recordCancellation(true).thenRun(() -> cancellationRecorded.complete(null));
+        }
         ReassignmentResult result = run.run();
         if (result.failure()
                 .filter(e -> e instanceof JournalOwnershipException || e instanceof ClaimException)

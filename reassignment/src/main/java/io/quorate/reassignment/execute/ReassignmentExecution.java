@@ -4,6 +4,8 @@ package io.quorate.reassignment.execute;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.RunControl;
+import io.quorate.reassignment.journal.JournalRecord;
+import io.quorate.reassignment.progress.ReassignmentPhase;
 import io.quorate.reassignment.progress.ReassignmentProgress;
 import io.quorate.reassignment.throttle.DataRate;
 import java.time.Duration;
@@ -61,7 +63,10 @@ public final class ReassignmentExecution implements AutoCloseable {
      * Requests a rollback. The run cancels the moves in flight, and then returns every moved partition to its original replicas, in their
      * original order. The run's limits and checks also apply to the rollback. If too few original replicas are in sync, cancelling a move
      * could leave the partition without a leader or under min ISR. The run lets that move continue, and rolls it back as soon as a rollback
-     * is safe. Returns immediately; use {@link #await} to wait for the rollback. Does nothing if the run has ended.
+     * is safe. Use {@link #await} to wait for the rollback. Does nothing if the run has ended.
+     *
+     * <p>Returns once the request is in the journal, so that a resumed run rolls back too. If that write fails or takes more than 5 seconds,
+     * the method logs a warning and returns; the run still cancels its moves in flight.
      *
      * <p>A run cordons the brokers that it empties, to keep new replicas off them. The rollback restores their original
      * {@code cordoned.log.dirs}, so that replicas can move back. If an original broker is offline, the run waits for it, up to the
@@ -71,13 +76,17 @@ public final class ReassignmentExecution implements AutoCloseable {
      * back only when the window opens.
      *
      * <p>The rollback covers only the moves of this plan and the unfinished moves that the run took over from an earlier run. Completed
-     * moves of other plans and completed moves between log dirs are not undone.
+     * moves of other plans, moves that a drained run has kept, and completed moves between log dirs are not undone.
      *
      * <p>Before Kafka 4.2, cancelling a move between log dirs stops retention and compaction of that replica until its broker restarts
      * (KAFKA-19458). The result lists the affected replicas.
      */
     public void cancel() {
         context.control().stop(RunControl.Stop.CANCEL);
+        if (context.journal() instanceof SharedSession journal) {
+            RunThread.awaitJournaled(journal.recordCancellation(
+                    new JournalRecord.PhaseEntered(ReassignmentPhase.GOING_BACK.name(), context.now())));
+        }
     }
 
     /**

@@ -384,8 +384,9 @@ public final class ReassignmentExecutor {
             ReassignmentPlan plan, StartCheck.Result found, RunControl control, ReassignmentListener also) {
         Takeover takeover = new Takeover(leftovers, plan, found.planId(), found.table());
         takeover.run(control, rates.throttle());
-        JournalSession session = leftovers.journal().open(plan.clusterId(), takeover.planId());
+        JournalSession opened = leftovers.journal().open(plan.clusterId(), takeover.planId());
         try {
+            JournalSession session = new SharedSession(opened);
             JournalState before = JournalState.of(session);
             if (!found.problems().isEmpty() && !before.isResumable()) {
                 throw new PlanRejectedException(found.problems());
@@ -410,7 +411,7 @@ public final class ReassignmentExecutor {
                     before,
                     fields);
         } catch (Throwable e) {
-            session.close();
+            opened.close();
             throw e;
         }
     }

@@ -5,6 +5,7 @@ import io.quorate.error.OperationInterruptedException;
 import io.quorate.reassignment.internal.run.RunClaims;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -18,6 +19,9 @@ import org.slf4j.LoggerFactory;
 final class RunThread {
     private static final Duration DETACH_LIMIT = Duration.ofMinutes(2);
 
+    /** How long {@code cancel()} waits for the journal. */
+    private static final Duration JOURNAL_LIMIT = Duration.ofSeconds(5);
+
     /** The result that the current thread is to produce, if it is the thread of a run. */
     private static final ThreadLocal<CompletableFuture<?>> OWN = new ThreadLocal<>();
 
@@ -26,30 +30,52 @@ final class RunThread {
     /** Returns the result to come. The claims are released before that completes. */
     static <R> CompletableFuture<R> start(String name, RunClaims claims, Supplier<R> run) {
         CompletableFuture<R> completion = new CompletableFuture<>();
-        Thread thread = new Thread(
-                () -> {
-                    OWN.set(completion);
-                    try {
-                        R result;
-                        try (claims) {
-                            result = run.get();
-                        }
-                        completion.complete(result);
-                    } catch (Throwable e) {
-                        completion.completeExceptionally(e);
-                        throw e;
-                    }
-                },
-                name);
+        startDaemon(name, () -> {
+            OWN.set(completion);
+            try {
+                R result;
+                try (claims) {
+                    result = run.get();
+                }
+                completion.complete(result);
+            } catch (Throwable e) {
+                completion.completeExceptionally(e);
+                throw e;
+            }
+        });
+        return completion;
+    }
+
+    static void startDaemon(String name, Runnable task) {
+        Thread thread = new Thread(task, name);
         thread.setDaemon(true);
         thread.start();
-        return completion;
+    }
+
+    /** Whether the current thread is that of the run with this result, as it is in the run's listener. */
+    static boolean isCurrent(CompletableFuture<?> completion) {
+        return completion == OWN.get();
+    }
+
+    /** Waits briefly until a cancellation is journaled, and warns if it is not. It also waits on an interrupted thread, as at a shutdown. */
+    static void awaitJournaled(CompletableFuture<?> recorded) {
+        try {
+            recorded.copy()
+                    .orTimeout(JOURNAL_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        } catch (CompletionException e) {
+            LoggerFactory.getLogger(RunThread.class)
+                    .warn(
+                            "The run is being cancelled, but the journal has not confirmed the request. If this process"
+                                    + " ends before the run does, cancel the resumed run again",
+                            e.getCause());
+        }
     }
 
     /** Waits until a run that was told to detach has ended and freed its journal. A run cannot wait for itself. */
     static void awaitDetached(CompletableFuture<?> completion) {
         try {
-            if (completion != OWN.get()) {
+            if (!isCurrent(completion)) {
                 completion.get(DETACH_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException e) {
