@@ -45,7 +45,7 @@ public final class ClusterCalls {
     /** The cluster's id and nodes. */
     public record Description(String clusterId, Collection<Node> nodes) {}
 
-    /** Lists the brokers that are not fenced. */
+    /** Lists the brokers that are not fenced. It fails if a {@link ClusterPin} names another cluster. */
     public Reply<Description> describe() {
         return describe(DescribeClusterOptions::new);
     }
@@ -60,7 +60,12 @@ public final class ClusterCalls {
         return calls.read(Call.withoutKeys("DescribeCluster", timeoutMs -> {
                     DescribeClusterResult result =
                             admin.describeCluster(options.get().timeoutMs(timeoutMs));
-                    return Call.combine(result.clusterId(), result.nodes(), Description::new);
+                    return Call.combine(result.clusterId(), result.nodes(), (clusterId, nodes) -> {
+                        ClusterPin.refusal(ClusterPin.ownerOf(admin), clusterId).ifPresent(refusal -> {
+                            throw refusal;
+                        });
+                        return new Description(clusterId, nodes);
+                    });
                 })
                 .bootstrapping());
     }

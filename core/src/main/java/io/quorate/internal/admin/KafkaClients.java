@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -17,14 +18,20 @@ import org.apache.kafka.clients.admin.ForwardingAdmin;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.metrics.JmxReporter;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serializer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates every Kafka client of the library, and keeps it apart from the application's clients in the same JVM. The settings may be those
@@ -95,7 +102,11 @@ public final class KafkaClients {
     }
 
     public static <T> Producer<T, T> createProducer(String purpose, Map<String, ?> settings, Serializer<T> format) {
-        return create(purpose, settings, (clientSettings, guard) -> guardedProducer(clientSettings, format, guard));
+        return create(
+                purpose,
+                settings,
+                (clientSettings, guard) ->
+                        new PinnedProducer<>(clientSettings, format, guard, ClientContext.of(settings)));
     }
 
     public static <T> Producer<T, T> createTransactionalProducer(
@@ -103,18 +114,8 @@ public final class KafkaClients {
         return create(purpose, settings, (clientSettings, guard) -> {
             clientSettings.put(TRANSACTIONAL_ID, transactionalId);
             clientSettings.put("enable.idempotence", true);
-            return guardedProducer(clientSettings, format, guard);
+            return new PinnedProducer<>(clientSettings, format, guard, ClientContext.of(settings));
         });
-    }
-
-    private static <T> Producer<T, T> guardedProducer(
-            Map<String, Object> clientSettings, Serializer<T> format, AppInfoGuard guard) {
-        return new KafkaProducer<>(clientSettings, format, format) {
-            @Override
-            public void close(Duration timeout) {
-                guard.closeGuarded(() -> super.close(timeout));
-            }
-        };
     }
 
     /** Runs other code that hands the settings to Kafka, so that it fails as the creation of a client does. */
@@ -216,6 +217,73 @@ public final class KafkaClients {
                     "quorate-admin-close");
             waiting.setDaemon(true);
             waiting.start();
+        }
+    }
+
+    /**
+     * The library's producer. It closes itself when its metadata comes from another cluster than a {@link ClusterPin} names, before it sends
+     * anything to that cluster's leaders. Later calls throw the pin's refusal. It closes under an {@link AppInfoGuard}.
+     */
+    private static final class PinnedProducer<T> extends KafkaProducer<T, T> {
+        private final AppInfoGuard guard;
+        private final PinningSerializer<T> listener;
+
+        PinnedProducer(Map<String, Object> settings, Serializer<T> format, AppInfoGuard guard, ClientContext context) {
+            this(settings, format, guard, new PinningSerializer<>(format, context));
+        }
+
+        private PinnedProducer(
+                Map<String, Object> settings, Serializer<T> format, AppInfoGuard guard, PinningSerializer<T> listener) {
+            super(settings, listener, format);
+            this.guard = guard;
+            this.listener = listener;
+            listener.onRefusal(() -> close(Duration.ZERO));
+        }
+
+        @Override
+        public Future<RecordMetadata> send(ProducerRecord<T, T> record, @Nullable Callback callback) {
+            listener.throwIfRefused();
+            try {
+                return super.send(record, callback);
+            } catch (KafkaException | IllegalStateException e) {
+                listener.throwIfRefused();
+                throw e;
+            }
+        }
+
+        @Override
+        public List<PartitionInfo> partitionsFor(String topic) {
+            listener.throwIfRefused();
+            return super.partitionsFor(topic);
+        }
+
+        @Override
+        public void initTransactions() {
+            listener.throwIfRefused();
+            super.initTransactions();
+        }
+
+        @Override
+        public void beginTransaction() {
+            listener.throwIfRefused();
+            super.beginTransaction();
+        }
+
+        @Override
+        public void commitTransaction() {
+            listener.throwIfRefused();
+            super.commitTransaction();
+        }
+
+        @Override
+        public void abortTransaction() {
+            listener.throwIfRefused();
+            super.abortTransaction();
+        }
+
+        @Override
+        public void close(Duration timeout) {
+            guard.closeGuarded(() -> super.close(timeout));
         }
     }
 }

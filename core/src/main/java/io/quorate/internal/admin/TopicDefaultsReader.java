@@ -111,7 +111,8 @@ public final class TopicDefaultsReader {
         Map<Integer, CompletableFuture<ConfigSet>> answers = new TreeMap<>();
         topicsByBroker.forEach((nodeId, topics) -> answers.put(
                 nodeId,
-                SharedWork.start(() -> ask(connection, state.broker(nodeId).orElseThrow(), topics, deadline))));
+                SharedWork.start(() ->
+                        ask(connection, state.clusterId(), state.broker(nodeId).orElseThrow(), topics, deadline))));
         // Creating a client can block in a login. Its thread still closes it if this one has stopped waiting.
         Deadline waitEnd = Deadline.after(limit.plus(CLOSE_WAIT));
         Map<Integer, ConfigSet> defaults = new TreeMap<>();
@@ -123,11 +124,12 @@ public final class TopicDefaultsReader {
         return defaults;
     }
 
-    private static ConfigSet ask(AdminConnection connection, Broker broker, List<String> topics, Deadline deadline) {
+    private static ConfigSet ask(
+            AdminConnection connection, String clusterId, Broker broker, List<String> topics, Deadline deadline) {
         try {
             Admin client = connection.createClientOf(broker.endpoint());
             try {
-                return describeAt(client, broker.nodeId(), topics, deadline);
+                return describeAt(client, clusterId, broker.nodeId(), topics, deadline);
             } finally {
                 client.close(Duration.ZERO);
             }
@@ -137,13 +139,18 @@ public final class TopicDefaultsReader {
         }
     }
 
-    private static ConfigSet describeAt(Admin client, int nodeId, List<String> topics, Deadline deadline) {
+    private static ConfigSet describeAt(
+            Admin client, String clusterId, int nodeId, List<String> topics, Deadline deadline) {
         Duration left = deadline.timeLeft();
         AdminCalls direct = new AdminCalls(client, left).withoutRetries().within(left);
         // This request opens the connection that the client then prefers. A denial does that too.
         Optional<KafkaException> silence = direct.cluster().ping(nodeId).error().filter(AdminErrors::isTransient);
         if (silence.isPresent()) {
             throw silence.get();
+        }
+        // From here, the broker's advertised address may lead to a broker of another cluster that has the same id.
+        if (!clusterId.equals(direct.cluster().describe().get().clusterId())) {
+            return NO_ANSWER;
         }
         Map<String, ConfigValue> defaults = new HashMap<>();
         direct.configs()

@@ -22,7 +22,7 @@
  *       earlier client is still open.
  *   <li><b>Kept.</b> Every other client stays: one with an open socket, however slow or frozen its broker is, and a busy or OAuth client
  *       whose login fails with unchanged settings. A client that does not rebootstrap (kafka-clients before 4.0, or
- *       {@code metadata.recovery.strategy=none}) is not polled, so only a placeholder is ever replaced.
+ *       {@code metadata.recovery.strategy=none}) is not polled, so an outage does not replace it.
  *   <li><b>Closed when down.</b> {@link WatchedAdmin} closes a client that is down as soon as it is idle: the library's calls have ended,
  *       the last of them was sent at least 0.5 s ago (5 s if the client replaced one that had just been marked as down for a failed login
  *       while idle), and each direct call of the application is older than twice its timeout. A placeholder is closed when it is replaced.
@@ -31,6 +31,9 @@
  *       replacing. A direct call of the application gets a new client after one check of up to 2 s, unless every address speaks another
  *       protocol. Each new client asks the config providers again, and the checks follow their addresses
  *       ({@link ProvidedAddresses}).
+ *   <li><b>Pinned.</b> While a run holds a {@link ClusterPin}, {@link ClusterIdGuard} fails the library's requests to another cluster, and
+ *       marks that client as down. A new client, and a write after a lost connection, first wait for the cluster's id. A
+ *       producer closes itself at another cluster ({@link PinningSerializer}).
  *   <li><b>Closed for good.</b> The owner closes the proxy, and {@link AdminConnection} closes all its clients.
  * </ol>
  *
@@ -115,6 +118,7 @@
  *   <li>A port with another protocol does not exhaust the heap, and a closed port does not flood the log: {@code HostJvmTest} (sweep).
  *   <li>An outage ends Kafka's client, and calls work again after it; losing only the bootstrap server does no harm; a wrong protocol or
  *       password fails without waiting for the timeout; calls work with any context class loader: {@code ConnectionRoutesIT}.
+ *   <li>A run writes to no other cluster, and follows its own to a new address: {@code ClusterPinIT}.
  *   <li>A client leaves a frozen bootstrap broker: {@code AdminClientsTest}.
  *   <li>The application keeps its MBeans: {@code SharedClientIdTest} (sweep). Its group and transactional id do not reach our clients, and
  *       its own {@code Admin} is never closed: {@code ConnectTest}.

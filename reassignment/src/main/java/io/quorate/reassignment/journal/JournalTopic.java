@@ -5,6 +5,7 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ClientContext;
 import io.quorate.internal.admin.ClientSettings;
+import io.quorate.internal.admin.ClusterPin;
 import io.quorate.internal.admin.KafkaClients;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.admin.Reply;
@@ -64,6 +65,9 @@ final class JournalTopic {
      */
     private volatile List<Node> online = List.of();
 
+    /** The cluster that the latest Admin client reached. It need not be the one whose partitions are reassigned. */
+    private volatile String hostingClusterId = "";
+
     JournalTopic(Map<String, Object> clientConfig, String topic, Duration callTimeout, Time time) {
         this.clientConfig = Diagnoses.attachTo(clientConfig);
         this.topic = topic;
@@ -77,6 +81,11 @@ final class JournalTopic {
 
     Duration callTimeout() {
         return callTimeout;
+    }
+
+    /** Keeps the journal's clients on the cluster in which {@link #ensureCompactedTopic} has found the topic. */
+    ClusterPin pinToHostingCluster() {
+        return ClusterPin.open(clientConfig, hostingClusterId);
     }
 
     ClaimLog owners(String clusterId) {
@@ -215,12 +224,13 @@ final class JournalTopic {
             return CompactedTopic.retryWithGrowingTimeout(callTimeout, patience -> {
                 Admin admin = admin(attempts.getAndIncrement());
                 try {
-                    online = List.copyOf(new AdminCalls(admin, patience)
+                    var cluster = new AdminCalls(admin, patience)
                             .withoutRetries()
                             .cluster()
                             .describe()
-                            .get()
-                            .nodes());
+                            .get();
+                    online = List.copyOf(cluster.nodes());
+                    hostingClusterId = cluster.clusterId();
                     return work.apply(new AdminCalls(admin, callTimeout));
                 } finally {
                     admin.close(Duration.ZERO);

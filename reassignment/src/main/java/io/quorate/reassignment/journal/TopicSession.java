@@ -2,6 +2,7 @@
 package io.quorate.reassignment.journal;
 
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.admin.ClusterPin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,7 @@ final class TopicSession implements JournalSession {
     private final JournalTopic topic;
     private final JournalOwner owner;
     private final Producer<String, String> producer;
+    private final ClusterPin pin;
     private final String clusterId;
     private final String planId;
 
@@ -47,13 +49,14 @@ final class TopicSession implements JournalSession {
             JournalTopic topic,
             JournalOwner owner,
             Producer<String, String> producer,
-            String clusterId,
-            String planId) {
+            ClusterPin pin,
+            JournalKey first) {
+        this.pin = pin;
         this.owner = owner;
         this.topic = topic;
         this.producer = producer;
-        this.clusterId = clusterId;
-        this.planId = planId;
+        this.clusterId = first.clusterId();
+        this.planId = first.planId();
     }
 
     static TopicSession open(JournalTopic topic, String clusterId, String planId, Duration lease) {
@@ -62,12 +65,13 @@ final class TopicSession implements JournalSession {
                     "Cluster ids and plan ids must not contain a slash: " + clusterId + ", " + planId);
         }
         Producer<String, String> producer = topic.producer("quorate-reassignment-" + clusterId);
+        ClusterPin pin = topic.pinToHostingCluster();
         JournalOwner owner = null;
         try {
             owner = JournalOwner.acquire(topic.owners(clusterId), clusterId, planId, lease);
             // Ends any open transaction of the earlier owner, and fences its producer.
             producer.initTransactions();
-            TopicSession session = new TopicSession(topic, owner, producer, clusterId, planId);
+            TopicSession session = new TopicSession(topic, owner, producer, pin, new JournalKey(clusterId, planId, 0));
             // Only a write finds the true end: a former leader that is cut off still answers reads.
             topic.read(clusterId, owner.lease().appendBarrier() + 1).forEach((key, record) -> {
                 if (key.planId().equals(planId)) {
@@ -79,7 +83,7 @@ final class TopicSession implements JournalSession {
             });
             return session;
         } catch (RuntimeException e) {
-            release(producer, owner, Duration.ZERO);
+            release(producer, owner, pin, Duration.ZERO);
             throw e instanceof KafkaException refused ? failure(topic, refused) : e;
         }
     }
@@ -201,16 +205,18 @@ final class TopicSession implements JournalSession {
 
     @Override
     public void close() {
-        release(producer, owner, topic.callTimeout());
+        release(producer, owner, pin, topic.callTimeout());
     }
 
     /**
      * Closes the producer and then the lease, which would otherwise renew itself until the JVM ends. The interrupt flag is set aside
      * meanwhile, because Kafka's producer throws if it is closed on an interrupted thread.
      */
-    private static void release(Producer<String, String> producer, @Nullable JournalOwner owner, Duration timeout) {
+    private static void release(
+            Producer<String, String> producer, @Nullable JournalOwner owner, ClusterPin pin, Duration timeout) {
         boolean interrupted = Thread.interrupted();
-        try (owner) {
+        try (pin;
+                owner) {
             producer.close(interrupted ? Duration.ZERO : timeout);
         } catch (InterruptException e) {
             interrupted = true;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.internal.admin.ClusterPin;
 import io.quorate.time.Time;
 import io.quorate.upgrade.internal.phase.ReleaseUpdate;
 import io.quorate.upgrade.internal.phase.UpgradeRun;
@@ -35,7 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens the journal for the calls of {@link RollingUpgradeCoordinator} and {@link ZooKeeperMigration}, and starts each run in its own
- * thread. That thread takes over the journal session.
+ * thread. That thread takes over the journal session. The clients stay pinned to the plan's cluster until the run ends.
  */
 record RunLauncher(
         Function<Optional<UpgradePlan>, ClusterGateway> gateways,
@@ -73,6 +74,7 @@ record RunLauncher(
             throw new UpgradeRefusedException("run the plan", List.of(reason));
         });
         JournalSession session = journal.open(plan.clusterId());
+        ClusterPin pin = gateway.pinTo(plan.clusterId());
         try {
             RunJournal run = requireCluster(new RunJournal(session, time), plan.clusterId());
             RunSignals signals = new RunSignals(time, settings.polling().longestPause());
@@ -89,6 +91,7 @@ record RunLauncher(
                     new RetentionJudgement());
             Optional<Outcome> known = completed.apply(context);
             if (known.isPresent()) {
+                pin.close();
                 session.close();
                 tracker.enterPhase(RunPhase.ENDED, known.get() + ": this part was already complete");
                 UpgradeResult result = new UpgradeResult(
@@ -101,8 +104,10 @@ record RunLauncher(
                     () -> upgrade.runAndComplete(session, completion), ParallelRunner.THREAD_PREFIX + run.runId());
             thread.setDaemon(true);
             thread.start();
-            return new UpgradeExecution(run.runId(), signals, tracker, completion);
+            return new UpgradeExecution(
+                    run.runId(), signals, tracker, completion.whenComplete((result, error) -> pin.close()));
         } catch (RuntimeException | Error e) {
+            pin.close();
             session.close();
             throw e;
         }

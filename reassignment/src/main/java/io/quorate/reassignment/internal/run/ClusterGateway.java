@@ -5,6 +5,7 @@ import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.TopicVisibility;
+import io.quorate.internal.admin.ClusterPin;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityStep;
@@ -43,6 +44,11 @@ public interface ClusterGateway {
     /** Returns a value that is equal for all gateways to the same cluster. */
     default Object clusterKey(String clusterId) {
         return this;
+    }
+
+    /** Keeps the clients on this cluster until the pin is closed. */
+    default ClusterPin pinTo(String clusterId) {
+        return ClusterPin.NONE;
     }
 
     /** Claims nodes for a run, or the whole cluster if none is named. */

@@ -4,6 +4,7 @@ package io.quorate.reassignment.internal.run;
 import io.quorate.claim.ClaimException;
 import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.Claim;
+import io.quorate.internal.admin.ClusterPin;
 import io.quorate.internal.admin.LoginWait;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.Text;
@@ -46,12 +47,18 @@ public final class RunClaims implements AutoCloseable {
     /** False once a claim has shown that the cluster has not opted in. */
     private boolean enabled = true;
 
+    private ClusterPin pin = ClusterPin.NONE;
     private boolean holdsCluster;
     private Optional<ClaimException> refusal = Optional.empty();
 
     public RunClaims(ClusterGateway gateway, String purpose) {
         this.gateway = gateway;
         this.purpose = purpose;
+    }
+
+    /** Keeps the run's clients, including those of its claims, on this cluster until {@link #close}. */
+    public void pinTo(String clusterId) {
+        pin = gateway.pinTo(clusterId);
     }
 
     /**
@@ -237,11 +244,19 @@ public final class RunClaims implements AutoCloseable {
     /** Releases all claims, unless one is lost: that must still stop the run. */
     public void release() {
         requireHeld();
-        close();
+        closeClaims();
     }
 
     @Override
     public void close() {
+        try {
+            closeClaims();
+        } finally {
+            pin.close();
+        }
+    }
+
+    private void closeClaims() {
         claims.forEach(HeldClaim::close);
         claims.clear();
         held.clear();

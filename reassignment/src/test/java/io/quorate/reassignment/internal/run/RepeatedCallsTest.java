@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class RepeatedCallsTest {
     private static final String READS = """
             observe observeOnly clusterKey requireParentClaims guarded topicVisibility brokerSettings topicConfigs
-            oldestRecords reassigning futureReplicas cordons
+            oldestRecords reassigning futureReplicas cordons pinTo
             """;
 
     private static final String REPEATED_WRITES = "claim electPreferredLeaders moveLogDirs cordon";

@@ -9,6 +9,7 @@ import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
+import io.quorate.internal.admin.ClusterPin;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.ClusterGateway.FeatureChange;
@@ -177,6 +178,11 @@ final class MigrationGateway implements ClusterGateway {
     @Override
     public void deleteProbeTopic() {
         brokerGateway.deleteProbeTopic();
+    }
+
+    @Override
+    public ClusterPin pinTo(String clusterId) {
+        return brokerGateway.pinTo(clusterId);
     }
 
     @Override
