@@ -219,16 +219,22 @@ public final class DurabilityExecutor {
         RunClaims claims = new RunClaims(
                 executor.leftovers().gateway(),
                 "durability run: " + plan.policy().describe());
-        claims.takeAtStart(
-                Set.of(),
-                () -> executor.hasUnfinishedRun(plan.clusterId()),
-                executor.leftovers().time());
-        var own = new ReassignmentExecutor(
-                executor, claims, Map.of(UnfinishedRun.DURABILITY, approved, UnfinishedRun.DURABILITY_RUN, runId));
-        DurabilityRun run = new DurabilityRun(plan, own, executor.newControl(), listener);
-        interrupted.ifPresent(run::continueFrom);
-        return new DurabilityExecution(
-                runId, run, RunThread.start("quorate-durability-" + plan.clusterId(), claims, run::run));
+        try {
+            claims.pinTo(plan.clusterId());
+            claims.takeAtStart(
+                    Set.of(),
+                    () -> executor.hasUnfinishedRun(plan.clusterId()),
+                    executor.leftovers().time());
+            var own = new ReassignmentExecutor(
+                    executor, claims, Map.of(UnfinishedRun.DURABILITY, approved, UnfinishedRun.DURABILITY_RUN, runId));
+            DurabilityRun run = new DurabilityRun(plan, own, executor.newControl(), listener);
+            interrupted.ifPresent(run::continueFrom);
+            return new DurabilityExecution(
+                    runId, run, RunThread.start("quorate-durability-" + plan.clusterId(), claims, run::run));
+        } catch (Throwable e) {
+            claims.close();
+            throw e;
+        }
     }
 
     /** Builds a {@link DurabilityExecutor}. Not thread-safe. */
