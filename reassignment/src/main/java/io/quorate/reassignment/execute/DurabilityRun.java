@@ -349,8 +349,9 @@ final class DurabilityRun {
             if (control.requested() == null) {
                 var receivers =
                         new ReceiverGuard(gateway, control.time(), plan.policy().dataLossAllowedOn());
-                List<String> left =
-                        new LeaderElection(gateway, control, receivers::checkElections).run(leaders.elections());
+                List<String> left = new LeaderElection(
+                                gateway, control, receivers::checkElections, receivers::reasonToDelay)
+                        .run(leaders.elections());
                 int all = leaders.elections().size();
                 report(new DurabilityEvent.StepAdvanced(
                         first, new StepProgress(Math.max(0, all - left.size()), all, 0, 0)));

@@ -38,14 +38,6 @@ public record LeaderElection(
     /** After this many polls, unexpected replicas are another client's change, and not outdated metadata. */
     private static final int MAX_OUTDATED_POLLS = 15;
 
-    /** Delays no election. */
-    public LeaderElection(
-            ClusterGateway gateway,
-            RunControl control,
-            BiFunction<ClusterState, List<TopicPartition>, List<TopicPartition>> check) {
-        this(gateway, control, check, name -> Optional.empty());
-    }
-
     /** Elects until no election is due, or the polls are used up. Returns a sentence for each election that is still due. */
     public List<String> run(Set<TopicPartition> partitions) {
         return run(partitions, Map.of());
