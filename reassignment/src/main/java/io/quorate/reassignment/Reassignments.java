@@ -71,8 +71,11 @@ public final class Reassignments {
 
     private final Consumer<ReassignmentExecutor.Builder> settings;
 
-    private Reassignments(Quorate quorate, Consumer<ReassignmentExecutor.Builder> settings) {
+    private final PlanThrottle planThrottle;
+
+    private Reassignments(Quorate quorate, Consumer<ReassignmentExecutor.Builder> settings, PlanThrottle planThrottle) {
         this.settings = settings;
+        this.planThrottle = planThrottle;
         this.quorate = Objects.requireNonNull(quorate, "quorate");
     }
 
@@ -83,11 +86,12 @@ public final class Reassignments {
      * @return an instance with default settings
      */
     public static Reassignments of(Quorate quorate) {
-        return new Reassignments(quorate, executor -> {});
+        return new Reassignments(quorate, executor -> {}, PlanThrottle.NONE);
     }
 
     /**
-     * Sets the maximum rate at which each broker may send and receive data for the moves. If not set, nothing is throttled.
+     * Sets the maximum rate at which each broker may send and receive data for the moves. If not set, nothing is throttled. The text of
+     * each plan from this instance names the rate.
      *
      * @param rate the throttle rate, which must be at least 1 MB/s. Traffic to in-sync followers also uses up the leader's throttle. So
      *     choose a rate above the total write rate of the moving partitions on any one broker, multiplied by their replication factor.
@@ -96,7 +100,8 @@ public final class Reassignments {
      */
     public Reassignments throttle(DataRate rate) {
         Objects.requireNonNull(rate, "rate");
-        return new Reassignments(quorate, settings.andThen(executor -> executor.throttle(rate)));
+        return new Reassignments(
+                quorate, settings.andThen(executor -> executor.throttle(rate)), planThrottle.withRate(rate));
     }
 
     /**
@@ -109,7 +114,7 @@ public final class Reassignments {
      */
     public Reassignments journal(ReassignmentJournal journal) {
         Objects.requireNonNull(journal, "journal");
-        return new Reassignments(quorate, settings.andThen(executor -> executor.journal(journal)));
+        return new Reassignments(quorate, settings.andThen(executor -> executor.journal(journal)), planThrottle);
     }
 
     /**
@@ -121,7 +126,7 @@ public final class Reassignments {
      */
     public Reassignments listener(ReassignmentListener listener) {
         Objects.requireNonNull(listener, "listener");
-        return new Reassignments(quorate, settings.andThen(executor -> executor.listener(listener)));
+        return new Reassignments(quorate, settings.andThen(executor -> executor.listener(listener)), planThrottle);
     }
 
     /**
@@ -133,19 +138,20 @@ public final class Reassignments {
      */
     public Reassignments window(TimeWindow window) {
         Objects.requireNonNull(window, "window");
-        return new Reassignments(quorate, settings.andThen(executor -> executor.window(window)));
+        return new Reassignments(
+                quorate, settings.andThen(executor -> executor.window(window)), planThrottle.withWindow(window));
     }
 
     /**
-     * Limits how much data is copied at the same time, for example only one topic at a time. The default is
-     * {@link AdmissionLimits#defaults()}.
+     * Limits how much data is copied at the same time, for example only one topic at a time. Each call replaces all earlier limits. If
+     * not set, a new run has {@link AdmissionLimits#defaults()}, and a resumed run keeps its limits.
      *
      * @param limits the limits
      * @return a copy with this setting
      */
     public Reassignments limits(AdmissionLimits limits) {
         Objects.requireNonNull(limits, "limits");
-        return new Reassignments(quorate, settings.andThen(executor -> executor.limits(limits)));
+        return new Reassignments(quorate, settings.andThen(executor -> executor.limits(limits)), planThrottle);
     }
 
     /**
@@ -153,6 +159,7 @@ public final class Reassignments {
      *
      * @param goal the goal, for example {@link ReassignmentGoal.AddBrokers}
      * @return the moves and their reasons; a plan that cannot be executed has {@link ReassignmentPlan#problems}
+     * @throws IllegalArgumentException if there is something to do, and a throttle is below 1 MB/s
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -165,11 +172,33 @@ public final class Reassignments {
      *
      * @param request the goal, the topics that may move, and the constraints
      * @return the moves and their reasons; a plan that cannot be executed has {@link ReassignmentPlan#problems}
+     * @throws IllegalArgumentException if there is something to do, and a throttle is below 1 MB/s
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ReassignmentPlan plan(ReassignmentRequest request) {
-        return ReassignmentPlanner.plan(quorate.observe(), request, this::oldestRecords);
+        return withThrottle(ReassignmentPlanner.plan(quorate.observe(), request, this::oldestRecords));
+    }
+
+    private ReassignmentPlan withThrottle(ReassignmentPlan plan) {
+        return throttleText(plan.isExecutable() && !plan.isEmpty())
+                .map(plan::withThrottleText)
+                .orElse(plan);
+    }
+
+    private DurabilityPlan withThrottle(DurabilityPlan plan) {
+        return throttleText(plan.isExecutable() && !plan.isEmpty())
+                .map(plan::withThrottleText)
+                .orElse(plan);
+    }
+
+    /** Building the executor refuses the same rates as {@code start} does, before anybody approves the plan. */
+    private Optional<String> throttleText(boolean hasWork) {
+        if (!hasWork) {
+            return Optional.empty();
+        }
+        var unused = executor();
+        return planThrottle.describe();
     }
 
     private Map<TopicPartition, Instant> oldestRecords(Set<TopicPartition> partitions) {
@@ -184,12 +213,13 @@ public final class Reassignments {
      *
      * @param policy how durable the cluster should be; the defaults are 3 replicas, 2 of them in sync, and 3 controllers
      * @return the steps; a plan that cannot be executed has {@link DurabilityPlan#problems}
+     * @throws IllegalArgumentException if there is something to do, and a throttle is below 1 MB/s
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public DurabilityPlan plan(DurabilityPolicy policy) {
         DurabilityPlanner planner = DurabilityPlanner.targeting(policy);
-        return Poller.every(Duration.ofMillis(500), Time.system())
+        return withThrottle(Poller.every(Duration.ofMillis(500), Time.system())
                 .timeout(Duration.ofSeconds(10))
                 .until(
                         "retired nodes to be seen as stopped",
@@ -197,7 +227,7 @@ public final class Reassignments {
                         plan -> plan.advice().stream()
                                 .noneMatch(advice -> advice instanceof DurabilityAdvice.RetiredNodeRuns
                                         || advice instanceof DurabilityAdvice.RetiredVoterNeeded))
-                .last();
+                .last());
     }
 
     /**
@@ -214,10 +244,11 @@ public final class Reassignments {
      *     could not be read completely, or if the plan fails the {@linkplain Reassignments retention check}
      * @throws io.quorate.result.PlanChangedException if a partition or a receiving broker has changed, or the moves no longer reach the
      *     goal
-     * @throws IllegalArgumentException if {@code json} is not the JSON of an executable reassignment plan
+     * @throws IllegalArgumentException if {@code json} is not the JSON of an executable reassignment plan, or a throttle is below
+     *     1 MB/s
      */
     public ReassignmentPlan restorePlan(String json) {
-        return StoredPlan.restore(json, quorate.observe(), this::oldestRecords);
+        return withThrottle(StoredPlan.restore(json, quorate.observe(), this::oldestRecords));
     }
 
     /**
@@ -227,14 +258,14 @@ public final class Reassignments {
      * @return the plan, which has problems if it cannot be run. A plan without problems keeps its fingerprint, unless one of its topics was
      *     deleted
      * @throws io.quorate.result.PlanChangedException if the policy now needs different steps from those in the stored plan
-     * @throws IllegalArgumentException if {@code json} is not the JSON of an executable durability plan
+     * @throws IllegalArgumentException if {@code json} is not the JSON of an executable durability plan, or a throttle is below 1 MB/s
      */
     public DurabilityPlan restoreDurabilityPlan(String json) {
         DurabilityPlan plan = DurabilityPlanner.following(json).plan(quorate.observe(), this::oldestRecords);
         if (plan.isExecutable()) {
             plan.requireSameAs(json);
         }
-        return plan;
+        return withThrottle(plan);
     }
 
     /**
@@ -280,8 +311,8 @@ public final class Reassignments {
      *
      * <p>The resumed run keeps its goal and its id. If the run had redirected a move to another broker, for example because the planned
      * broker was offline, that move keeps its new destination. A run that was being cancelled continues its rollback. The run also keeps
-     * its throttle and time window, unless this instance sets new ones. The {@linkplain #limits(AdmissionLimits) limits} always come from
-     * this instance. To abandon the run instead, start a new plan with the same journal. This method does not resume a run that finished
+     * its throttle, time window and {@linkplain #limits(AdmissionLimits) limits}, unless this instance sets new ones.
+     * To abandon the run instead, start a new plan with the same journal. This method does not resume a run that finished
      * without reaching its goal ({@code INCOMPLETE}); to reach that goal, make a new plan. The exception is an {@code INCOMPLETE} rollback,
      * which is resumed once the brokers that it needs are online, until it has ended {@code INCOMPLETE} three times. This method throws the
      * same exceptions as {@link #start(ReassignmentPlan)}.

@@ -225,6 +225,38 @@ abstract class ReassignmentsCases {
     }
 
     @Test
+    void aPlanNamesItsThrottleAndATooLowOneIsRefusedBeforeTheApproval() throws Exception {
+        create("named", 0, List.of(List.of(1)));
+        Reassignments plain = Reassignments.of(Quorate.using(admin()));
+        Reassignments throttled = plain.throttle(DataRate.ofMegabytesPerSecond(16));
+        ReassignmentGoal goal = ReassignmentGoal.moveTopics(Set.of("named"), 2);
+        DurabilityPolicy policy =
+                DurabilityPolicy.builder().minInSyncReplicas(1).build();
+        var move = plain.plan(goal);
+        var growth = plain.plan(policy);
+
+        assertThat(List.of(throttled.plan(goal), throttled.restorePlan(move.toJson())))
+                .allSatisfy(plan -> {
+                    assertThat(plan.describe()).contains("throttle is set to 16 MB/s");
+                    assertThat(plan.fingerprint()).isEqualTo(move.fingerprint());
+                });
+        assertThat(List.of(throttled.plan(policy), throttled.restoreDurabilityPlan(growth.toJson())))
+                .allSatisfy(plan -> {
+                    assertThat(plan.describe()).contains("throttle is set to 16 MB/s");
+                    assertThat(plan.fingerprint()).isEqualTo(growth.fingerprint());
+                });
+
+        DataRate crawl = DataRate.ofBytesPerSecond(500_000);
+        for (Reassignments slow : List.of(plain.throttle(crawl), plain.window(night().throttleOutside(crawl)))) {
+            assertThatThrownBy(() -> slow.plan(goal)).hasMessageContaining("500 kB/s is below the minimum");
+            assertThatThrownBy(() -> slow.plan(policy)).hasMessageContaining("500 kB/s is below the minimum");
+            assertThat(slow.plan(ReassignmentGoal.moveTopics(Set.of("named"), 1))
+                            .isEmpty())
+                    .isTrue();
+        }
+    }
+
+    @Test
     void aDurabilityPlanWaitsForTheWindowAndUsesTheThrottleAndTheJournal() throws Exception {
         create("fragile", 0, List.of(List.of(1)));
         Clock clock = new Clock();
