@@ -2,10 +2,7 @@
 package io.quorate.reassignment.execute;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.quorate.reassignment.internal.moves.Route.Pace;
-import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.RunLimits;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -68,8 +65,8 @@ public final class AdmissionLimits {
         return new Builder();
     }
 
-    RunContext.Limits forRun(Optional<Pace> otherPace, Duration stalledAfter, Duration brokerGrace, boolean reroutes) {
-        return new RunContext.Limits(chosen, otherPace, stalledAfter, brokerGrace, reroutes);
+    RunLimits forRun() {
+        return chosen;
     }
 
     /** Builds {@link AdmissionLimits}. Not thread-safe. */

@@ -285,16 +285,15 @@ public final class DurabilityExecutor {
 
         /**
          * Sets how many partitions are reassigned at the same time. If not set, the limit is 2,000 partitions, of which at most 500 can be
-         * larger than 1 MiB. {@link AdmissionLimits} describes the further limits for each broker. This method replaces all
-         * {@code AdmissionLimits} that were set earlier through {@link #replicas}.
+         * larger than 1 MiB. {@link AdmissionLimits} describes the further limits for each broker. This method keeps the other
+         * limits, also those of a resumed run.
          *
          * @param partitions the number of partitions; must be at least 1
          * @return this builder
          * @throws IllegalArgumentException if the number is less than 1
          */
         public Builder partitionsInFlight(int partitions) {
-            replicas.limits(
-                    AdmissionLimits.builder().partitionsInFlight(partitions).build());
+            replicas.partitionsInFlight(partitions);
             return this;
         }
 

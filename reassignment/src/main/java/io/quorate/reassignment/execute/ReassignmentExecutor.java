@@ -20,6 +20,7 @@ import io.quorate.reassignment.internal.run.ReceiverGuard;
 import io.quorate.reassignment.internal.run.RunClaims;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.RunControl;
+import io.quorate.reassignment.internal.run.RunLimits;
 import io.quorate.reassignment.internal.run.RunRates;
 import io.quorate.reassignment.internal.run.RunReporter;
 import io.quorate.reassignment.internal.run.ThrottleKeeper;
@@ -126,8 +127,9 @@ public final class ReassignmentExecutor {
         this.gateway = builder.gateway;
         this.listener = builder.listener;
         this.leftovers = new Leftovers(gateway, builder.throttles, builder.journal, builder.time);
-        this.limits = builder.limits.forRun(builder.pace, builder.stalledAfter, builder.brokerGrace, builder.reroutes);
-        this.rates = new RunRates(builder.throttle, builder.window, builder.lowestThrottle);
+        this.limits = new RunContext.Limits(
+                builder.limits.limits(), builder.pace, builder.stalledAfter, builder.brokerGrace, builder.reroutes);
+        this.rates = new RunRates(builder.throttle, builder.window, builder.lowestThrottle, builder.limits);
         this.pollInterval = builder.pollInterval;
         this.stallTimeout = builder.stallTimeout;
         this.startCheck = new StartCheck(
@@ -156,7 +158,7 @@ public final class ReassignmentExecutor {
         this.leftovers = leftovers;
         this.gateway = leftovers.gateway();
         this.listener = shared.listener;
-        this.limits = shared.limits;
+        this.limits = shared.limits.with(rates.limits().limits());
         this.rates = rates;
         this.pollInterval = shared.pollInterval;
         this.stallTimeout = shared.stallTimeout;
@@ -202,8 +204,8 @@ public final class ReassignmentExecutor {
     /**
      * Starts a plan on a new thread, or resumes an interrupted run of the same plan. The run changes replicas and leaders, sets throttle
      * configs temporarily, and sets {@code cordoned.log.dirs} on the brokers that it empties. It also ends any unfinished run of another
-     * plan in the journal, and cancels that run's reassignments unless the new plan needs them. This method always uses the throttle and
-     * time window of this executor. To keep the settings of the interrupted run, use {@link #resume()}.
+     * plan in the journal, and cancels that run's reassignments unless the new plan needs them. This method always uses the throttle, time
+     * window and limits of this executor. To keep the settings of the interrupted run, use {@link #resume()}.
      *
      * @param plan the plan to execute
      * @return a handle for monitoring and controlling the run
@@ -288,7 +290,7 @@ public final class ReassignmentExecutor {
         });
     }
 
-    /** Returns an executor with the run's throttle and window, where this one has none. */
+    /** Returns an executor with the run's throttle, window and limits, where this one has none. */
     ReassignmentExecutor resuming(UnfinishedRun run) {
         return new ReassignmentExecutor(
                 this,
@@ -449,7 +451,7 @@ public final class ReassignmentExecutor {
         private ReassignmentListener listener = event -> {};
         private ReassignmentJournal journal = new MemoryJournal();
         private Time time = Time.system();
-        private AdmissionLimits limits = AdmissionLimits.defaults();
+        private RunLimits.Choice limits = RunLimits.Choice.NONE;
         private Optional<Pace> pace = Optional.empty();
         private Optional<DataRate> throttle = Optional.empty();
         private Optional<TimeWindow> window = Optional.empty();
@@ -478,6 +480,12 @@ public final class ReassignmentExecutor {
          */
         Builder allReplicasAtOnce() {
             pace = Optional.of(Pace.ALL_AT_ONCE);
+            return this;
+        }
+
+        /** Sets this one limit, and keeps the others. */
+        Builder partitionsInFlight(int partitions) {
+            limits = limits.withPartitionsInFlight(AdmissionLimits.Builder.positive("partitionsInFlight", partitions));
             return this;
         }
 
@@ -515,13 +523,15 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets how much data is copied at the same time. The default is {@link AdmissionLimits#defaults()}.
+         * Sets how much data is copied at the same time, replacing all earlier limits. If not set, a new run has
+         * {@link AdmissionLimits#defaults()}, and a resumed run keeps its limits.
          *
          * @param most the limits
          * @return this builder
          */
         public Builder limits(AdmissionLimits most) {
-            this.limits = Objects.requireNonNull(most, "most");
+            this.limits =
+                    RunLimits.Choice.of(Objects.requireNonNull(most, "most").forRun());
             return this;
         }
 

@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * When and how fast a run may copy. The journal keeps it for the process that resumes the run. Used by {@code ReassignmentExecutor} and
+ * When, how fast and how much at a time a run may copy. The journal keeps it for the process that resumes the run. Used by {@code ReassignmentExecutor} and
  * {@link ThrottleKeeper}.
  *
  * @param lowest the lowest throttle that is accepted, and the default outside the window
+ * @param limits how much is copied at a time
  */
-public record RunRates(Optional<DataRate> throttle, Optional<TimeWindow> window, DataRate lowest) {
+public record RunRates(
+        Optional<DataRate> throttle, Optional<TimeWindow> window, DataRate lowest, RunLimits.Choice limits) {
     /** The field of the stored plan that has the rates with which the run began. */
     public static final String FIELD = "rates";
 
@@ -37,7 +39,11 @@ public record RunRates(Optional<DataRate> throttle, Optional<TimeWindow> window,
                         json -> new RunRates(
                                 json.get("throttle").mapIfPresent(RunRates::readRate),
                                 json.get("window").mapIfPresent(RunRates::readWindow),
-                                readRate(json.get("lowest")))));
+                                readRate(json.get("lowest")),
+                                json.get("limits")
+                                        .mapIfPresent(RunLimits::read)
+                                        .map(RunLimits.Choice::of)
+                                        .orElse(RunLimits.Choice.NONE))));
     }
 
     private static DataRate readRate(JsonTree json) {
@@ -55,6 +61,7 @@ public record RunRates(Optional<DataRate> throttle, Optional<TimeWindow> window,
     public String toJson() {
         return JsonWriter.line(JsonObject.of("lowest", lowest.bytesPerSecond())
                 .put("throttle", throttle.map(DataRate::bytesPerSecond))
+                .put("limits", limitsUnlessDefault().map(RunLimits::toJson))
                 .put("window", window.map(hours -> JsonObject.of(
                                 "start", hours.start().toString())
                         .put("end", hours.end().toString())
@@ -64,8 +71,12 @@ public record RunRates(Optional<DataRate> throttle, Optional<TimeWindow> window,
                                 hours.rateOutside().orElse(lowest).bytesPerSecond()))));
     }
 
+    private Optional<RunLimits> limitsUnlessDefault() {
+        return Optional.of(limits.limits()).filter(chosen -> !chosen.equals(RunLimits.DEFAULTS));
+    }
+
     /**
-     * Takes the throttle and the window from the earlier process if they are not set here. Of the two minimum rates, the lower one applies.
+     * Takes the throttle, the window and the limits from the earlier process if they are not set here. Of the two minimum rates, the lower one applies.
      */
     public RunRates orElse(RunRates earlier) {
         return new RunRates(
@@ -73,7 +84,8 @@ public record RunRates(Optional<DataRate> throttle, Optional<TimeWindow> window,
                 // Set the default rate outside the window now, because the merged minimum may be lower.
                 window.map(hours -> hours.throttleOutside(hours.rateOutside().orElse(lowest)))
                         .or(earlier::window),
-                Collections.min(List.of(lowest, earlier.lowest)));
+                Collections.min(List.of(lowest, earlier.lowest)),
+                limits.orElse(earlier.limits));
     }
 
     /** Describes what the earlier process had set, and this one has not. */
@@ -81,6 +93,9 @@ public record RunRates(Optional<DataRate> throttle, Optional<TimeWindow> window,
         List<String> dropped = new ArrayList<>();
         earlier.throttle.filter(any -> throttle.isEmpty()).ifPresent(rate -> dropped.add("its throttle of " + rate));
         earlier.window.filter(any -> window.isEmpty()).ifPresent(hours -> dropped.add("its time window " + hours));
+        if (!limits.orElse(earlier.limits).limits().equals(limits.limits())) {
+            dropped.add("its limits");
+        }
         return dropped.isEmpty()
                 ? Optional.empty()
                 : Optional.of("The run was started again without " + Text.and(dropped)
@@ -88,6 +103,6 @@ public record RunRates(Optional<DataRate> throttle, Optional<TimeWindow> window,
     }
 
     RunRates withThrottle(DataRate rate) {
-        return new RunRates(Optional.of(rate), window, lowest);
+        return new RunRates(Optional.of(rate), window, lowest, limits);
     }
 }
