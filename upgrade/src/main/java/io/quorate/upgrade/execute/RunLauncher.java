@@ -9,6 +9,7 @@ import io.quorate.upgrade.internal.run.Canary;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.ClusterIdCheck;
 import io.quorate.upgrade.internal.run.ParallelRunner;
+import io.quorate.upgrade.internal.run.Pinnable;
 import io.quorate.upgrade.internal.run.ProgressTracker;
 import io.quorate.upgrade.internal.run.RetentionJudgement;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -74,7 +75,7 @@ record RunLauncher(
             throw new UpgradeRefusedException("run the plan", List.of(reason));
         });
         JournalSession session = journal.open(plan.clusterId());
-        ClusterPin pin = gateway.pinTo(plan.clusterId());
+        ClusterPin pin = Pinnable.pin(gateway, plan.clusterId());
         try {
             RunJournal run = requireCluster(new RunJournal(session, time), plan.clusterId());
             RunSignals signals = new RunSignals(time, settings.polling().longestPause());

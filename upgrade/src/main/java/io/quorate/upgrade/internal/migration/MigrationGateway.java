@@ -14,6 +14,7 @@ import io.quorate.internal.config.BrokerSettings;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.ClusterGateway.FeatureChange;
 import io.quorate.upgrade.internal.run.ListenerCertificate;
+import io.quorate.upgrade.internal.run.Pinnable;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.plan.internal.PinChange;
@@ -36,7 +37,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <p>The other calls go to the brokers' gateway, except for {@link #acceptsNewLogin} and three calls that a migration must not make.
  */
-final class MigrationGateway implements ClusterGateway {
+final class MigrationGateway implements ClusterGateway, Pinnable {
     private final ClusterGateway brokerGateway;
     private final Supplier<Observed<MetadataQuorum>> quorum;
 
@@ -182,7 +183,7 @@ final class MigrationGateway implements ClusterGateway {
 
     @Override
     public ClusterPin pinTo(String clusterId) {
-        return brokerGateway.pinTo(clusterId);
+        return Pinnable.pin(brokerGateway, clusterId);
     }
 
     @Override
