@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.durability;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.QuorumReplica;
 import io.quorate.internal.document.JsonObject;
@@ -99,6 +100,7 @@ public final class DurabilityPlan implements Plan {
      *
      * @param text the sentence that names the throttle
      */
+    @CheckReturnValue
     public DurabilityPlan withThrottleText(String text) {
         return new DurabilityPlan(this, text);
     }
