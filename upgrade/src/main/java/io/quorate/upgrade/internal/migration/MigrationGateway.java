@@ -9,12 +9,10 @@ import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
-import io.quorate.internal.admin.ClusterPin;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.ClusterGateway.FeatureChange;
 import io.quorate.upgrade.internal.run.ListenerCertificate;
-import io.quorate.upgrade.internal.run.Pinnable;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.plan.internal.PinChange;
@@ -37,7 +35,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <p>The other calls go to the brokers' gateway, except for {@link #acceptsNewLogin} and three calls that a migration must not make.
  */
-final class MigrationGateway implements ClusterGateway, Pinnable {
+final class MigrationGateway implements ClusterGateway {
     private final ClusterGateway brokerGateway;
     private final Supplier<Observed<MetadataQuorum>> quorum;
 
@@ -179,11 +177,6 @@ final class MigrationGateway implements ClusterGateway, Pinnable {
     @Override
     public void deleteProbeTopic() {
         brokerGateway.deleteProbeTopic();
-    }
-
-    @Override
-    public ClusterPin pinTo(String clusterId) {
-        return Pinnable.pin(brokerGateway, clusterId);
     }
 
     @Override
