@@ -165,6 +165,14 @@ public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
         return steps.stream().filter(isSafe).findFirst().orElse(steps.get(0));
     }
 
+    /**
+     * Returns the replicas that are to leave and are out of sync. For {@link #nextStep} they are not usable, like those on offline brokers.
+     * Without a leader, the ISR does not tell which replicas lag.
+     */
+    public List<Integer> leavingOutOfSync(Partition seen) {
+        return seen.isOffline() ? List.of() : without(without(seen.replicas(), to), seen.isr());
+    }
+
     public static List<Integer> without(Collection<Integer> some, Collection<Integer> others) {
         return some.stream().filter(node -> !others.contains(node)).toList();
     }
