@@ -18,6 +18,7 @@ import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.ending.InFlightCancellation;
 import io.quorate.reassignment.internal.moves.Ongoing;
+import io.quorate.reassignment.internal.moves.ReplicaOrders;
 import io.quorate.reassignment.plan.TargetReplicas;
 import io.quorate.reassignment.throttle.ThrottleJanitor;
 import io.quorate.reassignment.throttle.ThrottleReport;
@@ -58,6 +59,9 @@ final class Cancellation {
     private final Set<TopicPartition> sent = new HashSet<>();
     /** The partitions of {@code sent} whose cancellation the controller answered without an error. */
     private final Set<TopicPartition> accepted = new HashSet<>();
+
+    /** The order of replicas that each partition of {@code sent} is to be left with. */
+    private final Map<TopicPartition, List<Integer>> orders = new HashMap<>();
 
     private final Map<TopicPartition, Integer> unchangedPolls = new HashMap<>();
     private final Set<TopicPartition> cancelled = new TreeSet<>(ByPartition.ORDER);
@@ -111,6 +115,7 @@ final class Cancellation {
     private void resolveOrCancel(ClusterState state) {
         Ongoing ongoing = Ongoing.in(state);
         Map<TopicPartition, Optional<NewPartitionReassignment>> due = new HashMap<>();
+        Map<TopicPartition, Optional<NewPartitionReassignment>> reorders = new HashMap<>();
         for (TopicPartition name : List.copyOf(unresolved.keySet())) {
             Optional<Partition> found = Partitions.find(state, name);
             Optional<OngoingReassignment> move = ongoing.of(name);
@@ -119,13 +124,14 @@ final class Cancellation {
             } else if (found.isEmpty()) {
                 retryOrFail(name, Partitions.explainAbsence(state, name));
             } else if (move.isEmpty()) {
-                resolveEnded(name, found.get().replicas());
+                resolveEnded(name, found.get().replicas(), reorders);
             } else {
                 Optional<String> objection = objection(state, move.get(), targets.getOrDefault(name, List.of()));
                 if (objection.isPresent()) {
                     fail(name, AssignmentCheck.failure(name, objection.get()));
                 } else {
                     observedMoves.put(name, move.get());
+                    orders.put(name, ReplicaOrders.keepingLeader(move.get(), found.get()));
                     // An empty target is how Kafka is asked to cancel a reassignment.
                     due.put(name, Optional.empty());
                     unresolved.put(
@@ -145,6 +151,23 @@ final class Cancellation {
                 retryOrFail(name, AdminErrors.gap(name.toString(), error));
             }
         });
+        restoreOrders(reorders);
+    }
+
+    private void restoreOrders(Map<TopicPartition, Optional<NewPartitionReassignment>> reorders) {
+        new AdminCalls(quorate.admin(), quorate.callTimeout())
+                .replicas()
+                .reassign(reorders, AlterPartitionReassignmentsOptions::new)
+                .forEach((name, error) -> {
+                    Gap gap = AdminErrors.gap(name.toString(), error);
+                    retryOrFail(
+                            name, new Gap(name.toString(), gap.kind(), describeWrongOrder(name) + ": " + gap.cause()));
+                });
+    }
+
+    private String describeWrongOrder(TopicPartition name) {
+        return "the reassignment was cancelled, but the replicas do not have the order " + orders.get(name)
+                + ", which keeps the leader";
     }
 
     /**
@@ -188,9 +211,13 @@ final class Cancellation {
 
     /**
      * Decides the outcome for a partition that the controller no longer lists as being reassigned. The partition stays unresolved while its
-     * {@code replicas} may be outdated, because the broker that reported them can lag behind the controller.
+     * {@code replicas} may be outdated, because the broker that reported them can lag behind the controller. An order of
+     * replicas that has to be restored is added to {@code reorders}.
      */
-    private void resolveEnded(TopicPartition name, List<Integer> replicas) {
+    private void resolveEnded(
+            TopicPartition name,
+            List<Integer> replicas,
+            Map<TopicPartition, Optional<NewPartitionReassignment>> reorders) {
         OngoingReassignment move = observedMoves.get(name);
         if (move == null) {
             unresolved.remove(name);
@@ -209,8 +236,14 @@ final class Cancellation {
                             name,
                             "the reassignment completed before it could be cancelled; the replicas are " + replicas));
         } else if (Set.copyOf(replicas).equals(Set.copyOf(originals(move)))) {
-            unresolved.remove(name);
-            (sent.contains(name) ? cancelled : notInProgress).add(name);
+            List<Integer> order = orders.getOrDefault(name, replicas);
+            if (replicas.equals(originals(move)) && !replicas.equals(order)) {
+                reorders.put(name, Optional.of(new NewPartitionReassignment(order)));
+                unresolved.put(name, AssignmentCheck.failure(name, describeWrongOrder(name)));
+            } else {
+                unresolved.remove(name);
+                (sent.contains(name) ? cancelled : notInProgress).add(name);
+            }
         } else {
             unresolved.put(
                     name,

@@ -17,8 +17,8 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * The result of a cancellation: it lists the cancelled reassignments, and explains why the others were not cancelled.
  *
- * @param cancelled the partitions that were confirmed to have their original replicas again. Kafka does not keep the original order of the
- *     replicas, so the preferred leader may have changed
+ * @param cancelled the partitions that were confirmed to have their original replicas again. Kafka forgets their original order; see
+ *     {@link Reassignments#cancel(java.util.Collection)} for the order that they get
  * @param notInProgress the partitions that had no reassignment to cancel
  * @param failures the cancellations that were refused, failed, could not be confirmed, or came after the reassignment had completed
  * @param throttles the unused throttles on the topics and brokers of the cancelled reassignments. These throttles are still set, because

@@ -384,8 +384,9 @@ public final class Reassignments {
      * producers, or cause an unclean leader election if the topic allows one. If {@code min.insync.replicas} cannot be read, a reassignment
      * is cancelled only if all its original replicas are in sync.
      *
-     * <p>A cancellation changes no throttle; the result lists the throttles that remain. Kafka does not restore the order of the original
-     * replicas. With ZooKeeper, Kafka 2.6 to 3.4.0 leaves the cancelled copies on disk (KAFKA-13972).
+     * <p>A cancellation changes no throttle; the result lists the throttles that remain. Kafka forgets the order of the original
+     * replicas, so if the move would have replaced the leader, the leader is put first, and Kafka elects no other.
+     * With ZooKeeper, Kafka 2.6 to 3.4.0 leaves the cancelled copies on disk (KAFKA-13972).
      *
      * <p>The principal needs {@code ALTER} on the cluster and {@code DESCRIBE} on the topics. This method also reads configs if the
      * principal has {@code DESCRIBE_CONFIGS} on the cluster and the topics.

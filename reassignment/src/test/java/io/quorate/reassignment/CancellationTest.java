@@ -13,6 +13,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.reassignment.internal.moves.ReplicaOrders;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
@@ -48,6 +49,33 @@ class CancellationTest {
     void aPartitionWithAnEmptyIsrIsNotCancelledBecauseKafkaWouldElectUncleanly() {
         assertThat(objection(SHRINKS, List.of(2), "2")).isEmpty();
         assertThat(objection(SHRINKS, List.of(), "2")).contains("no leader", "planUnclean");
+    }
+
+    @Test
+    void theLeaderThatAMoveWouldHaveReplacedGoesFirst() {
+        var replacesFirst = new OngoingReassignment(ORDERS, List.of(3, 2, 1), List.of(3), List.of(1));
+
+        assertThat(orderAfter(replacesFirst, List.of(1, 2))).containsExactly(1, 2);
+        assertThat(orderAfter(REPLACES, List.of(2, 1))).containsExactly(2, 1);
+    }
+
+    @Test
+    void aLeaderThatOnlyStandsInIsNotMadeThePreferredOne() {
+        var grows = new OngoingReassignment(ORDERS, List.of(1, 2, 3), List.of(3), List.of());
+
+        assertThat(orderAfter(REPLACES, List.of(2))).containsExactly(1, 2);
+        assertThat(orderAfter(grows, List.of(2, 1))).containsExactly(1, 2);
+    }
+
+    /** The first replica of the ISR leads. */
+    private static List<Integer> orderAfter(OngoingReassignment move, List<Integer> isr) {
+        return ReplicaOrders.keepingLeader(
+                move,
+                Partition.builder(0)
+                        .replicas(move.replicas())
+                        .isr(isr)
+                        .leader(isr.get(0))
+                        .build());
     }
 
     @Test

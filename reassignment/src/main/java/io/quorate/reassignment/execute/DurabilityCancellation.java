@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Carries out the cancellation of a {@link DurabilityRun}, also if the run was detached right afterwards. If a step is left unfinished in
@@ -27,6 +29,8 @@ import java.util.concurrent.CompletableFuture;
  * the plan.
  */
 record DurabilityCancellation(String clusterId, Leftovers leftovers, ReplicaSteps replicas) {
+    private static final Logger LOGGER = LoggerFactory.getLogger(DurabilityCancellation.class);
+
     /** The phase that marks the journal of a step as cancelled. It is a stored format. */
     private static final String PHASE = "DURABILITY_CANCELLED";
 
@@ -72,7 +76,11 @@ record DurabilityCancellation(String clusterId, Leftovers leftovers, ReplicaStep
         try (JournalSession session = leftovers.journal().open(clusterId, planId)) {
             RunHistory history = RunHistory.of(session);
             keepsThrottle = !history.state().throttlesOwed().isEmpty()
-                    && !new InFlightCancellation(leftovers.gateway(), control)
+                    && !new InFlightCancellation(
+                                    leftovers.gateway(),
+                                    control,
+                                    history.requests().orders(),
+                                    LOGGER::warn)
                             .runToEnd(history.topicIds(), history.requests()::hasRequested)
                             .orElseThrow(() -> new OperationInterruptedException("the cancellation of reassignments"))
                             .isEmpty();

@@ -2,7 +2,6 @@
 package io.quorate.reassignment.execute;
 
 import io.quorate.claim.ClaimException;
-import io.quorate.cluster.OngoingReassignment;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.ClusterObservationException;
@@ -25,6 +24,7 @@ import io.quorate.reassignment.internal.run.Cordons;
 import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.LogDirPlacement;
 import io.quorate.reassignment.internal.run.MoveLoop;
+import io.quorate.reassignment.internal.run.OrderRestoration;
 import io.quorate.reassignment.internal.run.ReassignmentRequests;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
@@ -230,7 +230,7 @@ final class ReassignmentRun {
                 // A deliberate halt that leaves nothing in flight is INCOMPLETE. Everything else is FAILED.
                 outcome = allCancelled && e instanceof HaltException ? Outcome.INCOMPLETE : Outcome.FAILED;
             }
-            List<String> owed = cleanUp(outcome);
+            List<String> owed = cleanUp(outcome, failure);
             if (outcome == Outcome.INCOMPLETE) {
                 PlanRecords.markIncomplete(context.journal(), context.now());
             }
@@ -432,7 +432,7 @@ final class ReassignmentRun {
         cordons.rollBack();
         table = withLatecomers().forRollback();
         latecomers.clear();
-        new InFlightCancellation(context.gateway(), context.control()).run(table.topicIds(), this::selectForwardCopy);
+        InFlightCancellation.ofRun(context, table).run(table.topicIds(), table::selectForwardCopy);
         facts.addAll(logDirs.rollBack());
         if (context.control().requested() == Stop.DETACH
                 || !move(ReassignmentPhase.GOING_BACK, ProgressMeter.rollingBack(table, lastProgress))) {
@@ -446,19 +446,6 @@ final class ReassignmentRun {
             return Outcome.INCOMPLETE;
         }
         return Outcome.CANCELLED;
-    }
-
-    /**
-     * Whether a rollback must cancel a reassignment; if so, notes which replicas that leaves. Copies that already lead back to the original
-     * replicas continue: an earlier process may have begun the rollback.
-     */
-    private boolean selectForwardCopy(OngoingReassignment found) {
-        if (!table.hasRequested(found)
-                || table.route(table.find(found.partition())).includes(found)) {
-            return false;
-        }
-        table.requests().recordCancellation(found.partition(), Route.without(found.replicas(), found.adding()));
-        return true;
     }
 
     private MoveTable withLatecomers() {
@@ -477,7 +464,7 @@ final class ReassignmentRun {
         MoveTable all = withLatecomers();
         // If the cancellation throws, any move that is not settled may have a copy running.
         uncancelled = InFlightCancellation.unsettled(all);
-        return new InFlightCancellation(context.gateway(), context.control())
+        return InFlightCancellation.ofRun(context, all)
                 .runToEnd(all.topicIds(), all::hasRequested)
                 .map(left -> {
                     uncancelled = left.keySet();
@@ -505,7 +492,7 @@ final class ReassignmentRun {
         }
     }
 
-    private List<String> cleanUp(Outcome outcome) {
+    private List<String> cleanUp(Outcome outcome, Optional<KafkaOperationException> failure) {
         Set<Integer> retired = outcome == Outcome.COMPLETED ? emptied : Set.of();
         Cleanup cleanup = new Cleanup(context, this::online, retired, uncancelled);
         List<String> pending =
@@ -516,6 +503,11 @@ final class ReassignmentRun {
                     // No end is recorded in the journal, so that the same plan can resume the run.
                     case INCOMPLETE, FAILED -> cleanup.run(Optional.empty());
                 };
+        if (outcome != Outcome.DETACHED
+                && outcome != Outcome.COMPLETED
+                && !cordons.all().isEmpty()) {
+            OrderRestoration.afterLiftingCordons(context, withLatecomers(), failure);
+        }
         cordons.all().stream()
                 .filter(broker -> outcome == Outcome.DETACHED || retired.contains(broker) || !cordons.isOwn(broker))
                 .forEach(broker -> facts.add("broker " + broker

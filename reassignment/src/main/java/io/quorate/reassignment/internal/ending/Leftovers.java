@@ -186,7 +186,11 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
         ClusterState state = gateway.observe(Set.of(Section.REASSIGNMENTS), name -> false);
         JournalState run = JournalState.of(session);
         if (run.outcome().isEmpty()) {
-            if (!state.reassignments().isComplete() || !Ongoing.in(state).all().isEmpty()) {
+            // A run that was killed just after a cancellation has nothing in flight, but may owe an order of replicas.
+            if (!state.reassignments().isComplete()
+                    || !Ongoing.in(state).all().isEmpty()
+                    || (run.isInterrupted()
+                            && !RunHistory.of(session).requests().orders().isEmpty())) {
                 cancel(session, wanted.moves(), state, fates);
             }
             Set<LogDirMove> copies = new HashSet<>(logDirCopies(run));
@@ -305,7 +309,16 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
         inFlight(session, Ongoing.in(state)).keySet().stream()
                 .filter(found -> history.route(found.partition()).isEmpty() && !wanted.wantsToKeep(found))
                 .forEach(found -> fates.put(found.partition(), Fate.CONTINUES));
-        var left = new InFlightCancellation(gateway, new RunControl(time, STALL_TIMEOUT, POLL))
+        var cancellation = new InFlightCancellation(
+                gateway,
+                new RunControl(time, STALL_TIMEOUT, POLL),
+                history.requests().orders(),
+                LOGGER::warn);
+        // A run that has ended has restored its orders, so a different one is somebody's choice.
+        if (history.state().isInterrupted()) {
+            cancellation.coveringEarlierCancellations();
+        }
+        var left = cancellation
                 .runToEnd(history.topicIds(), found -> {
                     boolean unwanted = history.route(found.partition()).isPresent()
                             && history.requests().hasRequested(found)

@@ -119,6 +119,11 @@ public final class MoveTable {
     void adopt(PartitionMove step) {
         adopted.put(find(step.partition()), step);
         requests.recordReassignment(step.partition(), step.to());
+        // Without a journal, the step has the order in which Kafka lists the replicas, and only the plan knows the
+        // original one.
+        List<Integer> planned = route(find(step.partition())).from();
+        requests.orders().recordStep(new PartitionMove(step.partition(), planned, step.to()));
+        requests.orders().recordStep(step);
     }
 
     public List<PartitionMove> adopted() {
@@ -133,6 +138,18 @@ public final class MoveTable {
     /** Whether the run has requested or adopted a reassignment in flight. It must not cancel any other. */
     public boolean hasRequested(OngoingReassignment found) {
         return find(found.partition()) >= 0 && requests.hasRequested(found);
+    }
+
+    /**
+     * Whether a rollback must cancel a reassignment; if so, notes which replicas that leaves. Copies that already lead back to the original
+     * replicas continue: an earlier process may have begun the rollback.
+     */
+    public boolean selectForwardCopy(OngoingReassignment found) {
+        if (!hasRequested(found) || route(find(found.partition())).includes(found)) {
+            return false;
+        }
+        requests.recordCancellation(found.partition(), requests.orders().before(found));
+        return true;
     }
 
     /**

@@ -19,9 +19,15 @@ import org.apache.kafka.common.TopicPartition;
  */
 public final class RequestLog {
     private final Map<TopicPartition, List<Request>> requests = new HashMap<>();
+    private final ReplicaOrders orders = new ReplicaOrders();
 
     /** A request, with the replicas that the partition has once Kafka has carried it out. */
     private record Request(boolean isCancellation, List<Integer> replicas) {}
+
+    /** Returns the order of replicas before each partition's latest step. */
+    public ReplicaOrders orders() {
+        return orders;
+    }
 
     public void recordReassignment(TopicPartition partition, List<Integer> target) {
         add(partition, new Request(false, target));
@@ -34,6 +40,7 @@ public final class RequestLog {
     /** Appends the requests of another log, which were made after those of this one. */
     public void addAll(RequestLog later) {
         later.requests.forEach((partition, all) -> List.copyOf(all).forEach(request -> add(partition, request)));
+        orders.addAll(later.orders);
     }
 
     private void add(TopicPartition partition, Request request) {
@@ -45,6 +52,7 @@ public final class RequestLog {
 
     public void clear() {
         requests.clear();
+        orders.clear();
     }
 
     /**

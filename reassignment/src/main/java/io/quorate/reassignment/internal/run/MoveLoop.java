@@ -206,6 +206,7 @@ public final class MoveLoop {
         List<ObservedMove> inFlight = new ArrayList<>(observation.inFlight());
         inFlight.removeAll(futile.cancel(observation));
         inFlight.removeAll(requests.cancelForSpace(disks.poll(cluster, inFlight, now)));
+        requests.restoreOrders(observation.idle());
         List<String> holdReasons = new ArrayList<>(gate.reasons());
         disks.uncancelled().stream().limit(3).forEach(holdReasons::add);
         stalls.describeFallingBehind(brokers.online()).ifPresent(holdReasons::add);

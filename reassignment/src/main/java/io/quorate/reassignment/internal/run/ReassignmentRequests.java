@@ -13,7 +13,6 @@ import io.quorate.reassignment.internal.moves.MoveTracker.Settled;
 import io.quorate.reassignment.internal.moves.ObservedMove;
 import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.moves.ProgressMeter;
-import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.internal.run.ClusterGateway.FactorChange;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
@@ -43,7 +42,7 @@ import org.apache.kafka.common.errors.ReplicaNotAvailableException;
  */
 public final class ReassignmentRequests {
     /** The controller learns from a broker's heartbeat that a cordon was lifted. This outlasts the default session of 9 s. */
-    private static final Duration CORDON_LAG = Duration.ofSeconds(10);
+    static final Duration CORDON_LAG = Duration.ofSeconds(10);
 
     /** When each cordon, named by Kafka's message, first caused a rejection. */
     private final Map<String, Long> cordonedSince = new HashMap<>();
@@ -55,6 +54,7 @@ public final class ReassignmentRequests {
     private final MoveTable table;
     private final MoveTracker tracker;
     private final DiskWatch disks;
+    private final OrderRestoration restoration;
     private final Map<TopicPartition, List<LogDirMove>> logDirs;
 
     /**
@@ -71,6 +71,8 @@ public final class ReassignmentRequests {
         this.table = table;
         this.tracker = tracker;
         this.disks = disks;
+        this.restoration =
+                new OrderRestoration(context.gateway(), table.requests().orders(), context.reporter()::alert);
         this.logDirs = context.plan().logDirMoves().stream()
                 .collect(Collectors.groupingBy(move -> new TopicPartition(move.topic(), move.partition())));
     }
@@ -85,7 +87,7 @@ public final class ReassignmentRequests {
         for (ObservedMove move : moves) {
             TopicPartition partition = table.partition(move.number());
             List<Integer> now = move.reassignment().replicas();
-            List<Integer> before = Route.without(now, move.reassignment().adding());
+            List<Integer> before = table.requests().orders().before(move.reassignment());
             steps.add(new PartitionMove(partition, now, before));
             // An empty target cancels the reassignment.
             cancel.put(partition, Optional.empty());
@@ -93,7 +95,20 @@ public final class ReassignmentRequests {
             tracker.markCancelling(move.number(), before);
         }
         journalIntents(context.journal(), JournalRecord.Intent.Action.CANCEL, steps);
-        context.gateway().reassign(cancel, FactorChange.ALLOWED).values().forEach(CallErrors::throwIfFatal);
+        Map<TopicPartition, KafkaException> errors = context.gateway().reassign(cancel, FactorChange.ALLOWED);
+        errors.values().forEach(CallErrors::throwIfFatal);
+        moves.stream()
+                .filter(move -> !errors.containsKey(move.name()))
+                .forEach(move -> restoration.noteCancelled(move.reassignment()));
+    }
+
+    /**
+     * Restores the orders of replicas that cancellations have changed. It follows all cancellations of a poll, so that it delays none. Moves
+     * that still show the changed order are removed from {@code idle}, because their next step must not be based on it.
+     */
+    void restoreOrders(List<ObservedMove> idle) {
+        idle.removeIf(move -> restoration.noteIdle(move.name(), move.partition().replicas()));
+        restoration.send();
     }
 
     /** Cancels moves that no longer fit, reports why, and returns them. */
@@ -183,6 +198,7 @@ public final class ReassignmentRequests {
                     .put(step.partition(), Optional.of(step.to()));
             // Before the request: its answer may be lost.
             tracker.markRequested(table.find(step.partition()), step.to());
+            table.requests().orders().recordStep(step);
             unanswered.put(step.partition(), step);
         }
         Map<TopicPartition, KafkaException> refused = new HashMap<>();

@@ -90,6 +90,7 @@ public final class RunHistory {
     private void recordRequest(JournalRecord.Intent.Action action, PartitionMove step) {
         if (action == JournalRecord.Intent.Action.REASSIGN) {
             requests.recordReassignment(step.partition(), step.to());
+            requests.orders().recordStep(step);
         } else {
             requests.recordCancellation(step.partition(), step.to());
         }

@@ -66,7 +66,7 @@ public final class RunReporter {
     }
 
     /** Logs a warning, reports it to the listener at once, and keeps it for the result. */
-    void alert(String warning) {
+    public void alert(String warning) {
         alert(warning, warning);
     }
 

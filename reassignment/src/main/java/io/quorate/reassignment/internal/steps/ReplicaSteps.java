@@ -11,6 +11,7 @@ import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.durability.DurabilityStep.ReplicaChange;
 import io.quorate.reassignment.internal.ending.InFlightCancellation;
 import io.quorate.reassignment.internal.moves.Ongoing;
+import io.quorate.reassignment.internal.moves.ReplicaOrders;
 import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.HaltException;
@@ -37,12 +38,16 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Turns the steps of a durability plan that add, remove or reorder replicas into reassignment plans, so that they run with the same
  * admission, throttle, health gate and journal as any other reassignment. Used by {@code DurabilityRun}.
  */
 public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integer> dataLossAllowedOn) {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ReplicaSteps.class);
+
     /**
      * A plan that a durability run carries out as a step.
      *
@@ -108,13 +113,15 @@ public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integ
     public void cancel(List<DurabilityStep> steps) {
         Map<String, Uuid> topics = new HashMap<>();
         Map<TopicPartition, List<Integer>> targets = new HashMap<>();
+        ReplicaOrders orders = new ReplicaOrders();
         for (DurabilityStep step : steps) {
             if (step instanceof ReplicaChange change) {
                 topics.put(change.topic(), change.topicId());
                 change.moves().forEach(move -> targets.put(move.partition(), move.to()));
+                change.moves().forEach(orders::recordStep);
             }
         }
-        new InFlightCancellation(gateway, control)
+        new InFlightCancellation(gateway, control, orders, LOGGER::warn)
                 .run(topics, found -> Route.same(found.target(), targets.getOrDefault(found.partition(), List.of())));
     }
 
