@@ -13,6 +13,7 @@ import io.quorate.reassignment.internal.ending.CallerRequests;
 import io.quorate.reassignment.internal.ending.Cleanup;
 import io.quorate.reassignment.internal.ending.GoalCheck;
 import io.quorate.reassignment.internal.ending.InFlightCancellation;
+import io.quorate.reassignment.internal.ending.IncompleteMark;
 import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.ending.LogDirDrain;
 import io.quorate.reassignment.internal.ending.PlacementCheck;
@@ -232,7 +233,7 @@ final class ReassignmentRun {
             }
             List<String> owed = cleanUp(outcome, failure);
             if (outcome == Outcome.INCOMPLETE) {
-                PlanRecords.markIncomplete(context.journal(), context.now());
+                IncompleteMark.write(context, withLatecomers().requests());
             }
             return new Ending(outcome, owed, failure);
         } catch (JournalOwnershipException e) {

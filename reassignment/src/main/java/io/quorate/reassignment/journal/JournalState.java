@@ -84,7 +84,7 @@ public final class JournalState implements Consumer<JournalRecord> {
     }
 
     /**
-     * Applies a phase record, which may also carry a part of the stored plan, new rates or the incomplete mark (see {@link PlanRecords}).
+     * Applies a phase record, which may also carry a part of the stored plan, new rates or the marks of an incomplete run (see {@link PlanRecords}).
      */
     private void applyPhaseRecord(String name) {
         if (name.startsWith(PlanRecords.PART) || name.startsWith(PlanRecords.LAST_PART)) {
@@ -92,7 +92,7 @@ public final class JournalState implements Consumer<JournalRecord> {
             isStored = name.startsWith(PlanRecords.LAST_PART);
         } else if (name.startsWith(PlanRecords.RATES)) {
             changedRates = Optional.of(name.substring(PlanRecords.RATES.length()));
-        } else {
+        } else if (!name.equals(PlanRecords.NO_COPIES)) {
             incomplete = name.equals(PlanRecords.INCOMPLETE);
             phase = incomplete ? phase : Optional.of(name);
         }

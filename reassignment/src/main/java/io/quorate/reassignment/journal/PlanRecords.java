@@ -26,6 +26,7 @@ public final class PlanRecords {
     static final String PART = "plan+";
     static final String LAST_PART = "plan=";
     static final String INCOMPLETE = "plan incomplete";
+    static final String NO_COPIES = "no copies in flight";
     static final String RATES = "rates=";
     private static final int PART_LENGTH = 16_000;
 
@@ -114,8 +115,35 @@ public final class PlanRecords {
      * @param at the timestamp
      */
     public static void markIncomplete(JournalSession session, Instant at) {
+        appendOrWarn(session, List.of(new JournalRecord.PhaseEntered(INCOMPLETE, at)));
+    }
+
+    /**
+     * Does the same as {@link #markIncomplete}, and also records that none of the run's reassignments is in flight. A reassignment that is
+     * found later is then another client's, even if it has a target that the run had requested.
+     *
+     * @param session the run's journal
+     * @param at the timestamp
+     */
+    public static void markIncompleteWithoutCopies(JournalSession session, Instant at) {
+        appendOrWarn(
+                session,
+                List.of(new JournalRecord.PhaseEntered(INCOMPLETE, at), new JournalRecord.PhaseEntered(NO_COPIES, at)));
+    }
+
+    /**
+     * {@return whether a record says that none of the reassignments that the run has requested so far is in flight}
+     *
+     * @param record the record
+     */
+    public static boolean endsCopies(JournalRecord record) {
+        return record instanceof JournalRecord.PhaseEntered entered
+                && entered.phase().equals(NO_COPIES);
+    }
+
+    private static void appendOrWarn(JournalSession session, List<JournalRecord> incompleteMarks) {
         try {
-            session.append(new JournalRecord.PhaseEntered(INCOMPLETE, at));
+            session.append(incompleteMarks);
         } catch (JournalException e) {
             LoggerFactory.getLogger(PlanRecords.class)
                     .warn("Could not record that the run is incomplete; it can be resumed once more", e);

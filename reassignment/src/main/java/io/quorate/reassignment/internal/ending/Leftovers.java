@@ -21,6 +21,7 @@ import io.quorate.reassignment.journal.JournalOwnershipException;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.JournalState;
+import io.quorate.reassignment.journal.PlanRecords;
 import io.quorate.reassignment.journal.ReassignmentJournal;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.PartitionMove;
@@ -270,11 +271,11 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
         return own;
     }
 
-    /** Returns the ongoing reassignments that this journal has requested. Requests before an {@code Ended} record do not count. */
+    /** Returns the ongoing reassignments that this journal has requested since it last recorded an end of the run, or of its copies. */
     private static Map<OngoingReassignment, List<Integer>> inFlight(JournalSession session, Ongoing ongoing) {
         Map<OngoingReassignment, List<Integer>> own = new LinkedHashMap<>();
         session.replay(record -> {
-            if (record instanceof JournalRecord.Ended) {
+            if (record instanceof JournalRecord.Ended || PlanRecords.endsCopies(record)) {
                 own.clear();
             } else if (record instanceof JournalRecord.Intent intent
                     && intent.action() == JournalRecord.Intent.Action.REASSIGN) {

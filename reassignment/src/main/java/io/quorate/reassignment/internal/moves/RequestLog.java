@@ -21,8 +21,12 @@ public final class RequestLog {
     private final Map<TopicPartition, List<Request>> requests = new HashMap<>();
     private final ReplicaOrders orders = new ReplicaOrders();
 
-    /** A request, with the replicas that the partition has once Kafka has carried it out. */
-    private record Request(boolean isCancellation, List<Integer> replicas) {}
+    /**
+     * A request, with the replicas that the partition has once Kafka has carried it out.
+     *
+     * @param mayBeInFlight false for a cancellation, and for a reassignment that is known to have ended
+     */
+    private record Request(boolean mayBeInFlight, List<Integer> replicas) {}
 
     /** Returns the order of replicas before each partition's latest step. */
     public ReplicaOrders orders() {
@@ -30,11 +34,16 @@ public final class RequestLog {
     }
 
     public void recordReassignment(TopicPartition partition, List<Integer> target) {
-        add(partition, new Request(false, target));
+        add(partition, new Request(true, target));
     }
 
     public void recordCancellation(TopicPartition partition, List<Integer> remainingReplicas) {
-        add(partition, new Request(true, remainingReplicas));
+        add(partition, new Request(false, remainingReplicas));
+    }
+
+    /** From now on, the requests so far identify no reassignment in flight. They still say where the run has put the replicas. */
+    public void recordThatNothingIsInFlight() {
+        requests.values().forEach(all -> all.replaceAll(request -> new Request(false, request.replicas())));
     }
 
     /** Appends the requests of another log, which were made after those of this one. */
@@ -62,7 +71,7 @@ public final class RequestLog {
     public boolean hasRequested(OngoingReassignment found) {
         boolean isWedged = !Collections.disjoint(found.adding(), found.removing());
         return of(found.partition()).stream()
-                .filter(request -> !request.isCancellation())
+                .filter(Request::mayBeInFlight)
                 .anyMatch(request -> isWedged
                         ? request.replicas().containsAll(found.adding())
                         : Route.same(request.replicas(), found.target()));

@@ -75,6 +75,8 @@ public final class RunHistory {
         } else if (record instanceof JournalRecord.Intent intent) {
             intent.moves().forEach(step -> route(step.partition()).ifPresent(route -> amendRouteFromStep(route, step)));
             intent.moves().forEach(step -> recordRequest(intent.action(), step));
+        } else if (PlanRecords.endsCopies(record)) {
+            requests.recordThatNothingIsInFlight();
         }
         boolean wasIncomplete = state.isIncomplete();
         state.accept(record);
