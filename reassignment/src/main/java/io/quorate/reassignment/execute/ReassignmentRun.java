@@ -441,6 +441,7 @@ final class ReassignmentRun {
         }
         goal.electMoved(table);
         takeover.describeMovesNotRolledBack().ifPresent(facts::add);
+        UnfinishedMoves.describeKeptByRollback(table).ifPresent(facts::add);
         if (!noMoveFailed()) {
             facts.add(
                     "The run was cancelled, but not every move could be rolled back. The moves counted as done were rolled back.");

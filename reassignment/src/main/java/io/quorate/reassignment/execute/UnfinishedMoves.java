@@ -2,16 +2,33 @@
 package io.quorate.reassignment.execute;
 
 import io.quorate.reassignment.execute.ReassignmentResult.Unfinished;
+import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.progress.MoveState;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
 
 /** Lists the moves that are not done, for the result of a {@link ReassignmentRun}. */
 final class UnfinishedMoves {
     private static final int MOST_UNFINISHED = 1_000;
 
     private UnfinishedMoves() {}
+
+    /** Names the partitions that a rollback left where it found them. They count as done, and are the only such moves with a detail. */
+    static Optional<String> describeKeptByRollback(MoveTable table) {
+        List<TopicPartition> kept = IntStream.range(0, table.size())
+                .filter(move -> table.state(move) == MoveState.DONE
+                        && !table.detail(move).isEmpty())
+                .mapToObj(table::partition)
+                .toList();
+        return kept.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "The rollback left " + Leftovers.names(kept) + " in place, because an earlier run or another"
+                                + " client made those moves; to move them back, plan an ExplicitTarget.");
+    }
 
     static List<Unfinished> of(MoveTable table) {
         return IntStream.range(0, table.size())

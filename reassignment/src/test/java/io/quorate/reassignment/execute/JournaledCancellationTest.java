@@ -14,11 +14,13 @@ import io.quorate.reassignment.journal.JournalException;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.ReassignmentJournal;
+import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.States;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.throttle.DataRate;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -105,6 +107,25 @@ class JournaledCancellationTest {
     }
 
     @Test
+    void aPlanThatWasDrainedAndThenCancelledKeepsTheDrainedMovesAndRunsAgain() {
+        cluster.topic("events", 1, Collections.nCopies(10, List.of(1, 2)));
+        cluster.copying(100);
+        ReassignmentPlan large = Plans.observed(cluster, ReassignmentGoal.decommission(2));
+        onMovesStarted(rig::drain);
+        assertThat(rig.run(cluster, large).outcome()).isEqualTo(Outcome.DRAINED);
+        var drained = Map.copyOf(cluster.replicas());
+        onMovesStarted(rig::cancel);
+
+        ReassignmentResult cancelled = rig.run(cluster, large);
+
+        assertThat(cancelled.outcome()).isEqualTo(Outcome.CANCELLED);
+        assertThat(cancelled.describe()).contains("an earlier run or another client made those moves");
+        assertThat(cluster.replicas()).isEqualTo(drained);
+        onMovesStarted(() -> {});
+        assertThat(rig.run(cluster, large).outcome()).isEqualTo(Outcome.COMPLETED);
+    }
+
+    @Test
     void aDurabilityRunHasJournaledItsCancellationWhenTheCallReturns() {
         AtomicBoolean dead = new AtomicBoolean();
         var run = startDurability(
@@ -145,6 +166,14 @@ class JournaledCancellationTest {
         cluster.meddleByCancelling("orders", 0);
         assertThat(rig.resume(cluster)).isEmpty();
         assertThat(cluster.throttles.set()).isEmpty();
+    }
+
+    private void onMovesStarted(Runnable action) {
+        rig.on(event -> {
+            if (event instanceof ReassignmentEvent.MovesStarted) {
+                action.run();
+            }
+        });
     }
 
     private DurabilityExecution startDurability(

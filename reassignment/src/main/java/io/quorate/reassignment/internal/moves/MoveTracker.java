@@ -179,7 +179,7 @@ public final class MoveTracker {
                     // A broker cannot lag behind a request that was never sent.
                     Duration lag = table.isRollback() && !wasRequested(observed) ? USUAL_LAG : BUSY_LAG;
                     if (confirmStable(move, observed.partition().replicas(), lag)) {
-                        observation.settled().add(settle(move, MoveState.DRIFTED, describeDrift(observed)));
+                        observation.settled().add(settleChanged(observed));
                     }
                 } else if (!deferIfOutdated(observed)) {
                     setState(move, MoveState.PENDING);
@@ -216,6 +216,24 @@ public final class MoveTracker {
             return Standing.IN_FLIGHT;
         }
         return standing;
+    }
+
+    /**
+     * A rollback has nothing to undo if the partition is where an earlier run of the plan may have left it, and this run has not touched it.
+     * The journal of a drained run is gone, so only the replicas tell.
+     */
+    private Settled settleChanged(ObservedMove observed) {
+        List<Integer> seen = observed.partition().replicas();
+        Route back = observed.route();
+        boolean isStepOfPlan = !back.endsAt(seen)
+                && Route.without(back.from(), seen).stream().noneMatch(back.to()::contains)
+                && !hasExtraReplicas(observed)
+                && !lacksReplicas(observed);
+        if (table.isRollback() && !wasRequested(observed) && (isStepOfPlan || seen.equals(back.from()))) {
+            table.redirect(observed.number(), seen);
+            return settle(observed.number(), MoveState.DONE, "it was not moved by this run");
+        }
+        return settle(observed.number(), MoveState.DRIFTED, describeDrift(observed));
     }
 
     private boolean wasRequested(ObservedMove observed) {
