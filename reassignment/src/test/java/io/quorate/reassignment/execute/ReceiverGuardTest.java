@@ -14,6 +14,7 @@ import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.States;
+import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.time.ManualTime;
 import java.time.Duration;
 import java.util.List;
@@ -54,6 +55,31 @@ class ReceiverGuardTest {
                 .isInstanceOf(PlanRejectedException.class)
                 .hasMessageContainingAll("The age of the records could not be read", "allowDataLossOn(Set.of(3))");
         assertThat(cluster.submitted()).isZero();
+    }
+
+    @Test
+    void anUnknownAgeDelaysOnlyItsPartitionUntilItIsKnown() {
+        cluster.topic("other", 1, List.of(List.of(1, 2)));
+        var other = new TopicPartition("other", 0);
+        cluster.retentionHours.put(3, "168");
+        cluster.partitions.values().forEach(partition -> partition.hasOldRecords = false);
+        rig.on(event -> {
+            if (cluster.submitted() == 0) {
+                cluster.unknownAges.add(ORDERS);
+            } else if (cluster.unknownAges.contains(ORDERS)
+                    && !cluster.partition("other", 0).replicas.contains(1)) {
+                assertThat(cluster.partition("orders", 0).replicas).containsExactly(1, 2);
+                cluster.unknownAges.clear();
+            }
+        });
+
+        rig.run(cluster, Plans.of(cluster, Map.of(ORDERS, List.of(3, 2), other, List.of(3, 2))))
+                .requireSuccess();
+
+        assertThat(rig.events)
+                .filteredOn(ReassignmentEvent.Holding.class::isInstance)
+                .anyMatch(event -> event.toString().contains("orders-0 is waiting. Broker 3"));
+        assertThat(cluster.partition("orders", 0).replicas).containsExactly(3, 2);
     }
 
     @Test

@@ -226,8 +226,8 @@ public final class MoveLoop {
                 inFlight,
                 cheapPoll.isEmpty() ? Optional.of(cluster) : Optional.empty(),
                 holdReasons);
-        List<Candidate> chosen = claimBrokers(admitted, inFlight);
-        checkReceivers(state, chosen, observation.idle(), inFlight);
+        List<Candidate> chosen =
+                checkReceivers(state, claimBrokers(admitted, inFlight), observation.idle(), inFlight, holdReasons);
         holdReasons.addAll(context.claims().reasons());
         Optional<String> conflict = inFlight.isEmpty() ? throttleConflict(chosen, cluster) : Optional.empty();
         conflict.ifPresent(holdReasons::add);
@@ -286,18 +286,37 @@ public final class MoveLoop {
                 startRate.allowed(context.nanos()) > 0);
     }
 
-    /** Halts the run if a receiver would delete records. A rollback never halts for that: {@link StartDecision} has skipped such moves. */
-    private void checkReceivers(
-            ClusterState state, List<Candidate> chosen, List<ObservedMove> idle, List<ObservedMove> inFlight) {
-        if (!isGoingBack()) {
-            var observed = idle.stream().collect(Collectors.toMap(ObservedMove::number, move -> move));
-            var starting = chosen.stream()
-                    .flatMap(step -> handovers(
-                            state, Objects.requireNonNull(observed.get(step.move())), step.target(), step.bytes()));
-            var copying = inFlight.stream()
-                    .flatMap(move -> handovers(state, move, move.reassignment().target(), table.bytes(move.number())));
-            context.receivers().check(state, Stream.concat(starting, copying).toList());
+    /**
+     * Halts the run if a receiver would delete records, and returns the steps that need not wait because that is unknown. A rollback never
+     * halts or waits for that: {@link StartDecision} has skipped the moves with a certain loss.
+     */
+    private List<Candidate> checkReceivers(
+            ClusterState state,
+            List<Candidate> chosen,
+            List<ObservedMove> idle,
+            List<ObservedMove> inFlight,
+            List<String> holdReasons) {
+        if (isGoingBack()) {
+            return chosen;
         }
+        var observed = idle.stream().collect(Collectors.toMap(ObservedMove::number, move -> move));
+        List<Handover> starting = chosen.stream()
+                .flatMap(step -> handovers(
+                        state, Objects.requireNonNull(observed.get(step.move())), step.target(), step.bytes()))
+                .toList();
+        var copying = inFlight.stream()
+                .flatMap(move -> handovers(state, move, move.reassignment().target(), table.bytes(move.number())));
+        context.receivers()
+                .check(state, Stream.concat(starting.stream(), copying).toList(), starting);
+        List<Candidate> cleared = new ArrayList<>();
+        List<String> delays = new ArrayList<>();
+        for (Candidate step : chosen) {
+            context.receivers()
+                    .reasonToDelay(table.partition(step.move()))
+                    .ifPresentOrElse(delays::add, () -> cleared.add(step));
+        }
+        delays.stream().limit(3).forEach(holdReasons::add);
+        return cleared;
     }
 
     /** Returns the handovers of a whole move, and those of its present step. */

@@ -191,10 +191,6 @@ public final class ReceiverGuard implements StepCheck.Receivers {
         }
     }
 
-    void check(ClusterState state, List<Handover> handovers) {
-        check(state, handovers, List.of());
-    }
-
     /** Ends all delays and forgets what was unknown about their partitions. Returns the handovers that this state can judge again. */
     private List<Handover> reopenDelays(ClusterState state) {
         List<Handover> handovers = delays.values().stream()
