@@ -83,6 +83,25 @@ class ReceiverGuardTest {
     }
 
     @Test
+    void aDoubtThatNeverEndsStopsTheRunAndAPlanWithConsentFinishesIt() {
+        cluster.topic("other", 1, List.of(List.of(1, 2)));
+        cluster.retentionHours.put(3, "168");
+        cluster.partitions.values().forEach(partition -> partition.hasOldRecords = false);
+        rig.on(event -> cluster.unknownAges.add(ORDERS));
+
+        ReassignmentResult stopped = rig.run(cluster, Plans.observed(cluster, REPLACE));
+
+        assertThat(stopped.describe()).contains("orders-0 is waiting", "allowDataLossOn(Set.of(3))");
+        assertThat(cluster.partition("orders", 0).replicas).containsExactly(1, 2);
+        assertThat(cluster.partition("other", 0).replicas).containsExactly(3, 2);
+
+        ReassignmentRequest consenting =
+                ReassignmentRequest.builder(REPLACE).allowDataLossOn(Set.of(3)).build();
+        rig.run(cluster, Plans.observed(cluster, consenting)).requireSuccess();
+        assertThat(cluster.partition("orders", 0).replicas).containsExactly(3, 2);
+    }
+
+    @Test
     void anUnknownAgeCancelsNoCopyButHoldsBackTheElection() {
         cluster.copying(1);
         rig.atFirstFlight(rig::detach);
@@ -90,7 +109,9 @@ class ReceiverGuardTest {
         cluster.retentionHours.put(3, "168");
         cluster.unknownAges.add(ORDERS);
 
-        assertThat(rig.resume(cluster).orElseThrow().describe()).contains("The election of orders-0 is waiting");
+        assertThat(rig.resume(cluster).orElseThrow().describe())
+                .startsWith("INCOMPLETE")
+                .contains("The election of orders-0 is waiting");
         assertThat(cluster.partition("orders", 0).replicas).containsExactly(3, 1, 2);
         assertThat(cluster.partition("orders", 0).leader).isEqualTo(1);
     }

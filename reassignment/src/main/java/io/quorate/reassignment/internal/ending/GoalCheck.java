@@ -77,7 +77,7 @@ public record GoalCheck(RunContext context, List<String> facts) {
 
     /** Elects preferred leaders where a move has changed them. A cluster without the API elects them in its own time. */
     public void electMoved(MoveTable table) {
-        electIfSupported(partitionsWithNewPreferredLeader(table), table);
+        var unused = electIfSupported(partitionsWithNewPreferredLeader(table), table);
     }
 
     /** A rollback counts a partition that the run never moved as done, but must leave its leader alone. */
@@ -96,18 +96,22 @@ public record GoalCheck(RunContext context, List<String> facts) {
         return elections;
     }
 
-    private void electIfSupported(Set<TopicPartition> elections, MoveTable table) {
+    private boolean electIfSupported(Set<TopicPartition> elections, MoveTable table) {
         try {
-            elect(elections, table);
+            return elect(elections, table);
         } catch (KafkaException e) {
             if (AdminErrors.classify(e) != AdminErrors.Kind.UNSUPPORTED) {
                 throw e;
             }
             facts.add("Preferred leaders were not elected: " + AdminErrors.reason(e));
+            return true;
         }
     }
 
-    /** Elects leaders. Returns false if the goal is about leaders, and the actual ones do not meet it. */
+    /**
+     * Elects leaders. Returns false if the goal is about leaders, and the actual ones do not meet it. Also returns false if a preferred
+     * leader was not elected because it may delete records: Kafka may elect it by itself.
+     */
     public boolean electLeaders(MoveTable table) {
         ReassignmentGoal goal = context.plan().request().goal();
         if (goal instanceof ReassignmentGoal.EvacuateLeadership evacuate) {
@@ -120,10 +124,7 @@ public record GoalCheck(RunContext context, List<String> facts) {
                     table);
         }
         Set<TopicPartition> elections = partitionsWithNewPreferredLeader(table);
-        if (awaitWindow(elections)) {
-            electIfSupported(elections, table);
-        }
-        return true;
+        return !awaitWindow(elections) || electIfSupported(elections, table);
     }
 
     private boolean electUntilNone(Predicate<Partition> wronglyLed, MoveTable table) {
@@ -137,7 +138,7 @@ public record GoalCheck(RunContext context, List<String> facts) {
         if (!awaitWindow(elections)) {
             return false;
         }
-        elect(elections, table);
+        boolean noneDelayed = elect(elections, table);
         var left = context.control().retry(MAX_POLLS, () -> readMatchingPartitions(wronglyLed), Map::isEmpty);
         left.entrySet().stream()
                 .limit(MAX_FACTS)
@@ -149,7 +150,7 @@ public record GoalCheck(RunContext context, List<String> facts) {
             facts.add("Partitions with the wrong leader: " + left.size()
                     + ". Each needs another replica in sync; then plan again, or exclude them from the request.");
         }
-        return left.isEmpty();
+        return noneDelayed && left.isEmpty();
     }
 
     /** A leader change interrupts clients, so it waits for the time window, too. Returns false if the run was aborted. */
@@ -183,7 +184,9 @@ public record GoalCheck(RunContext context, List<String> facts) {
         return found;
     }
 
-    private void elect(Set<TopicPartition> partitions, MoveTable table) {
+    /** Returns false if the last poll still delayed an election. */
+    private boolean elect(Set<TopicPartition> partitions, MoveTable table) {
+        Set<TopicPartition> delayed = new HashSet<>();
         if (!partitions.isEmpty()) {
             // A leader that would delete records halts a forward run. A rollback skips it, and finishes the rest.
             Map<TopicPartition, String> skipped = new LinkedHashMap<>();
@@ -193,7 +196,15 @@ public record GoalCheck(RunContext context, List<String> facts) {
                         skipped.clear();
                         return context.receivers().skipRefusedElections(state, due, skipped::put);
                     }
-                    : context.receivers()::checkElections;
+                    : (state, due) -> {
+                        List<TopicPartition> checked = context.receivers().checkElections(state, due);
+                        delayed.clear();
+                        checked.stream()
+                                .filter(name ->
+                                        context.receivers().reasonToDelay(name).isPresent())
+                                .forEach(delayed::add);
+                        return checked;
+                    };
             context.reporter().enter(ReassignmentPhase.ELECTING_LEADERS);
             Map<TopicPartition, List<Integer>> expected = new LinkedHashMap<>();
             partitionsWithNewPreferredLeader(table)
@@ -203,9 +214,7 @@ public record GoalCheck(RunContext context, List<String> facts) {
                             context.gateway(),
                             context.control(),
                             check,
-                            name -> isGoingBack
-                                    ? Optional.empty()
-                                    : context.receivers().reasonToDelay(name))
+                            name -> delayed.contains(name) ? context.receivers().reasonToDelay(name) : Optional.empty())
                     .run(partitions, expected).stream().limit(MAX_FACTS).forEach(facts::add);
             skipped.entrySet().stream()
                     .limit(MAX_FACTS)
@@ -216,5 +225,6 @@ public record GoalCheck(RunContext context, List<String> facts) {
                         + skipped.size());
             }
         }
+        return delayed.isEmpty();
     }
 }
