@@ -28,7 +28,6 @@ final class ClusterIdGuard {
 
     private final WatchedAdmin client;
     private volatile @Nullable Sighting latest;
-    private volatile @Nullable KafkaFuture<Sighting> latestRequest;
     private volatile Deadline recentTimeout = Deadline.after(Duration.ZERO);
 
     /**
@@ -50,13 +49,11 @@ final class ClusterIdGuard {
 
     private KafkaFuture<Sighting> record(KafkaFuture<String> clusterId) {
         long closedConnections = client.connectionsClosed();
-        KafkaFuture<Sighting> request = clusterId.thenApply(id -> {
+        return clusterId.thenApply(id -> {
             Sighting sighting = new Sighting(id, closedConnections, Deadline.after(REPLACEMENT_PAUSE));
             latest = sighting;
             return sighting;
         });
-        latestRequest = request;
-        return request;
     }
 
     /**
@@ -70,8 +67,6 @@ final class ClusterIdGuard {
         }
         refuseOtherCluster(context);
         boolean isWrite = !method.startsWith("describe") && !method.startsWith("list");
-        KafkaFuture<Sighting> request = latestRequest;
-        boolean isUnderWay = request != null && !request.isDone();
         Sighting known = latest;
         // A description of the cluster brings the id itself.
         if (method.equals("describeCluster")
@@ -81,7 +76,8 @@ final class ClusterIdGuard {
         if (!isWrite && !recentTimeout.hasPassed()) {
             throw noResponse();
         }
-        await(request != null && isUnderWay ? request : requestId(timeout), timeout);
+        // Another call's request will not do: it may hang at a frozen broker, or predate the lost connection.
+        await(requestId(timeout), timeout);
         refuseOtherCluster(context);
     }
 
