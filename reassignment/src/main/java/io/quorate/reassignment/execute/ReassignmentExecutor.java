@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.Quorate;
 import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.ClusterState;
+import io.quorate.internal.admin.ClusterPin;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.unit.Durations;
 import io.quorate.observe.Section;
@@ -227,6 +228,7 @@ public final class ReassignmentExecutor {
         RunClaims own = new RunClaims(
                 gateway, "reassignment: " + plan.request().goal().getClass().getSimpleName());
         try {
+            own.pinTo(plan.clusterId());
             Set<Integer> brokers = StoredPlan.brokers(plan);
             if (!brokers.isEmpty()) {
                 own.takeAtStart(brokers, () -> hasUnfinishedRun(plan.clusterId()), leftovers.time());
@@ -258,6 +260,13 @@ public final class ReassignmentExecutor {
      */
     public Optional<ReassignmentExecution> resume() {
         String clusterId = observeBrokers().clusterId();
+        ClusterPin pin = gateway.pinTo(clusterId);
+        try (pin) {
+            return resume(clusterId);
+        }
+    }
+
+    private Optional<ReassignmentExecution> resume(String clusterId) {
         Optional<UnfinishedRun> unfinished = UnfinishedRun.find(leftovers.journal(), clusterId)
                 .or(() -> UnfinishedRun.findFinishableRollback(leftovers.journal(), clusterId, this::observeAll));
         if (unfinished.isEmpty()) {

@@ -58,9 +58,7 @@ public final class RunClaims implements AutoCloseable {
 
     /** Keeps the run's clients, including those of its claims, on this cluster until {@link #close}. */
     public void pinTo(String clusterId) {
-        ClusterPin earlier = pin;
         pin = gateway.pinTo(clusterId);
-        earlier.close();
     }
 
     /**

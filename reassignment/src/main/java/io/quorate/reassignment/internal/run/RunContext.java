@@ -35,11 +35,6 @@ public record RunContext(
         RunReporter reporter,
         RunClaims claims,
         ReceiverGuard receivers) {
-    /** Pins the run's clients to the cluster of its plan, until its claims are closed. */
-    public RunContext {
-        claims.pinTo(plan.clusterId());
-    }
-
     /** The settings of {@code AdmissionLimits} and of the executor that a run goes by. */
     public record Limits(
             RunLimits chosen,
