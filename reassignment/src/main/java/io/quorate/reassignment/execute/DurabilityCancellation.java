@@ -16,12 +16,13 @@ import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.journal.PlanRecords;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Carries out the cancellation of a {@link DurabilityRun}, also if the run was detached right afterwards. If a step is left unfinished in
@@ -29,8 +30,6 @@ import org.slf4j.LoggerFactory;
  * the plan.
  */
 record DurabilityCancellation(String clusterId, Leftovers leftovers, ReplicaSteps replicas) {
-    private static final Logger LOGGER = LoggerFactory.getLogger(DurabilityCancellation.class);
-
     /** The phase that marks the journal of a step as cancelled. It is a stored format. */
     private static final String PHASE = "DURABILITY_CANCELLED";
 
@@ -55,22 +54,28 @@ record DurabilityCancellation(String clusterId, Leftovers leftovers, ReplicaStep
      */
     void carryOut(List<DurabilityStep> steps, Optional<String> stepPlanId, CompletableFuture<Void> recorded) {
         boolean isUnfinished = false;
+        List<String> unrestoredOrders = new ArrayList<>();
         try {
             isUnfinished = stepPlanId.isPresent() && recordIfUnfinished(stepPlanId.get());
             recorded.complete(null);
         } finally {
-            cancelCopies(steps);
+            cancelCopies(steps, unrestoredOrders::add);
         }
-        if (isUnfinished) {
-            List<String> owed = endStep(stepPlanId.orElseThrow());
-            if (!owed.isEmpty()) {
-                throw new OperationHaltedException("restoring throttles", owed, null);
-            }
+        List<String> owed = isUnfinished ? endStep(stepPlanId.orElseThrow(), unrestoredOrders::add) : List.of();
+        if (!unrestoredOrders.isEmpty()) {
+            throw new OperationHaltedException(
+                            "cancelling reassignments",
+                            Stream.concat(unrestoredOrders.stream(), owed.stream())
+                                    .toList(),
+                            null)
+                    .withWarning("Restore that order before you run a new plan");
+        } else if (!owed.isEmpty()) {
+            throw new OperationHaltedException("restoring throttles", owed, null);
         }
     }
 
     /** Returns the cleanup that stays pending. A copy that cannot be cancelled keeps its throttle, as after a cancellation without a detach. */
-    private List<String> endStep(String planId) {
+    private List<String> endStep(String planId, Consumer<String> unrestoredOrders) {
         RunControl control = newDetachedControl();
         boolean keepsThrottle;
         try (JournalSession session = leftovers.journal().open(clusterId, planId)) {
@@ -80,7 +85,7 @@ record DurabilityCancellation(String clusterId, Leftovers leftovers, ReplicaStep
                                     leftovers.gateway(),
                                     control,
                                     history.requests().orders(),
-                                    LOGGER::warn)
+                                    unrestoredOrders)
                             .runToEnd(history.topicIds(), history.requests()::hasRequested)
                             .orElseThrow(() -> new OperationInterruptedException("the cancellation of reassignments"))
                             .isEmpty();
@@ -113,15 +118,15 @@ record DurabilityCancellation(String clusterId, Leftovers leftovers, ReplicaStep
         }
     }
 
-    private void cancelCopies(List<DurabilityStep> steps) {
+    private void cancelCopies(List<DurabilityStep> steps, Consumer<String> unrestoredOrders) {
         if (steps.isEmpty()) {
             return;
         }
-        replicas.cancel(steps);
+        replicas.cancel(steps, unrestoredOrders);
         // A detach ends every wait of the run's own control, including the one above.
         if (replicas.control().requested() == Stop.DETACH) {
             var control = newDetachedControl();
-            new ReplicaSteps(replicas.gateway(), control, replicas.dataLossAllowedOn()).cancel(steps);
+            new ReplicaSteps(replicas.gateway(), control, replicas.dataLossAllowedOn()).cancel(steps, unrestoredOrders);
         }
     }
 }

@@ -103,9 +103,6 @@ final class ReassignmentRun {
 
     private Optional<ReassignmentProgress> lastProgress = Optional.empty();
 
-    /** {@code owed} describes the cleanup that is still to be done. */
-    private record Ending(Outcome outcome, List<String> owed, Optional<KafkaOperationException> failure) {}
-
     /** Prepares a run that owns the journal and has changed nothing yet. */
     ReassignmentRun(
             RunContext context, MoveTable table, Takeover takeover, JournalState before, Map<String, String> fields) {
@@ -161,7 +158,8 @@ final class ReassignmentRun {
         context.control().allowLoginWaits();
         try {
             try (JournalSession journal = context.journal()) {
-                end = runAndCleanUp();
+                end = runAndCleanUp()
+                        .withUnrestoredOrders(table, context.reporter().unrestoredOrders());
                 Leftovers.forgetIfSettled(journal);
             }
             // If the pending cleanup of earlier runs has advanced, a rate that this run left in place may be gone.

@@ -67,6 +67,29 @@ class ReplicaOrderTest {
     }
 
     @Test
+    void aStalledRunThatCannotRestoreItDoesNotCallTheClusterConsistent() {
+        orders.lagging.add(3);
+        cluster.under(() -> orders.replicas.equals(List.of(2, 1)) ? CallFault.refusal() : CallFault.none());
+
+        ReassignmentResult result = rig.run(cluster, slowMove());
+
+        assertThat(orders.replicas).containsExactly(2, 1);
+        assertThat(result.describe()).doesNotContain("is consistent");
+    }
+
+    @Test
+    void anAbandonedRunThatCannotRestoreItIsIncomplete() {
+        rig.atFirstFlight(() -> rig.stop(Stop.ABANDON));
+        cluster.under(() -> orders.replicas.equals(List.of(2, 1)) ? CallFault.refusal() : CallFault.none());
+
+        ReassignmentResult result = rig.run(cluster, slowMove());
+
+        assertThat(orders.replicas).containsExactly(2, 1);
+        assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
+        assertThat(result.failure().orElseThrow()).hasMessageContaining("orders-0 to [1, 2]");
+    }
+
+    @Test
     void isRestoredByTheProcessThatResumes() {
         killBetweenCancellationAndRestoration();
 

@@ -61,15 +61,21 @@ public final class InFlightCancellation {
 
     public InFlightCancellation(
             ClusterGateway gateway, RunControl control, ReplicaOrders orders, Consumer<String> warnings) {
+        this(gateway, control, new OrderRestoration(gateway, orders, warnings));
+    }
+
+    private InFlightCancellation(ClusterGateway gateway, RunControl control, OrderRestoration restoration) {
         this.gateway = gateway;
         this.control = control;
-        this.restoration = new OrderRestoration(gateway, orders, warnings);
+        this.restoration = restoration;
     }
 
     /** Returns a cancellation for the moves of a running run. */
     public static InFlightCancellation ofRun(RunContext context, MoveTable moves) {
         return new InFlightCancellation(
-                        context.gateway(), context.control(), moves.requests().orders(), context.reporter()::alert)
+                        context.gateway(),
+                        context.control(),
+                        new OrderRestoration(context, moves.requests().orders()))
                 .coveringEarlierCancellations();
     }
 

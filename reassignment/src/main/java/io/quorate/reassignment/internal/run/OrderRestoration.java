@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Gives partitions the order of replicas back that a cancellation has changed (see {@link ReplicaOrders}). A poll notes what is due, and
  * sends it in one request after its cancellations. An order is due only once the cancellation is certain, because the same request would
- * start a copy if the reassignment had completed instead. A refusal causes a warning, and ends no run.
+ * start a copy if the reassignment had completed instead. A refusal causes a warning. It ends no run, but shows in its result.
  *
  * <p>Not thread-safe.
  */
@@ -41,6 +41,7 @@ public final class OrderRestoration {
     private final ClusterGateway gateway;
     private final ReplicaOrders orders;
     private final Consumer<String> warnings;
+    private final Map<TopicPartition, List<Integer>> unrestored;
     private final Map<TopicPartition, Optional<List<Integer>>> due = new LinkedHashMap<>();
     private final Map<TopicPartition, Integer> failures = new HashMap<>();
     private final Set<TopicPartition> givenUp = new HashSet<>();
@@ -53,6 +54,24 @@ public final class OrderRestoration {
     }
 
     public OrderRestoration(ClusterGateway gateway, ReplicaOrders orders, Consumer<String> warnings) {
+        this(gateway, orders, warnings, new HashMap<>());
+    }
+
+    /** Creates a restoration that reports to a running run. */
+    public OrderRestoration(RunContext context, ReplicaOrders orders) {
+        this(
+                context.gateway(),
+                orders,
+                context.reporter()::alert,
+                context.reporter().unrestoredOrders());
+    }
+
+    private OrderRestoration(
+            ClusterGateway gateway,
+            ReplicaOrders orders,
+            Consumer<String> warnings,
+            Map<TopicPartition, List<Integer>> unrestored) {
+        this.unrestored = unrestored;
         this.gateway = gateway;
         this.orders = orders;
         this.warnings = warnings;
@@ -63,8 +82,7 @@ public final class OrderRestoration {
      * failure only causes a warning. A run that has ended with a fatal error, such as a denial, tries only once.
      */
     public static void afterLiftingCordons(RunContext context, MoveTable table, Optional<? extends Throwable> failure) {
-        var restoration =
-                new OrderRestoration(context.gateway(), table.requests().orders(), context.reporter()::alert);
+        var restoration = new OrderRestoration(context, table.requests().orders());
         boolean isFatal = failure.filter(
                         error -> CallErrors.isFatal(Objects.requireNonNullElse(error.getCause(), error)))
                 .isPresent();
@@ -124,6 +142,8 @@ public final class OrderRestoration {
     public boolean noteIdle(TopicPartition name, List<Integer> replicas) {
         Optional<List<Integer>> order = givenUp.contains(name) ? Optional.empty() : orders.toRestore(name, replicas);
         order.ifPresent(found -> due.put(name, order));
+        // A request whose answer was lost may have been carried out.
+        unrestored.remove(name, replicas);
         return order.isPresent();
     }
 
@@ -135,6 +155,8 @@ public final class OrderRestoration {
     private Set<TopicPartition> send(OnCordon onCordon) {
         Map<TopicPartition, Optional<List<Integer>>> request = new LinkedHashMap<>(due);
         due.clear();
+        // Before the request, which may throw.
+        request.forEach((name, order) -> unrestored.put(name, order.orElseThrow()));
         Set<TopicPartition> again = new HashSet<>();
         Map<TopicPartition, KafkaException> errors =
                 request.isEmpty() ? Map.of() : gateway.reassign(request, FactorChange.FORBIDDEN);
@@ -142,6 +164,7 @@ public final class OrderRestoration {
             KafkaException error = errors.get(name);
             if (error == null) {
                 failures.remove(name);
+                unrestored.remove(name);
             } else if (Cordons.rejected(error) && onCordon == OnCordon.TRY_AGAIN) {
                 again.add(name);
             } else if (Cordons.rejected(error) && onCordon == OnCordon.POSTPONE) {

@@ -71,8 +71,7 @@ public final class ReassignmentRequests {
         this.table = table;
         this.tracker = tracker;
         this.disks = disks;
-        this.restoration =
-                new OrderRestoration(context.gateway(), table.requests().orders(), context.reporter()::alert);
+        this.restoration = new OrderRestoration(context, table.requests().orders());
         this.logDirs = context.plan().logDirMoves().stream()
                 .collect(Collectors.groupingBy(move -> new TopicPartition(move.topic(), move.partition())));
     }

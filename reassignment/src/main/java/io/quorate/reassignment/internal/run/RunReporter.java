@@ -38,6 +38,7 @@ public final class RunReporter {
     private final List<ReassignmentProgress> timeline = new ArrayList<>();
     private final Map<Object, String> warnings = new LinkedHashMap<>();
     private final Map<Integer, Set<String>> cancelledForSpace = new HashMap<>();
+    private final Map<TopicPartition, List<Integer>> unrestoredOrders = new LinkedHashMap<>();
     private List<String> holding = List.of();
     private List<String> stall = List.of();
     private List<String> lastReportedReasons = List.of();
@@ -86,6 +87,11 @@ public final class RunReporter {
                 broker,
                 "Cancelled the " + Text.plural(all.size(), "copy", "copies") + " of " + Text.list(all)
                         + " for lack of disk space: " + reason);
+    }
+
+    /** Returns the orders of replicas that are still owed after a cancellation. {@link OrderRestoration} keeps them up to date. */
+    public Map<TopicPartition, List<Integer>> unrestoredOrders() {
+        return unrestoredOrders;
     }
 
     public List<String> warnings() {

@@ -35,19 +35,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Turns the steps of a durability plan that add, remove or reorder replicas into reassignment plans, so that they run with the same
  * admission, throttle, health gate and journal as any other reassignment. Used by {@code DurabilityRun}.
  */
 public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integer> dataLossAllowedOn) {
-    private static final Logger LOGGER = LoggerFactory.getLogger(ReplicaSteps.class);
-
     /**
      * A plan that a durability run carries out as a step.
      *
@@ -110,7 +107,7 @@ public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integ
     }
 
     /** Cancels what is in flight of these steps, also if an earlier run started it. */
-    public void cancel(List<DurabilityStep> steps) {
+    public void cancel(List<DurabilityStep> steps, Consumer<String> unrestoredOrders) {
         Map<String, Uuid> topics = new HashMap<>();
         Map<TopicPartition, List<Integer>> targets = new HashMap<>();
         ReplicaOrders orders = new ReplicaOrders();
@@ -121,7 +118,7 @@ public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integ
                 change.moves().forEach(orders::recordStep);
             }
         }
-        new InFlightCancellation(gateway, control, orders, LOGGER::warn)
+        new InFlightCancellation(gateway, control, orders, unrestoredOrders)
                 .run(topics, found -> Route.same(found.target(), targets.getOrDefault(found.partition(), List.of())));
     }
 
