@@ -51,12 +51,14 @@ public final class DurabilityExecution implements AutoCloseable {
      * nothing if the run has ended.
      *
      * <p>Returns once the request is in the journal, so that {@link DurabilityExecutor#resume()} finishes the cancellation and not the plan.
-     * If that write fails or takes more than 5 seconds, the method logs a warning and returns; the run still cancels its reassignments.
+     * If that write fails or takes more than 5 seconds (half a second in a listener of the run), the method logs a warning and returns;
+     * the run still cancels its reassignments.
      */
     public void cancel() {
+        boolean isRepeated = run.isCancelled();
         run.stop(RunControl.Stop.ABANDON);
         if (!completion.isDone()) {
-            RunThread.awaitJournaled(run.recordCancellation(RunThread.isCurrent(completion)));
+            RunThread.awaitJournaled(run.recordCancellation(RunThread.isCurrent(completion)), completion, isRepeated);
         }
     }
 

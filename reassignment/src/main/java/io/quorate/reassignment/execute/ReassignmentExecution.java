@@ -65,8 +65,8 @@ public final class ReassignmentExecution implements AutoCloseable {
      * could leave the partition without a leader or under min ISR. The run lets that move continue, and rolls it back as soon as a rollback
      * is safe. Use {@link #await} to wait for the rollback. Does nothing if the run has ended.
      *
-     * <p>Returns once the request is in the journal, so that a resumed run rolls back too. If that write fails or takes more than 5 seconds,
-     * the method logs a warning and returns; the run still cancels its moves in flight.
+     * <p>Returns once the request is in the journal, so that a resumed run rolls back too. If that write fails or takes more than 5 seconds
+     * (half a second in the run's listener), the method logs a warning and returns; the run still cancels its moves in flight.
      *
      * <p>A run cordons the brokers that it empties, to keep new replicas off them. The rollback restores their original
      * {@code cordoned.log.dirs}, so that replicas can move back. If an original broker is offline, the run waits for it, up to the
@@ -82,10 +82,14 @@ public final class ReassignmentExecution implements AutoCloseable {
      * (KAFKA-19458). The result lists the affected replicas.
      */
     public void cancel() {
+        boolean isRepeated = context.control().requested() == RunControl.Stop.CANCEL;
         context.control().stop(RunControl.Stop.CANCEL);
         if (context.journal() instanceof SharedSession journal) {
-            RunThread.awaitJournaled(journal.recordCancellation(
-                    new JournalRecord.PhaseEntered(ReassignmentPhase.GOING_BACK.name(), context.now())));
+            RunThread.awaitJournaled(
+                    journal.recordCancellation(
+                            new JournalRecord.PhaseEntered(ReassignmentPhase.GOING_BACK.name(), context.now())),
+                    completion,
+                    isRepeated);
         }
     }
 

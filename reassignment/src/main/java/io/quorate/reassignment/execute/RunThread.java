@@ -22,6 +22,9 @@ final class RunThread {
     /** How long {@code cancel()} waits for the journal. */
     private static final Duration JOURNAL_LIMIT = Duration.ofSeconds(5);
 
+    /** The same in the run's listener, where the run cannot cancel its copies meanwhile. */
+    private static final Duration LISTENER_JOURNAL_LIMIT = Duration.ofMillis(500);
+
     /** The result that the current thread is to produce, if it is the thread of a run. */
     private static final ThreadLocal<CompletableFuture<?>> OWN = new ThreadLocal<>();
 
@@ -57,12 +60,17 @@ final class RunThread {
         return completion == OWN.get();
     }
 
-    /** Waits briefly until a cancellation is journaled, and warns if it is not. It also waits on an interrupted thread, as at a shutdown. */
-    static void awaitJournaled(CompletableFuture<?> recorded) {
+    /**
+     * Waits briefly until the cancellation of the run with this result is journaled, and warns if it is not. It also waits on an interrupted
+     * thread, as at a shutdown. The run's own thread does not wait again if its listener repeats the request.
+     */
+    static void awaitJournaled(CompletableFuture<?> recorded, CompletableFuture<?> completion, boolean isRepeated) {
+        if (isCurrent(completion) && isRepeated) {
+            return;
+        }
+        Duration limit = isCurrent(completion) ? LISTENER_JOURNAL_LIMIT : JOURNAL_LIMIT;
         try {
-            recorded.copy()
-                    .orTimeout(JOURNAL_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
+            recorded.copy().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).join();
         } catch (CompletionException e) {
             LoggerFactory.getLogger(RunThread.class)
                     .warn(
