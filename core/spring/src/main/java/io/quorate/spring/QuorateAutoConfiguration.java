@@ -6,6 +6,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -30,6 +31,11 @@ import org.springframework.context.annotation.Lazy;
 public final class QuorateAutoConfiguration {
     /** Made by Spring Boot. */
     QuorateAutoConfiguration() {}
+
+    @Bean
+    static ConfigurationPropertiesBindHandlerAdvisor quorateTopicsFileVariable() {
+        return TopicsFileVariable::new;
+    }
 
     @Bean
     ClientSources quorateClientSources(ConfigurableApplicationContext context) {
