@@ -17,7 +17,7 @@ import org.springframework.kafka.support.TopicForRetryable;
 /**
  * Finds {@link NewTopic} beans as {@code KafkaAdmin} does, and turns them into policies.
  *
- * <p>Each {@code KafkaAdmin} gets the beans that it would get without Quorate. With {@code autoCreate} off, a missing
+ * <p>Each {@code KafkaAdmin} gets the beans that it would get without Quorate, except {@link OverruledBeans}. With {@code autoCreate} off, a missing
  * topic is a warning. A bean without partitions or with replica assignments is created by {@code KafkaAdmin}, and then
  * checked. Beans that contradict each other or whose min ISR leaves no spare replica, and a {@code KafkaAdmin} that is
  * a proxy or overrides how it connects, are left to {@code KafkaAdmin} with a warning. If its {@code operation-timeout}

@@ -12,11 +12,12 @@ import org.springframework.util.ReflectionUtils;
 
 /** A {@code KafkaAdmin} bean and its settings. Most have no getter, so they are read from its fields. */
 record SpringAdmin(String name, KafkaAdmin admin) {
-    /** Keeps {@code KafkaAdmin} from topics that are already checked, or that must not be created yet. */
-    private record Filter(Predicate<NewTopic> own, Predicate<String> withheld) implements Predicate<NewTopic> {
+    /** Keeps {@code KafkaAdmin} from topics that are already checked or that must not be created yet, and from {@link OverruledBeans}. */
+    private record Filter(Predicate<NewTopic> own, Predicate<String> withheld, Predicate<NewTopic> overruled)
+            implements Predicate<NewTopic> {
         @Override
         public boolean test(NewTopic topic) {
-            return !withheld.test(topic.name()) && own.test(topic);
+            return !withheld.test(topic.name()) && !overruled.test(topic) && own.test(topic);
         }
     }
 
@@ -47,18 +48,29 @@ record SpringAdmin(String name, KafkaAdmin admin) {
 
     /** Keeps the {@code KafkaAdmin} from creating or modifying these topics. Each call replaces the previous selection. */
     void withhold(Predicate<String> topics) {
-        ownFilter().ifPresent(own -> admin.setCreateOrModifyTopic(new Filter(own, topics)));
+        filter().ifPresent(old -> admin.setCreateOrModifyTopic(new Filter(old.own(), topics, old.overruled())));
     }
 
-    /** Restores its own filter, so that a later {@code initialize()} works as without Quorate. */
+    /** Keeps these beans from the {@code KafkaAdmin}, even after {@link #release}. Each call replaces the previous selection. */
+    void overrule(Predicate<NewTopic> beans) {
+        filter().ifPresent(old -> admin.setCreateOrModifyTopic(new Filter(old.own(), old.withheld(), beans)));
+    }
+
+    /** Withholds no topic any more, so that a later {@code initialize()} gets every bean that is not overruled. */
     void release() {
-        ownFilter().ifPresent(admin::setCreateOrModifyTopic);
+        withhold(topic -> false);
+    }
+
+    private Optional<Predicate<NewTopic>> ownFilter() {
+        return filter().map(Filter::own);
     }
 
     @SuppressWarnings("unchecked") // the type of the field
-    private Optional<Predicate<NewTopic>> ownFilter() {
+    private Optional<Filter> filter() {
         return field(KafkaAdmin.class, "createOrModifyTopic", admin)
-                .map(filter -> filter instanceof Filter ours ? ours.own() : (Predicate<NewTopic>) filter);
+                .map(filter -> filter instanceof Filter ours
+                        ? ours
+                        : new Filter((Predicate<NewTopic>) filter, topic -> false, bean -> false));
     }
 
     private boolean isSet(String flag) {

@@ -126,11 +126,38 @@ final class TopicCheck {
         if (!growing.isEmpty()) {
             warnOfGrowthByKafkaAdmin(connections, growing);
         }
-        admin.withhold(topic -> cluster.bean(topic).isPresent() && !leftToSpring.contains(topic));
+        OverruledBeans overruled = new OverruledBeans(cluster, result);
+        admin.overrule(overruled::contains);
+        Set<String> replaced = applyReplacements(overruled, result);
+        admin.withhold(topic ->
+                cluster.bean(topic).isPresent() && (!leftToSpring.contains(topic) || replaced.contains(topic)));
         if (admin.admin().getClusterId() == null) {
             admin.admin().setClusterId(state.clusterId()); // saves it a client of its own for observations
         }
         return !leftToSpring.isEmpty();
+    }
+
+    /**
+     * Makes the changes that were left to {@code KafkaAdmin} but for which it must not get the bean, and returns their topics. They go
+     * through {@code KafkaAdmin}, so they need the same ACLs as the beans would. {@link #verify} judges what a failure leaves.
+     */
+    private Set<String> applyReplacements(OverruledBeans overruled, StartUpResult result) {
+        List<NewTopic> replacements = new ArrayList<>();
+        result.warnings().stream()
+                .filter(this::isLeftToSpring)
+                .collect(Collectors.groupingBy(TopicDrift::topic))
+                .forEach((topic, drifts) -> cluster.bean(topic)
+                        .flatMap(bean -> overruled.replacement(bean, drifts))
+                        .ifPresent(replacements::add));
+        Set<String> topics = replacements.stream().map(NewTopic::name).collect(Collectors.toSet());
+        if (!replacements.isEmpty()) {
+            try {
+                admin.admin().createOrModifyTopics(replacements.toArray(NewTopic[]::new));
+            } catch (org.springframework.kafka.KafkaException | KafkaException | IllegalStateException e) {
+                LOGGER.error("KafkaAdmin could not configure the topics {}.", topics, e);
+            }
+        }
+        return topics;
     }
 
     private void warnOfGrowthByKafkaAdmin(Connections connections, List<TopicDrift> growing) {

@@ -12,10 +12,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -180,6 +182,72 @@ class TopicsAtStartIT {
                 .withPropertyValues("quorate.topics.one.partitions=3")
                 .run(context -> assertThat(refusal(context.getStartupFailure()))
                         .hasMessageContaining("expected 3 partitions, found 2"));
+    }
+
+    @Test
+    void aBeanThatContradictsThePropertiesBringsOnlyTheAllowedChanges() throws Exception {
+        Map<String, String> month = Map.of("retention.ms", "2592000000");
+        Map<String, String> day = Map.of("retention.ms", "86400000");
+        Map<String, String> segments = Map.of("segment.ms", "3600000");
+        for (String topic : List.of("kept", "capped", "by-key", "in-range", "disputed", "agreed")) {
+            create(new NewTopic(topic, 1, (short) 3).configs(month));
+        }
+        KafkaAdmin.NewTopics beans = new KafkaAdmin.NewTopics(
+                new NewTopic("kept", 2, (short) 3).configs(day),
+                new NewTopic("capped", 4, (short) 3),
+                new NewTopic("by-key", 2, (short) 3).configs(segments),
+                new NewTopic("in-range", 2, (short) 3).configs(segments),
+                new NewTopic("disputed", 1, (short) 3).configs(day),
+                new NewTopic("disputed", 2, (short) 3).configs(day),
+                new NewTopic("agreed", 2, (short) 3).configs(day),
+                TopicBuilder.name("new-placed")
+                        .assignReplicas(0, List.of(2, 1))
+                        .configs(day)
+                        .build(),
+                TopicBuilder.name("new-unsized").build());
+
+        application
+                .withBean(KafkaAdmin.NewTopics.class, () -> beans)
+                .withPropertyValues(
+                        "spring.kafka.admin.modify-topic-configs=true",
+                        "quorate.startup.on-drift=fail-if-unsafe",
+                        "quorate.topics.kept.retention=30d",
+                        "quorate.topics.capped.partitions=2",
+                        "quorate.topics.by-key.keyed=true",
+                        "quorate.topics.in-range.keyed=true",
+                        "quorate.topics.in-range.partitions=1..4",
+                        "quorate.topics.disputed.retention=30d",
+                        "quorate.topics.agreed.retention=1d",
+                        "quorate.topics.new-placed.retention=30d",
+                        "quorate.topics.new-unsized.retention=30d")
+                .run(context -> assertThat(context.getBean(KafkaAdmin.class).initialize())
+                        .isTrue());
+
+        awaitTopic("agreed", 2, day);
+        awaitTopic("kept", 2, month);
+        awaitTopic("capped", 2, month);
+        awaitTopic("by-key", 1, segments);
+        awaitTopic("in-range", 1, segments);
+        awaitTopic("disputed", 1, month);
+        awaitTopic("new-placed", 1, month);
+        awaitTopic("new-unsized", 1, month);
+    }
+
+    private static void awaitTopic(String topic, int partitions, Map<String, String> configs) throws Exception {
+        Admin admin = KAFKA.cluster().admin();
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        Await.until(() -> {
+            assertThat(admin.describeTopics(List.of(topic))
+                            .allTopicNames()
+                            .get()
+                            .values())
+                    .flatExtracting(TopicDescription::partitions)
+                    .as(topic)
+                    .hasSize(partitions);
+            assertThat(admin.describeConfigs(List.of(resource)).all().get().values())
+                    .allSatisfy(found -> configs.forEach((key, value) ->
+                            assertThat(found.get(key).value()).as(topic).isEqualTo(value)));
+        });
     }
 
     @Test
