@@ -36,7 +36,7 @@ import java.util.Map;
  * <code>&#64;name&#64;</code>. If such a value names a Spring profile, a warning says that the profile's settings were not audited.
  *
  * <p>A file that is not for Spring Boot, Quarkus or Connect may put Kafka's keys under custom prefixes, as in {@code myapp.acks}. The
- * {@code read} methods treat each prefix as one client, if the file also sets {@code bootstrap.servers} under that prefix.
+ * {@code read} methods treat each prefix as a plain client file, if the file also sets {@code bootstrap.servers} under that prefix.
  *
  * <p>Quarkus channels get SmallRye's defaults, such as {@code acks=1}. The Quarkus profile is {@code prod} unless you name another.
  *
@@ -167,17 +167,20 @@ public final class ClientConfigFile {
      * <ul>
      *   <li>Spring Boot: each role that has keys such as {@code spring.kafka.producer.*}; if no role has, producer and consumer.
      *   <li>Quarkus: producer if there is an outgoing Kafka channel, and consumer if there is an incoming one.
-     *   <li>Plain Kafka client file: the role is inferred from the keys. The list is empty if the file has only keys that all clients
-     *       share, or mixes the keys of several roles.
+     *   <li>Plain Kafka client file: the roles are inferred from the keys, so a file can configure both a producer and a consumer. The
+     *       list is empty if the file has only keys that clients share.
      * </ul>
      */
     public List<ClientRole> roles() {
         return clients.roles();
     }
 
-    /** {@return the clients that the file configures; empty if {@link #roles()} is empty} */
+    /**
+     * {@return the clients that the file configures; empty if {@link #roles()} is empty} If a plain Kafka client file has the keys of both a
+     * producer and a consumer, both are returned, and the audit judges each by its own keys.
+     */
     public List<ConfiguredClient> clients() {
-        return roles().stream().flatMap(role -> clients(role).stream()).toList();
+        return clients.all().stream().map(client -> client.with(findings)).toList();
     }
 
     /**

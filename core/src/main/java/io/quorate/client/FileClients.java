@@ -15,6 +15,11 @@ interface FileClients {
     /** Returns the clients of one role. */
     List<ConfiguredClient> of(ClientRole role);
 
+    /** Returns the clients of all roles that the file shows. */
+    default List<ConfiguredClient> all() {
+        return roles().stream().flatMap(role -> of(role).stream()).toList();
+    }
+
     /**
      * Detects the kind of file from the names of its settings.
      *

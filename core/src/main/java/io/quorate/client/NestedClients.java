@@ -7,7 +7,8 @@ import java.util.TreeMap;
 
 /**
  * Clients whose Kafka keys an application keeps under a prefix of its own, such as {@code kafka.properties}. Each prefix that has
- * {@code bootstrap.servers} is one client. Quarkus does this for Streams: it uses {@code kafka-streams.*}, with the address and the id
+ * {@code bootstrap.servers} is read as a plain file.
+ * Quarkus does this for Streams: it uses {@code kafka-streams.*}, with the address and the id
  * under {@code quarkus.kafka-streams} (see {@code KafkaStreamsProducer} in Quarkus 3).
  */
 final class NestedClients implements FileClients {
@@ -52,6 +53,15 @@ final class NestedClients implements FileClients {
         return clients.values().stream()
                 .flatMap(client -> client.roles().stream())
                 .distinct()
+                .toList();
+    }
+
+    @Override
+    public List<ConfiguredClient> all() {
+        return roles().stream()
+                .flatMap(role -> clients.values().stream()
+                        .flatMap(prefix -> prefix.all().stream())
+                        .filter(client -> client.role() == role))
                 .toList();
     }
 

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The one client of a properties file for Kafka's own clients and tools. Its role is inferred from its keys. */
+/** The clients of a properties file for Kafka's own clients and tools. Their roles are inferred from the keys. */
 final class PlainClients implements FileClients {
     private static final String BOOTSTRAP = "bootstrap.servers";
 
@@ -37,7 +37,18 @@ final class PlainClients implements FileClients {
                                 && !KnownKeys.isKnown(ClientRole.ADMIN, key)
                                 && !KnownKeys.isKnown(other(role), key)))
                 .toList();
-        return suggestedRoles.size() == 1 ? suggestedRoles : isForTools() ? List.of(ClientRole.ADMIN) : List.of();
+        return suggestedRoles.isEmpty() && isForTools() ? List.of(ClientRole.ADMIN) : suggestedRoles;
+    }
+
+    /** If a producer and a consumer share the file, the keys of one are no mistake in the other. */
+    @Override
+    public List<ConfiguredClient> all() {
+        List<ClientRole> roles = roles();
+        return roles.stream()
+                .flatMap(role -> of(role).stream())
+                .map(client -> client.ignoringSharedKeysOfOtherRoles(
+                        key -> roles.stream().anyMatch(role -> KnownKeys.isKnown(role, key))))
+                .toList();
     }
 
     /**

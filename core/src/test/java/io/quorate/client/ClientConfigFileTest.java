@@ -11,15 +11,69 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClientConfigFileTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "shop.kafka."})
+    void aProducerAndAConsumerInOneFileAreJudgedAsInTwoFiles(String prefix, @TempDir Path directory)
+            throws IOException {
+        String shared = "bootstrap.servers=a:9092,b:9092\nlingr.ms=5\nnum.stream.threads=2\n";
+        String producer = "acks=0\nenable.idempotence=true\n";
+        String consumer = "group.id=billing\nauto.offset.reset=latest\n";
+        Path file = Files.write(
+                directory.resolve("kafka.properties"),
+                (shared + producer + consumer)
+                        .lines()
+                        .map(line -> prefix + line)
+                        .toList());
+
+        List<ConfiguredClient> clients = ClientConfigFile.read(file).clients();
+
+        assertThat(clients)
+                .extracting(ConfiguredClient::role)
+                .containsExactly(ClientRole.PRODUCER, ClientRole.CONSUMER);
+        assertThat(audit(clients.get(0)).hasErrors()).isTrue();
+        assertThat(audit(clients.get(0)).findings())
+                .isEqualTo(audit(ClientConfigFile.parse(shared + producer)
+                                .clients()
+                                .get(0))
+                        .findings());
+        assertThat(audit(clients.get(1)).findings())
+                .isEqualTo(audit(ClientConfigFile.parse(shared + consumer)
+                                .clients()
+                                .get(0))
+                        .findings());
+    }
+
+    @Test
+    void aSoundFileForBothClientsPasses() {
+        assertThat(ClientConfigFile.parse("bootstrap.servers=a:9092,b:9092\nacks=all\ngroup.id=billing")
+                        .clients())
+                .hasSize(2)
+                .allSatisfy(client -> audit(client).throwIfErrors());
+    }
+
+    @Test
+    void aKeyOfAnotherClientIsReportedIfTheCallerNamesTheRole() {
+        ClientConfigFile file = ClientConfigFile.parse("bootstrap.servers=a:9092,b:9092\nacks=all\ngroup.id=billing");
+
+        assertThat(audit(file.clients(ClientRole.PRODUCER).get(0)).describe()).contains("group.id");
+    }
+
+    private static AuditReport audit(ConfiguredClient client) {
+        return ClientAudit.of(client.role()).audit(client);
+    }
+
     @Test
     void aPlainFileIsForTheClientWhoseKeysAreThere() {
         assertThat(ClientConfigFile.parse("acks=1").roles()).containsExactly(ClientRole.PRODUCER);
         assertThat(ClientConfigFile.parse("group.id=g").roles()).containsExactly(ClientRole.CONSUMER);
         assertThat(ClientConfigFile.parse("application.id=a").roles()).containsExactly(ClientRole.STREAMS);
         assertThat(ClientConfigFile.parse("client.id=a").roles()).isEmpty();
-        assertThat(ClientConfigFile.parse("acks=1\ngroup.id=g").roles()).isEmpty();
+        assertThat(ClientConfigFile.parse("acks=1\ngroup.id=g").roles())
+                .containsExactly(ClientRole.PRODUCER, ClientRole.CONSUMER);
         assertThat(ClientConfigFile.parse("acks=1").config(ClientRole.ADMIN)).containsEntry("acks", "1");
     }
 

@@ -17,8 +17,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 class ClientsGuideTest {
     @Test
     void theAuditFailsOnAFileWhoseRoleIsUnknown(@TempDir Path directory) throws Exception {
-        Files.writeString(
-                directory.resolve("kafka.properties"), "bootstrap.servers=127.0.0.1:1\nacks=1\ngroup.id=shop\n");
+        Files.writeString(directory.resolve("kafka.properties"), "bootstrap.servers=127.0.0.1:1\nclient.id=shop\n");
         Guide guide = Guide.of("clients");
         String loop = guide.block("java", "ClientConfigFile.read")
                 .replace("src/main/resources/application.yml", "kafka.properties");
