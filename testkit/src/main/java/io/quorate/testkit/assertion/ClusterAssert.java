@@ -125,7 +125,7 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
      * @return the group's assertions, with the same timeout
      */
     public GroupAssert group(String groupId) {
-        return new GroupAssert(actual, poller(), groupId);
+        return new GroupAssert(actual, poller(), groupId, clientConfig);
     }
 
     /**

@@ -3,39 +3,32 @@ package io.quorate.testkit.assertion;
 
 import io.quorate.testkit.internal.ClientFeature;
 import io.quorate.testkit.internal.Consumers;
-import java.util.Comparator;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
-import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.jspecify.annotations.Nullable;
 
 /** Assertions about a consumer group that uses the classic or consumer protocol. Each assertion polls until it passes or times out. */
 public final class GroupAssert extends AwaitingAssert<GroupAssert> {
-    private static final Comparator<TopicPartition> ORDER =
-            Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
-
     private final String groupId;
+    private final GroupLag lag;
 
-    GroupAssert(Admin actual, AssertionPoller poller, String groupId) {
+    GroupAssert(Admin actual, AssertionPoller poller, String groupId, Supplier<Map<String, Object>> clientConfig) {
         super(actual, poller, GroupAssert.class);
         this.groupId = groupId;
+        this.lag = new GroupLag(actual, groupId, clientConfig);
     }
 
     /**
@@ -89,7 +82,7 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
 
     private Optional<String> assignmentProblem(String... topics)
             throws ExecutionException, InterruptedException, TimeoutException {
-        Set<TopicPartition> unassigned = new TreeSet<>(ORDER);
+        Set<TopicPartition> unassigned = new TreeSet<>(GroupLag.ORDER);
         for (String name : topics) {
             TopicDescription topic = TopicAssert.describe(actual, name);
             if (topic == null) {
@@ -110,8 +103,8 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
     }
 
     /**
-     * Verifies that the group has at least one committed offset, and that each is at the end of its partition. Partitions
-     * without a committed offset are ignored.
+     * Verifies that the group has at least one committed offset, that each is at the end of its partition, and that no
+     * assigned partition has records but no committed offset. See {@link #hasLagAtMost(long)}.
      *
      * @return this
      */
@@ -120,18 +113,50 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
     }
 
     /**
-     * Verifies the total lag of the partitions that have a committed offset. At least one partition must have a committed offset.
+     * Verifies the total lag of the partitions that have a committed offset or are assigned to a member. At least one partition must have a
+     * committed offset.
      *
-     * @param records the maximum sum of the differences between end offset and committed offset
+     * <p>The lag of a partition without a committed offset is counted from its start offset, so it is 0 if the partition is empty. With
+     * {@code assertThat(TestCluster)}, which can read records, it is also 0 if the partition holds only aborted transactions. While the
+     * group rebalances, its assignment is unknown, so all partitions of its topics count.
+     *
+     * @param records the maximum sum of the differences between end offset and committed (or start) offset
      * @return this
      */
     public GroupAssert hasLagAtMost(long records) {
+        // Kept across polls, so that the assertion does not pass because a member that is stuck leaves the group.
+        Set<TopicPartition> assigned = new HashSet<>();
         return await(
                 "group %s to have a lag of at most %s".formatted(groupId, Observations.count(records, "record")),
-                this::lags,
+                () -> lags(assigned),
                 lags -> !lags.isEmpty()
-                        && lags.values().stream().mapToLong(Lag::records).sum() <= records,
-                GroupAssert::text);
+                        && lags.values().stream()
+                                        .mapToLong(GroupLag.Lag::records)
+                                        .sum()
+                                <= records,
+                GroupLag::text);
+    }
+
+    /** Adds the current assignment to {@code assigned}. Returns no lags if the group has no committed offset. */
+    private Map<TopicPartition, GroupLag.Lag> lags(Set<TopicPartition> assigned)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        Map<TopicPartition, GroupLag.Lag> lags = lag.ofCommitted();
+        if (lags.isEmpty()) {
+            return lags;
+        }
+        ConsumerGroupDescription group = observe().group;
+        if (group != null) {
+            group.members()
+                    .forEach(member -> assigned.addAll(member.assignment().topicPartitions()));
+        }
+        Set<TopicPartition> uncommitted = new HashSet<>(assigned);
+        if (group != null && !group.members().isEmpty() && !state(group).equals("Stable")) {
+            uncommitted.addAll(lags.keySet());
+            uncommitted.addAll(lag.allPartitionsOfTheTopics(uncommitted));
+        }
+        uncommitted.removeAll(lags.keySet());
+        lags.putAll(lag.ofUncommitted(uncommitted, poller()));
+        return lags;
     }
 
     /**
@@ -146,12 +171,12 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
         TopicPartition which = new TopicPartition(topic, partition);
         return await(
                 "group %s to have committed offset %s for %s".formatted(groupId, offset, which),
-                this::lags,
+                lag::ofCommitted,
                 lags -> {
-                    Lag lag = lags.get(which);
-                    return lag != null && lag.committed == offset;
+                    GroupLag.Lag found = lags.get(which);
+                    return found != null && found.from() == offset;
                 },
-                GroupAssert::text);
+                GroupLag::text);
     }
 
     private GroupAssert awaitState(String state) {
@@ -198,22 +223,6 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
                 .next());
     }
 
-    private Map<TopicPartition, Lag> lags() throws ExecutionException, InterruptedException, TimeoutException {
-        Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>(
-                AssertionPoller.get(actual.listConsumerGroupOffsets(groupId).partitionsToOffsetAndMetadata()));
-        // A partition whose offset has expired is answered with null.
-        committed.values().removeIf(Objects::isNull);
-        Map<TopicPartition, ListOffsetsResultInfo> ends = AssertionPoller.get(actual.listOffsets(
-                        committed.keySet().stream().collect(Collectors.toMap(one -> one, one -> OffsetSpec.latest())))
-                .all());
-        Map<TopicPartition, Lag> lags = new TreeMap<>(ORDER);
-        ends.forEach((partition, end) -> {
-            OffsetAndMetadata offset = committed.get(partition);
-            lags.put(partition, new Lag(offset == null ? 0 : offset.offset(), end.offset()));
-        });
-        return lags;
-    }
-
     private static String text(ConsumerGroupDescription seen) {
         return "group %s: state %s, members %s, coordinator %s"
                 .formatted(
@@ -226,23 +235,5 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
                         seen.coordinator());
     }
 
-    private static String text(Map<TopicPartition, Lag> lags) {
-        return lags.isEmpty()
-                ? "no committed offset"
-                : lags.entrySet().stream()
-                        .map(entry -> entry.getKey() + ": " + entry.getValue().text())
-                        .collect(Collectors.joining("\n  "));
-    }
-
     private record Observed(@Nullable ConsumerGroupDescription group, String text) {}
-
-    private record Lag(long committed, long end) {
-        long records() {
-            return Math.max(0, end - committed);
-        }
-
-        String text() {
-            return "committed %s, end %s, lag %s".formatted(committed, end, records());
-        }
-    }
 }

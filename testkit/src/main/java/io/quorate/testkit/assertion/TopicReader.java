@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -17,7 +18,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.serialization.Deserializer;
 
-/** Reads the committed records of a topic from its beginning. It joins no group and creates no topic. Used by {@link TopicAssert}. */
+/** Reads the committed records of a topic from its beginning. It joins no group and creates no topic. */
 final class TopicReader<K, V> implements AutoCloseable {
     private final AssertionPoller poller;
     private final Consumer<K, V> consumer;
@@ -43,13 +44,29 @@ final class TopicReader<K, V> implements AutoCloseable {
         List<TopicPartition> partitions = topic.partitions().stream()
                 .map(one -> new TopicPartition(topic.name(), one.partition()))
                 .toList();
+        read(partitions, () -> false);
+        return records.stream()
+                .sorted(Comparator.<ConsumerRecord<K, V>>comparingInt(ConsumerRecord::partition)
+                        .thenComparingLong(ConsumerRecord::offset))
+                .toList();
+    }
+
+    /** Returns whether a new reader gets to this offset without finding a record. It does not if a transaction is still open. */
+    boolean hasNoRecordBefore(TopicPartition partition, long offset) throws InterruptedException, TimeoutException {
+        read(List.of(partition), () -> !records.isEmpty());
+        return records.isEmpty() && consumer.position(partition, AssertionPoller.REQUEST_TIMEOUT) >= offset;
+    }
+
+    private void read(List<TopicPartition> partitions, BooleanSupplier hasEnough)
+            throws InterruptedException, TimeoutException {
         long deadline = poller.time().nanos() + AssertionPoller.REQUEST_TIMEOUT.toNanos();
         try {
             consumer.assign(partitions);
             Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, AssertionPoller.REQUEST_TIMEOUT);
-            while (ends.entrySet().stream()
-                    .anyMatch(
-                            end -> consumer.position(end.getKey(), AssertionPoller.REQUEST_TIMEOUT) < end.getValue())) {
+            while (!hasEnough.getAsBoolean()
+                    && ends.entrySet().stream()
+                            .anyMatch(end -> consumer.position(end.getKey(), AssertionPoller.REQUEST_TIMEOUT)
+                                    < end.getValue())) {
                 if (poller.time().nanos() - deadline > 0) {
                     throw new TimeoutException();
                 }
@@ -60,10 +77,6 @@ final class TopicReader<K, V> implements AutoCloseable {
         } catch (InterruptException e) {
             throw (InterruptedException) new InterruptedException().initCause(e);
         }
-        return records.stream()
-                .sorted(Comparator.<ConsumerRecord<K, V>>comparingInt(ConsumerRecord::partition)
-                        .thenComparingLong(ConsumerRecord::offset))
-                .toList();
     }
 
     @Override

@@ -10,16 +10,23 @@ import io.quorate.testkit.junit.KafkaTest;
 import io.quorate.testkit.junit.KafkaTopic;
 import io.quorate.testkit.load.Workload;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -177,6 +184,83 @@ class KafkaAssertionsIT {
         assertThatThrownBy(() -> impatient.group(group).hasMembers(2)).hasMessageContaining("state Stable");
         consumer.unsubscribe();
         cluster.group(group).isEmpty();
+    }
+
+    @Test
+    void anAssignedPartitionWithoutACommitLagsOnlyIfItHasRecords(TestCluster nodes, Consumer<String, String> consumer)
+            throws Exception {
+        String topic = "partly-committed";
+        TopicPartition read = new TopicPartition(topic, 0);
+        TopicPartition emptied = new TopicPartition(topic, 1);
+        TopicPartition aborted = new TopicPartition(topic, 2);
+        TopicPartition stuck = new TopicPartition(topic, 3);
+        nodes.admin()
+                .createTopics(List.of(new NewTopic(topic, 4, (short) 3)))
+                .all()
+                .get(30, TimeUnit.SECONDS);
+        send(nodes, new ProducerRecord<>(topic, read.partition(), "key", "read"));
+        send(nodes, new ProducerRecord<>(topic, emptied.partition(), "key", "deleted"));
+        nodes.admin()
+                .deleteRecords(Map.of(emptied, RecordsToDelete.beforeOffset(1)))
+                .all()
+                .get(30, TimeUnit.SECONDS);
+        String group = consumer.groupMetadata().groupId();
+        consumer.subscribe(List.of(topic));
+        for (int polls = 0; polls < 300 && consumer.assignment().isEmpty(); polls++) {
+            consumer.poll(Duration.ofMillis(200));
+        }
+        consumer.commitSync(Map.of(read, new OffsetAndMetadata(1)));
+        assertThat(nodes.admin()).group(group).isAssigned(topic).hasNoLag();
+
+        Map<String, Object> config = new HashMap<>(nodes.clientConfig());
+        config.put("transactional.id", topic);
+        try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>(topic, aborted.partition(), "key", "aborted"))
+                    .get();
+            assertThatThrownBy(() -> cluster.group(group).within(SHORT).hasNoLag())
+                    .hasMessageContaining(aborted + ": no committed offset");
+            producer.abortTransaction();
+        }
+        cluster.group(group).hasNoLag();
+
+        send(nodes, new ProducerRecord<>(topic, stuck.partition(), "key", "waiting"));
+        String waiting = stuck + ": no committed offset, start 0, end 1, lag 1";
+        assertThatThrownBy(() -> cluster.group(group).within(SHORT).hasNoLag()).hasMessageContaining(waiting);
+        assertThatThrownBy(() -> impatient.group(group).hasNoLag()).hasMessageContaining(waiting);
+        assertThatThrownBy(() -> impatient.group(group).hasCommitted(topic, stuck.partition(), 0))
+                .isInstanceOf(AssertionError.class);
+        cluster.group(group).hasLagAtMost(1);
+
+        // The first member does not poll, so the rebalance that the second one starts cannot end.
+        config.remove("transactional.id");
+        config.put("group.id", group);
+        config.put("enable.auto.commit", false);
+        try (var second = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+            second.subscribe(List.of(topic));
+            for (int polls = 0; polls < 300 && countMembers(nodes, group) < 2; polls++) {
+                second.poll(Duration.ofMillis(100));
+            }
+            cluster.group(group).hasMembers(2);
+            assertThatThrownBy(() -> impatient.group(group).hasNoLag()).hasMessageContaining(waiting);
+            cluster.group(group).hasLagAtMost(1);
+            consumer.commitSync(Map.of(stuck, new OffsetAndMetadata(1)));
+            cluster.group(group).hasNoLag();
+            consumer.unsubscribe();
+        }
+    }
+
+    private static int countMembers(TestCluster nodes, String group) throws Exception {
+        return nodes.admin()
+                .describeConsumerGroups(List.of(group))
+                .all()
+                .get(30, TimeUnit.SECONDS)
+                .values()
+                .iterator()
+                .next()
+                .members()
+                .size();
     }
 
     @Test

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.testkit.assertion;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+
+/** Measures a consumer group's lag by partition. Used by {@link GroupAssert}. */
+final class GroupLag {
+    static final Comparator<TopicPartition> ORDER =
+            Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
+
+    private final Admin admin;
+    private final String groupId;
+    private final Supplier<Map<String, Object>> clientConfig;
+
+    /** {@code clientConfig} throws {@link IllegalStateException} if there is only an admin client. */
+    GroupLag(Admin admin, String groupId, Supplier<Map<String, Object>> clientConfig) {
+        this.admin = admin;
+        this.groupId = groupId;
+        this.clientConfig = clientConfig;
+    }
+
+    /** Returns a sorted, mutable map with the lag of each partition that has a committed offset. */
+    Map<TopicPartition, Lag> ofCommitted() throws ExecutionException, InterruptedException, TimeoutException {
+        Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>(
+                AssertionPoller.get(admin.listConsumerGroupOffsets(groupId).partitionsToOffsetAndMetadata()));
+        // A partition whose offset has expired is answered with null.
+        committed.values().removeIf(Objects::isNull);
+        Map<TopicPartition, Lag> lags = new TreeMap<>(ORDER);
+        offsets(committed.keySet(), OffsetSpec.latest())
+                .forEach((partition, end) -> lags.put(
+                        partition,
+                        new Lag(
+                                true,
+                                Objects.requireNonNull(committed.get(partition)).offset(),
+                                end.offset())));
+        return lags;
+    }
+
+    /** Returns the lag, counted from the start offset, of those partitions that have records. */
+    Map<TopicPartition, Lag> ofUncommitted(Set<TopicPartition> partitions, AssertionPoller poller)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        Set<TopicPartition> existing = ofExistingTopics(partitions);
+        Map<TopicPartition, ListOffsetsResultInfo> starts = offsets(existing, OffsetSpec.earliest());
+        Map<TopicPartition, Lag> lags = new HashMap<>();
+        for (var end : offsets(existing, OffsetSpec.latest()).entrySet()) {
+            long start = Objects.requireNonNull(starts.get(end.getKey())).offset();
+            Lag lag = new Lag(false, start, end.getValue().offset());
+            if (lag.records() > 0 && mayHaveRecords(end.getKey(), lag.end(), poller)) {
+                lags.put(end.getKey(), lag);
+            }
+        }
+        return lags;
+    }
+
+    /** Returns every partition of the topics to which these partitions belong. */
+    Set<TopicPartition> allPartitionsOfTheTopics(Set<TopicPartition> partitions)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        Set<String> names =
+                ofExistingTopics(partitions).stream().map(TopicPartition::topic).collect(Collectors.toSet());
+        Set<TopicPartition> all = new HashSet<>();
+        AssertionPoller.get(admin.describeTopics(names).allTopicNames()).forEach((name, topic) -> topic.partitions()
+                .forEach(one -> all.add(new TopicPartition(name, one.partition()))));
+        return all;
+    }
+
+    /** An assignment can still name a topic that was deleted. */
+    private Set<TopicPartition> ofExistingTopics(Set<TopicPartition> partitions)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        if (partitions.isEmpty()) {
+            return partitions;
+        }
+        Set<String> names = AssertionPoller.get(
+                admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
+        return partitions.stream().filter(one -> names.contains(one.topic())).collect(Collectors.toSet());
+    }
+
+    /** Aborted transactions take up offsets, but give a consumer nothing to commit. If the partition cannot be read, its offsets decide. */
+    private boolean mayHaveRecords(TopicPartition partition, long end, AssertionPoller poller)
+            throws InterruptedException, TimeoutException {
+        try (TopicReader<byte[], byte[]> reader = new TopicReader<>(
+                clientConfig.get(), poller, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+            return !reader.hasNoRecordBefore(partition, end);
+        } catch (IllegalStateException | KafkaException e) {
+            return true;
+        }
+    }
+
+    private Map<TopicPartition, ListOffsetsResultInfo> offsets(Set<TopicPartition> partitions, OffsetSpec spec)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        return AssertionPoller.get(
+                admin.listOffsets(partitions.stream().collect(Collectors.toMap(one -> one, one -> spec)))
+                        .all());
+    }
+
+    static String text(Map<TopicPartition, Lag> lags) {
+        return lags.isEmpty()
+                ? "no committed offset"
+                : lags.entrySet().stream()
+                        .map(entry -> entry.getKey() + ": " + entry.getValue().text())
+                        .collect(Collectors.joining("\n  "));
+    }
+
+    /** {@code from} is the committed offset, or the partition's start offset if there is none. */
+    record Lag(boolean isCommitted, long from, long end) {
+        long records() {
+            return Math.max(0, end - from);
+        }
+
+        String text() {
+            return "%s %s, end %s, lag %s"
+                    .formatted(isCommitted ? "committed" : "no committed offset, start", from, end, records());
+        }
+    }
+}
