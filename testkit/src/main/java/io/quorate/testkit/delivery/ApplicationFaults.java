@@ -67,7 +67,6 @@ final class ApplicationFaults {
      */
     String restart() throws InterruptedException {
         requireRestartable();
-        run.awaitCommitOfSkipped();
         Set<String> members = run.footprint().members();
         Set<String> activeGroups = groups.active();
         runThenStart(restartable, () -> {
@@ -160,7 +159,6 @@ final class ApplicationFaults {
             throw new NotApplicable(
                     "it could rewind the groups of other applications; select it by name if there are none");
         }
-        run.awaitCommitOfSkipped();
         Map<String, Map<TopicPartition, OffsetAndMetadata>> rewindTargets = awaitRewindTargets(selected);
         Map<String, Map<TopicPartition, OffsetAndMetadata>> lastCommits = new HashMap<>();
         Set<String> candidates = new TreeSet<>(rewindTargets.keySet());

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
@@ -24,7 +23,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -166,6 +164,7 @@ final class CheckRun implements Waiter {
         List<DeliveryReport> reports = new ArrayList<>();
         for (Subject subject : subjects) {
             subject.traffic().stopSending();
+            subject.skipped().judge(subject.evidence());
             coverage.completeEvidence(subject, phases);
             subject.evidence().log = subject.check().process().map(TestApplication::log);
             DeliveryReport report =
@@ -241,6 +240,7 @@ final class CheckRun implements Waiter {
     }
 
     private void inject(Planned fault) throws InterruptedException {
+        awaitCommitOfSkipped();
         LOGGER.info("Delivery check: next is {} (seed: {})", fault.name(), settings.seed());
         phaseDescription = "after " + fault.name();
         long began = time.nanos();
@@ -374,21 +374,12 @@ final class CheckRun implements Waiter {
                 && !ledger.stalledKeys(since).isEmpty();
     }
 
-    /**
-     * Gives the groups time to commit past items that an earlier fault made them skip. Otherwise a restart would deliver those items after
-     * all, and hide the loss.
-     */
+    /** Gives skipped items time to come out or to be committed, so that the next step does not replay them; see {@link SkippedItems}. */
     void awaitCommitOfSkipped() throws InterruptedException {
-        if (subjects.stream().noneMatch(subject -> subject.ledger().hasSkipped())) {
-            return;
+        Duration atMost = Collections.max(List.of(COMMIT_WAIT, settings.missingTimeout()));
+        for (Subject subject : subjects) {
+            subject.skipped().awaitDeliveryOrCommit(this, atMost, () -> SkippedItems.watchCommits(this));
         }
-        Set<String> active = groups.active();
-        List<Partition> ends = footprint.sample();
-        await(COMMIT_WAIT, () -> {
-            Map<TopicPartition, Long> commits = groups.lowestCommits(active);
-            // A partition for which none of the groups has a commit is not waited for.
-            return ends.stream().allMatch(end -> commits.getOrDefault(end.name(), Long.MAX_VALUE) >= end.offsets());
-        });
     }
 
     Optional<Subject> firstStalled(long since) {

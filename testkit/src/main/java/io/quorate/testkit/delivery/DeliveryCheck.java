@@ -404,7 +404,7 @@ public final class DeliveryCheck {
 
     /**
      * Sets the seed, which decides the order of the faults. The seed also decides which broker a fault affects if several brokers are
-     * equally busy. The default seed is 1.
+     * equally busy. It does not decide the {@linkplain Item#id() ids} of the items. The default seed is 1.
      *
      * @param newSeed any number
      * @return this
@@ -452,9 +452,10 @@ public final class DeliveryCheck {
 
     /**
      * Sets how long the application may take to resume delivering items after a fault or a rebalance, and how long the check waits for
-     * missing items after the last input. The timeout should exceed the application's longest retry delay. The default is 90 seconds. The
-     * timeout also limits how long the first items may take to reach the output. If you set neither this timeout nor {@link #application},
-     * that limit is 30 seconds.
+     * missing items after the last input. Before each fault, the check waits as long, and at least 6 seconds, for skipped items to come out
+     * or to be committed. The timeout should exceed the application's longest retry delay and its commit interval. The default is 90
+     * seconds. The timeout also limits how long the first items may take to reach the output. If you set neither this timeout nor
+     * {@link #application}, that limit is 30 seconds.
      *
      * <p>An application may react to an error by stopping its work, so after some faults the check restarts a stalled application, as a
      * liveness probe would. How long the check waits for output before the restart depends on the fault:
@@ -503,8 +504,8 @@ public final class DeliveryCheck {
     }
 
     /**
-     * Sets how long to wait for missing items after the last input. For tests that expect a loss: a short {@link #timeout} would also limit
-     * the start and each recovery.
+     * Sets how long to wait for missing items after the last input, and for skipped ones before a fault. For tests that expect a loss: a
+     * short {@link #timeout} would also limit the start and each recovery.
      */
     DeliveryCheck missingTimeout(Duration duration) {
         missingTimeout = duration;
@@ -555,7 +556,8 @@ public final class DeliveryCheck {
                 Objects.requireNonNull(source).get(),
                 Objects.requireNonNull(output).get(),
                 keys,
-                itemsPerSecond);
+                itemsPerSecond,
+                cluster.isOwn());
     }
 
     Optional<TestApplication> process() {

@@ -246,6 +246,9 @@ public final class DeliveryReport {
      *   <li>No topic that the application writes to has a single replica because of the test setup; see {@link #assertAtLeastOnce}.
      *   <li>For each {@linkplain DeliveryCheck#dependency dependency} of the application, such as a database, items were delayed while that
      *       dependency was down.
+     *   <li>No fault can have hidden a loss by making the application read a dropped item again. Before each fault, the check waits up to
+     *       {@link DeliveryCheck#timeout} until the items that the application has skipped come out or are committed. If such an item comes
+     *       out only after the fault, this assertion fails.
      * </ul>
      *
      * @return this

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 final class ItemTraffic implements AutoCloseable {
     private static final Duration READ_INTERVAL = Duration.ofMillis(100);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
-    private static final AtomicInteger RANGES = new AtomicInteger();
 
     private final Time time = Time.system();
     private final Source source;
@@ -34,13 +32,15 @@ final class ItemTraffic implements AutoCloseable {
     private volatile @Nullable WorkloadException fatal;
 
     /** Starts the threads, and takes over the source and the output: they are closed also if this fails. */
-    ItemTraffic(Source source, Output output, int keys, int itemsPerSecond) {
+    ItemTraffic(Source source, Output output, int keys, int itemsPerSecond, boolean isOwnCluster) {
         this.source = source;
         this.output = output;
         try {
             Output.Content before = output.read();
             this.earlierIds = before.entries().stream().map(Output.Entry::id).collect(Collectors.toSet());
-            int firstId = unusedRange(earlierIds) + 1;
+            int firstId = isOwnCluster
+                    ? ItemIds.OF_THIS_JVM.reserveLowest(earlierIds)
+                    : ItemIds.OF_THIS_JVM.reserveByClock(time.now(), earlierIds);
             this.ledger = new Ledger(firstId, keys, time.nanos());
         } catch (Exception | AssertionError e) {
             source.close();
@@ -57,19 +57,6 @@ final class ItemTraffic implements AutoCloseable {
             senders.add(start(Ledger.keyName(key), () -> sender.send(own, interval)));
         }
         this.reader = start("output", this::read);
-    }
-
-    /** Returns the start of a range of ids of which the output has none, so that rows of earlier tests cannot stand in for lost items. */
-    private static int unusedRange(Set<Long> ids) {
-        Set<Long> used = ids.stream().map(id -> id / Ledger.IDS).collect(Collectors.toSet());
-        int ranges = Integer.MAX_VALUE / Ledger.IDS - 1;
-        for (int attempt = 0; attempt < ranges; attempt++) {
-            int range = 1 + RANGES.getAndIncrement() % ranges;
-            if (!used.contains((long) range)) {
-                return range * Ledger.IDS;
-            }
-        }
-        throw new WorkloadException("The output has ids in every range that items could use. Empty it first.", null);
     }
 
     private interface Loop {

@@ -245,9 +245,16 @@ final class Ledger {
         return items.stream().anyMatch(sent -> sent.deliveredAt.isEmpty() && outcome(sent) == Outcome.ACKNOWLEDGED);
     }
 
-    /** Whether an accepted item is missing, although a later one of its key has come out. */
-    synchronized boolean hasSkipped() {
-        return items.stream().anyMatch(sent -> isSkipped(sent) && outcome(sent) == Outcome.ACKNOWLEDGED);
+    /** The accepted items that are missing, although a later one of their key has come out. */
+    synchronized List<Item> skipped() {
+        return items.stream()
+                .filter(sent -> isSkipped(sent) && outcome(sent) == Outcome.ACKNOWLEDGED)
+                .map(sent -> sent.item)
+                .toList();
+    }
+
+    synchronized boolean wasDelivered(Item item) {
+        return !sent(item).deliveredAt.isEmpty();
     }
 
     private boolean isSkipped(Sent sent) {

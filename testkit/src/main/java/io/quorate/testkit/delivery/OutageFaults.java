@@ -60,6 +60,8 @@ final class OutageFaults {
         while (!pending.isEmpty()) {
             List<String> round = List.copyOf(pending.subList(0, Math.min(topicsPerRound, pending.size())));
             pending.removeAll(round);
+            // A restart in this round would replay what the application has dropped in the last one.
+            run.awaitCommitOfSkipped();
             // Topics are queued again only if this round made a send to a further topic fail, so the loop ends.
             if (failed.addAll(failSends(round))) {
                 // A topic that is written after a failed one of the round has had no traffic, so it gets another round.
@@ -220,7 +222,6 @@ final class OutageFaults {
         if (subjects.isEmpty()) {
             throw new NotApplicable("it needs application, and outputTopic or a dependency");
         }
-        run.awaitCommitOfSkipped();
         Set<String> groups = run.groups().active();
         Set<String> writtenBefore = Footprint.topics(run.writtenSinceStart());
         CheckRun.Step crash = () -> runWhileStopped(dependencies, () -> crashAfterCommit(subjects, groups));
@@ -267,7 +268,6 @@ final class OutageFaults {
         if (subjects.isEmpty()) {
             throw new NotApplicable(NotApplicable.Kind.NO_OPTIONAL_TARGET, "no producer was seen in the process");
         }
-        run.awaitCommitOfSkipped();
         Set<String> groups = run.groups().active();
         long began = time.nanos();
         subjects.forEach(subject -> subject.process().clients().hangProducers());

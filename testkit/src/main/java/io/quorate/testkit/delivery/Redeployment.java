@@ -49,7 +49,6 @@ final class Redeployment {
         if (!subjects.stream().allMatch(subject -> subject.process().canTerminate())) {
             throw new NotApplicable(NotApplicable.Kind.SYSTEM, "this system has no SIGTERM");
         }
-        run.awaitCommitOfSkipped();
         Set<String> done = new LinkedHashSet<>();
         for (Subject subject : subjects) {
             Redeployment one = new Redeployment(run, cluster, subject);

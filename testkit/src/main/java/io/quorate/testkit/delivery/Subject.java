@@ -2,7 +2,11 @@
 package io.quorate.testkit.delivery;
 
 /** One application under test in a {@link CheckRun}: its settings, its running traffic, and the evidence about it. */
-record Subject(DeliveryCheck check, ItemTraffic traffic, Evidence evidence) {
+record Subject(DeliveryCheck check, ItemTraffic traffic, Evidence evidence, SkippedItems skipped) {
+    Subject(DeliveryCheck check, ItemTraffic traffic, Evidence evidence) {
+        this(check, traffic, evidence, new SkippedItems(traffic.ledger()));
+    }
+
     Ledger ledger() {
         return traffic.ledger();
     }

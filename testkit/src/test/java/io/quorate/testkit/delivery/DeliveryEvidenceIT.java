@@ -106,6 +106,61 @@ class DeliveryEvidenceIT {
     }
 
     @Test
+    void aRestartThatReplaysADroppedItemIsNotConclusiveAndACommitShowsTheLoss() throws Exception {
+        DeliveryReport uncommitted = dropOneItemAndRestart("drops-uncommitted", false);
+        assertThat(uncommitted.lost()).isEmpty();
+        assertThatThrownBy(uncommitted::assertConclusive)
+                .hasMessageContainingAll("the loss of 1 skipped item", "shorten the commit interval");
+
+        DeliveryReport committed = dropOneItemAndRestart("drops-committed", true);
+        assertThat(committed.lost()).hasSize(1);
+        assertThat(committed.describe()).doesNotContain("skipped item");
+    }
+
+    private DeliveryReport dropOneItemAndRestart(String topic, boolean commits) throws Exception {
+        AtomicBoolean dropNext = new AtomicBoolean();
+        List<String> rows = new CopyOnWriteArrayList<>();
+        BatchListener listener = listener(topic, value -> {
+            if (!dropNext.getAndSet(false)) {
+                rows.add(value);
+            }
+        });
+        listener.commits = commits;
+        DeliveryReport report = running(rows, listener)
+                .inputTopic(topic, item -> "" + item.id())
+                .faults(DeliveryFault.RESTART_APPLICATION)
+                .fault("drop", faults -> dropNext.set(true))
+                .seed(4096)
+                .run();
+        listener.stop();
+        assertThat(report.faults()).containsExactly("drop", "RESTART_APPLICATION");
+        return report;
+    }
+
+    @Test
+    void anExistingClusterGetsIdsThatNoBuildOfAnEarlierReleaseHasUsed() throws Exception {
+        createTopic("staging");
+        List<Integer> ids = new CopyOnWriteArrayList<>();
+
+        try (TestCluster connected = TestCluster.connect(cluster.clientConfig())) {
+            DeliveryCheck.on(connected)
+                    .inputTopic("staging", item -> {
+                        ids.add(item.id());
+                        return "" + item.id();
+                    })
+                    .outputTopic("staging", ConsumerRecord::value)
+                    .faults()
+                    .fault("none", faults -> {})
+                    .faultDuration(Duration.ofSeconds(2))
+                    .settleTime(Duration.ofSeconds(1))
+                    .run()
+                    .assertExactlyOnce();
+        }
+
+        assertThat(ids).isNotEmpty().allMatch(id -> id > 100_000_000);
+    }
+
+    @Test
     void aFailedStartShowsItsCauseAndKeepsTheLog() throws Exception {
         createTopic("unstarted");
 
