@@ -117,6 +117,35 @@ class DeliveryEvidenceIT {
         assertThat(committed.describe()).doesNotContain("skipped item");
     }
 
+    @Test
+    @Tag("full")
+    void anItemThatIsRetriedLateWithoutACommitLeavesNoGap() throws Exception {
+        ScheduledExecutorService retries = Executors.newSingleThreadScheduledExecutor();
+        applications.push(retries::shutdownNow);
+        AtomicBoolean failNext = new AtomicBoolean();
+        List<String> rows = new CopyOnWriteArrayList<>();
+        BatchListener listener = listener("retries", value -> {
+            if (failNext.getAndSet(false)) {
+                retries.schedule(() -> rows.add(value), 12, TimeUnit.SECONDS);
+            } else {
+                rows.add(value);
+            }
+        });
+        listener.commits = false;
+
+        DeliveryReport report = running(rows, listener)
+                .inputTopic("retries", item -> "" + item.id())
+                .missingTimeout(Duration.ofSeconds(90))
+                .faults(DeliveryFault.RESTART_APPLICATION)
+                .fault("fail", faults -> failNext.set(true))
+                .seed(4096)
+                .run();
+
+        assertThat(report.faults()).containsExactly("fail", "RESTART_APPLICATION");
+        assertThat(report.assertAtLeastOnce().reordered()).hasSize(1);
+        assertThat(report.describe()).doesNotContain("skipped item");
+    }
+
     private DeliveryReport dropOneItemAndRestart(String topic, boolean commits) throws Exception {
         AtomicBoolean dropNext = new AtomicBoolean();
         List<String> rows = new CopyOnWriteArrayList<>();
