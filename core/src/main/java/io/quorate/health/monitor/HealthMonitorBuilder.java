@@ -45,6 +45,7 @@ public final class HealthMonitorBuilder {
     private @Nullable BrokerProbe probe;
     private int probeEvery = 1;
     private @Nullable Set<String> topics;
+    private ExpectedAbsences absences = ExpectedAbsences.NONE;
     private Time time = Time.system();
     private boolean assumeVisible;
     private boolean spareZooKeeper;
@@ -54,7 +55,8 @@ public final class HealthMonitorBuilder {
     }
 
     /**
-     * Sets a supplier of bootstrap servers, which is called for each new client. Use it if all broker addresses can change. By default,
+     * Sets a supplier of bootstrap servers, which is called at each poll and for each new client. Use it if all broker addresses can
+     * change, as in a failover: once it gives none of its previous addresses, the next poll connects to the new ones. By default,
      * each new client uses the configured {@code bootstrap.servers} and resolves the host names again.
      *
      * @param addresses supplies a comma-separated list of {@code host:port}
@@ -176,6 +178,32 @@ public final class HealthMonitorBuilder {
     }
 
     /**
+     * Names those of the {@link #topics} that the application may use with another principal than the monitor's. If the monitor may not
+     * describe one, {@link HealthMonitor#topicReadiness()} is {@code UNKNOWN} instead of {@code DOWN}, unless the monitor's principal had
+     * READ or WRITE on it at an earlier poll. By default, there are none.
+     *
+     * @param names the topics; replaces those of an earlier call
+     * @return this builder
+     */
+    public HealthMonitorBuilder topicsThatMayBeHidden(Set<String> names) {
+        this.absences = new ExpectedAbsences(Set.copyOf(names), absences.mayComeLater());
+        return this;
+    }
+
+    /**
+     * Names those of the {@link #topics} that the application can work without until they are created. If one does not exist,
+     * {@link HealthMonitor#topicReadiness()} is {@code UNKNOWN} instead of {@code DOWN}, unless an earlier poll has seen it. By default,
+     * there are none.
+     *
+     * @param names the topics; replaces those of an earlier call
+     * @return this builder
+     */
+    public HealthMonitorBuilder topicsThatMayComeLater(Set<String> names) {
+        this.absences = new ExpectedAbsences(absences.mayBeHidden(), Set.copyOf(names));
+        return this;
+    }
+
+    /**
      * Makes the monitor assume that the principal may describe every topic. Kafka silently omits the topics that the principal may not
      * describe, so the monitor looks for {@linkplain io.quorate.cluster.TopicVisibility hidden topics} in the log dirs and the ACLs. It
      * cannot do so if the principal lacks DESCRIBE on the cluster, or if the cluster reports neither log dirs nor ACLs. In those cases, the
@@ -284,7 +312,7 @@ public final class HealthMonitorBuilder {
                 clientSettingsSupplier(),
                 callTimeout,
                 groupReaderFactory(),
-                new MonitorScope(time, topics, assumeVisible, spareZooKeeper),
+                new MonitorScope(time, topics, assumeVisible, spareZooKeeper, absences),
                 probe);
         return new HealthMonitor(
                 source, settings(), listeners.copy(), readyWhile != null ? readyWhile : defaultReadiness());

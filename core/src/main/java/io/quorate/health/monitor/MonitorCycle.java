@@ -108,6 +108,13 @@ final class MonitorCycle {
         pollCount++;
         Instant at = time.now();
         long startNanos = time.nanos();
+        if (source.checkForNewAddresses()) {
+            // The present clients would stay with the brokers that they know, for as long as those respond.
+            groupWatch.reset();
+            source.discardClients();
+            newClients++;
+            settingsRejected = false;
+        }
         PollCircuitBreaker.Permission permission = breaker.acquirePermission();
         ClusterState state;
         try {

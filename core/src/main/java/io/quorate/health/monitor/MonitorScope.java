@@ -18,8 +18,14 @@ import org.jspecify.annotations.Nullable;
  * @param topics the own topics of an application that only wants to know whether it can work; {@code null} to monitor the whole cluster
  * @param assumeVisible whether a topic list that cannot be checked for hidden topics counts as complete
  * @param spareZooKeeper whether the configs of {@code topics}, if they are in ZooKeeper, are read after changes instead of on a timer
+ * @param absences those of {@code topics} that the monitor need not see
  */
-record MonitorScope(Time time, @Nullable Set<String> topics, boolean assumeVisible, boolean spareZooKeeper) {
+record MonitorScope(
+        Time time,
+        @Nullable Set<String> topics,
+        boolean assumeVisible,
+        boolean spareZooKeeper,
+        ExpectedAbsences absences) {
     private static final Set<Section> TOPIC_SECTIONS = EnumSet.of(Section.TOPICS, Section.TOPIC_CONFIGS);
 
     boolean isWholeCluster() {

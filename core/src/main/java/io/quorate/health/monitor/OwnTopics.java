@@ -6,10 +6,16 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.health.TopicReadiness;
 import io.quorate.health.TopicReadiness.Status;
+import io.quorate.internal.gap.GapSubjects;
+import io.quorate.internal.text.Text;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -25,10 +31,13 @@ final class OwnTopics {
 
     private static final Duration EARLY_PAUSE = Duration.ofSeconds(1);
 
+    private static final int MAX_REASONS_SHOWN = 5;
+
     private final Set<String> topics;
     private final ClusterSource source;
     private final Duration interval;
     private final TopicPermissions permissions;
+    private final Set<String> everSeen = new HashSet<>();
     private int earlyPollsLeft = EARLY_POLLS;
 
     OwnTopics(Set<String> topics, ClusterSource source, Duration interval) {
@@ -80,9 +89,10 @@ final class OwnTopics {
     private TopicReadiness readPermissionsAndJudge(ClusterState state) {
         Set<String> existingTopics =
                 topics.stream().filter(name -> state.topic(name).isPresent()).collect(Collectors.toSet());
+        everSeen.addAll(existingTopics);
         // Limited to one interval, so that this optional request does not make the snapshot stale.
         permissions.update(source.readAuthorizedOperations(existingTopics, interval));
-        TopicReadiness readiness = permissions.applyTo(TopicReadiness.of(topics, state));
+        TopicReadiness readiness = judge(state);
         // Downgrade UP to UNKNOWN if SilentBrokers has found a listed broker that does not respond: the metadata that
         // makes the topics look usable may then be outdated.
         return state.brokers().gaps().stream()
@@ -90,6 +100,35 @@ final class OwnTopics {
                 .findFirst()
                 .map(silentBrokerGap -> new TopicReadiness(Status.UNKNOWN, silentBrokerGap.describe()))
                 .orElse(readiness);
+    }
+
+    /** Judges the topics. One whose absence is expected makes the result {@code UNKNOWN}, and hides no failure of another. */
+    private TopicReadiness judge(ClusterState state) {
+        Map<String, String> absent = new TreeMap<>();
+        topics.stream().filter(name -> state.topic(name).isEmpty()).forEach(name -> describeExpectedAbsence(name, state)
+                .ifPresent(reason -> absent.put(name, reason)));
+        Set<String> others = new HashSet<>(topics);
+        others.removeAll(absent.keySet());
+        TopicReadiness readiness = permissions.applyTo(TopicReadiness.of(others, state));
+        if (absent.isEmpty() || readiness.status() == Status.DOWN) {
+            return readiness;
+        }
+        return new TopicReadiness(
+                Status.UNKNOWN,
+                Text.clauses(List.copyOf(absent.values()), MAX_REASONS_SHOWN)
+                        + (others.isEmpty() ? "" : "; " + readiness.reason()));
+    }
+
+    private Optional<String> describeExpectedAbsence(String name, ClusterState state) {
+        ExpectedAbsences expected = source.expectedAbsences();
+        Optional<Gap> gap = GapSubjects.gapsHidingTopic(state, name).findFirst();
+        if (gap.isEmpty() && expected.mayComeLater().contains(name) && !everSeen.contains(name)) {
+            return Optional.of("topic " + name + " does not exist yet");
+        }
+        return gap.filter(found -> found.kind() == Gap.Kind.DENIED
+                        && expected.mayBeHidden().contains(name)
+                        && !permissions.wasEverUsable(name))
+                .map(denied -> "the monitor's principal may not describe topic " + name);
     }
 
     /**

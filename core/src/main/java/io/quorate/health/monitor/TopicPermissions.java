@@ -53,6 +53,11 @@ final class TopicPermissions {
         });
     }
 
+    /** Whether any report has shown READ or WRITE on the topic. */
+    boolean wasEverUsable(String topic) {
+        return !everHeld.getOrDefault(topic, Set.of()).isEmpty();
+    }
+
     /**
      * Combines the permissions with the readiness that follows from the metadata alone. The status can only get worse. If the permissions
      * are in order, they are only added to the reason.

@@ -23,7 +23,7 @@ class AdminSourceTest {
                         () -> Map.of("bootstrap.servers", String.valueOf(servers.get())),
                         Duration.ofSeconds(10),
                         ConsumerGroups::builder,
-                        new MonitorScope(Time.system(), null, false, false),
+                        new MonitorScope(Time.system(), null, false, false, ExpectedAbsences.NONE),
                         null);
                 Socket first = new Socket();
                 Socket second = new Socket()) {
