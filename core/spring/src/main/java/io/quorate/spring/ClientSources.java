@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.security.JaasUtils;
 import org.slf4j.Logger;
@@ -154,6 +155,17 @@ final class ClientSources {
         return origins(own).hasDefaultAddress()
                 || (!clients.isEmpty() && clients.stream().noneMatch(own::sharesAddressWith))
                 || (otherSecurity && SettingOrigins.concernsSecurity(remedy));
+    }
+
+    /**
+     * Returns a test of whether a client that shares an address with {@code source} now has since failed over to other addresses, while
+     * {@code source} has not.
+     */
+    BooleanSupplier watchForFailoverWithout(ClientSource source) {
+        List<String> addresses = source.addresses();
+        List<ClientSource> sharing =
+                clients().stream().filter(source::sharesAddressWith).toList();
+        return () -> source.addresses().equals(addresses) && !sharing.stream().allMatch(source::sharesAddressWith);
     }
 
     SettingOrigins origins(ClientSource source) {

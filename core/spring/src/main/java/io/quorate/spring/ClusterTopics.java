@@ -121,9 +121,11 @@ final class ClusterTopics {
             throw Refusals.noAdmin(names);
         }
         ClientSources sources = context.getBean(ClientSources.class);
-        List<ClusterTopics> clusters = new ArrayList<>();
-        Set<String> topicsNamedByVariables = declared.entries().namedByVariables();
+        List<SpringAdmin> admins = new ArrayList<>();
         Set<String> primaryNames = new TreeSet<>(Set.of(DeclaredTopics.PRIMARY));
+        if (primary != null) {
+            admins.add(new SpringAdmin(DeclaredTopics.PRIMARY, primary));
+        }
         for (String name : names) {
             // Do not create a lazy KafkaAdmin that does not exist yet and that no topic names.
             boolean unused = !context.getBeanFactory().containsSingleton(name)
@@ -133,24 +135,18 @@ final class ClusterTopics {
                 if (admin == primary) {
                     primaryNames.add(name);
                 } else {
-                    clusters.add(new ClusterTopics(
-                            new SpringAdmin(name, admin),
-                            declared.of(Set.of(name)),
-                            topicsNamedByVariables,
-                            beans,
-                            sources));
+                    admins.add(new SpringAdmin(name, admin));
                 }
             }
         }
-        if (primary != null) {
-            clusters.add(
-                    0,
-                    new ClusterTopics(
-                            new SpringAdmin(DeclaredTopics.PRIMARY, primary),
-                            declared.of(primaryNames),
-                            topicsNamedByVariables,
-                            beans,
-                            sources));
+        List<ClusterTopics> clusters = new ArrayList<>();
+        for (SpringAdmin admin : admins) {
+            TopicPolicies policies = declared.of(admin.admin() == primary ? primaryNames : Set.of(admin.name()));
+            Set<String> named = policies.topics();
+            List<NewTopic> own = beans.stream()
+                    .filter(bean -> named.contains(bean.name()) || belongsTo(admin, bean, admins))
+                    .toList();
+            clusters.add(new ClusterTopics(admin, policies, declared.entries().namedByVariables(), own, sources));
         }
         // Such a variable belongs to no cluster, so it is reported once, with the first one.
         declared.entries().ineffective().forEach(variable -> clusters.stream()
@@ -158,6 +154,19 @@ final class ClusterTopics {
                 .forEach(cluster -> cluster.unchecked.add("The environment variable " + variable
                         + " matches no declared topic and property, and has no effect.")));
         return clusters;
+    }
+
+    /**
+     * Whether the bean declares a topic of the admin's cluster, provided that the admin's own filter keeps it. A bean belongs to every
+     * admin that may create it. If none of {@code all} does, it belongs to the primary one.
+     */
+    private static boolean belongsTo(SpringAdmin admin, NewTopic bean, List<SpringAdmin> all) {
+        return admin.autoCreates()
+                || admin.isOpaque()
+                || (admin.name().equals(DeclaredTopics.PRIMARY)
+                        && all.stream()
+                                .noneMatch(other -> other.autoCreates()
+                                        && !other.select(List.of(bean)).isEmpty()));
     }
 
     SpringAdmin admin() {
@@ -195,6 +204,11 @@ final class ClusterTopics {
 
     Set<String> beanTopics() {
         return beans.keySet();
+    }
+
+    /** The topics that a {@code NewTopic} bean declares, and the properties do not. */
+    Set<String> topicsOfBeansAlone() {
+        return beans.keySet().stream().filter(topic -> !isInProperties(topic)).collect(Collectors.toSet());
     }
 
     /** Without the topics that only {@code @RetryableTopic} asks for. */

@@ -3,7 +3,6 @@ package io.quorate.spring;
 
 import io.quorate.health.monitor.HealthMonitor;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,10 +75,8 @@ final class MonitorAutoConfiguration {
             ClientSources sources = context.getBean(ClientSources.class);
             ClientSource source = cluster.map(ClusterTopics::connection).orElseGet(() -> sources.choose(kafka));
             try {
-                return Optional.of(TopicMonitors.start(
-                        source,
-                        cluster.map(ClusterTopics::declaredTopics).orElse(Set.of()),
-                        properties.health().interval()));
+                return Optional.of(
+                        TopicMonitors.start(source, cluster, properties.health().interval()));
             } catch (KafkaException | IllegalArgumentException e) {
                 if (cluster.map(ClusterTopics::hasProperties).orElse(true)) {
                     throw e;

@@ -4,13 +4,16 @@ package io.quorate.spring;
 import io.quorate.health.SightFinding;
 import io.quorate.health.TopicReadiness;
 import io.quorate.health.monitor.HealthMonitor;
+import io.quorate.health.monitor.HealthMonitorBuilder;
 import io.quorate.health.monitor.MonitorCounters;
 import io.quorate.internal.admin.ClientSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -48,7 +51,7 @@ final class TopicMonitors implements AutoCloseable {
                         context,
                         () -> start(
                                 cluster.connection(),
-                                cluster.declaredTopics(),
+                                Optional.of(cluster),
                                 properties.health().interval()));
                 own.add(monitor);
                 addHealthOf(monitor, cluster);
@@ -58,11 +61,19 @@ final class TopicMonitors implements AutoCloseable {
 
     private void addHealthOf(HealthMonitor monitor, ClusterTopics cluster) {
         SettingOrigins origins = sources.origins(cluster.connection());
+        BooleanSupplier leftBehind = sources.watchForFailoverWithout(cluster.connection());
         parts.add(() -> {
             TopicsHealth health = TopicsHealth.of(monitor);
             SightFinding.Unreachable outage = TopicsHealth.outage(monitor).orElse(null);
             if (outage == null) {
                 return health;
+            }
+            if (leftBehind.getAsBoolean()) {
+                return new TopicsHealth(
+                        TopicReadiness.Status.UNKNOWN,
+                        "the application's clients have switched to other bootstrap servers. To monitor those, give"
+                                + " KafkaAdmin the same supplier of bootstrap servers. At its present ones, "
+                                + health.reason());
             }
             MonitorCounters polls = monitor.counters();
             // Report UNKNOWN if Quorate's properties declare nothing, no poll was ever answered, and the application
@@ -105,14 +116,22 @@ final class TopicMonitors implements AutoCloseable {
         }
     }
 
-    static HealthMonitor start(ClientSource source, Set<String> topics, Duration interval) {
+    /** Starts a monitor of the cluster's declared topics. Without a cluster, it only checks that the brokers respond. */
+    static HealthMonitor start(ClientSource source, Optional<ClusterTopics> cluster, Duration interval) {
         Map<String, Object> configs = source.settings();
-        return HealthMonitor.builder(configs)
-                .callTimeout(ClientSettings.of(configs).callTimeout(CALL_TIMEOUT))
+        HealthMonitorBuilder builder = HealthMonitor.builder(configs);
+        if (configs.get(ClientSource.SERVERS) != null) {
+            // The bean may have a supplier of addresses, such as an ABSwitchCluster.
+            builder.bootstrapServers(() -> String.join(",", source.addresses()));
+        }
+        // What the start-up check tolerates must not keep the application from becoming ready.
+        cluster.ifPresent(declared -> builder.topicsThatMayBeHidden(declared.topicsOfBeansAlone())
+                .topicsThatMayComeLater(declared.admin().autoCreates() ? Set.of() : declared.topicsOfBeansAlone()));
+        return builder.callTimeout(ClientSettings.of(configs).callTimeout(CALL_TIMEOUT))
                 .pollInterval(interval)
                 .configInterval(interval)
                 .spareZooKeeper()
-                .topics(topics)
+                .topics(cluster.map(ClusterTopics::declaredTopics).orElse(Set.of()))
                 .withoutGroups()
                 // The topics alone decide: the restart of a broker is no reason to take every instance out of service.
                 .readyWhile(health -> true)
