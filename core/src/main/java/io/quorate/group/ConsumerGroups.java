@@ -16,10 +16,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.Admin;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the consumer groups of a cluster, their committed offsets and their lag. It changes nothing in the cluster; use
@@ -55,6 +57,7 @@ public final class ConsumerGroups {
     private final AdminCalls calls;
     private final Predicate<String> groups;
     private final Predicate<String> readCommitted;
+    private final @Nullable BiConsumer<String, UncommittedLog> uncommittedLogListener;
     private final Function<String, OptionalInt> partitionCounts;
     private final boolean everyType;
     private final UnaryOperator<GroupObservation> selection;
@@ -63,6 +66,7 @@ public final class ConsumerGroups {
         this.calls = new AdminCalls(builder.admin, builder.callTimeout);
         this.groups = builder.groups;
         this.readCommitted = builder.readCommitted;
+        this.uncommittedLogListener = builder.uncommittedLogListener;
         this.partitionCounts = builder.partitionCounts;
         this.everyType = builder.everyType;
         this.selection = builder.selection;
@@ -72,6 +76,7 @@ public final class ConsumerGroups {
         this.calls = other.calls;
         this.groups = other.groups;
         this.readCommitted = other.readCommitted;
+        this.uncommittedLogListener = other.uncommittedLogListener;
         this.partitionCounts = other.partitionCounts;
         this.selection = other.selection;
         this.everyType = true;
@@ -160,12 +165,14 @@ public final class ConsumerGroups {
     }
 
     private SingleGroupReader singleGroupReader() {
-        return new SingleGroupReader(calls, new GroupReader(calls, readCommitted, partitionCounts, selection));
+        return new SingleGroupReader(
+                calls, new GroupReader(calls, readCommitted, partitionCounts, selection, uncommittedLogListener));
     }
 
     private Observed<Map<String, ConsumerGroup>> observe(Collection<Topic> topics) {
         LeaderCalls leaders = calls.leaders(topics);
-        GroupReader groupReader = new GroupReader(calls, readCommitted, partitionCounts, selection);
+        GroupReader groupReader =
+                new GroupReader(calls, readCommitted, partitionCounts, selection, uncommittedLogListener);
         Observed<Map<String, ListedGroup>> listed = GroupReader.listConsumingGroups(calls, groups, everyType, leaders);
         return listed.value()
                 .map(found -> groupReader.read(found, listed.gaps(), leaders))
@@ -206,6 +213,7 @@ public final class ConsumerGroups {
         private Duration callTimeout = Duration.ofSeconds(10);
         private Predicate<String> groups = groupId -> true;
         private Predicate<String> readCommitted = groupId -> false;
+        private @Nullable BiConsumer<String, UncommittedLog> uncommittedLogListener;
         private Function<String, OptionalInt> partitionCounts = topic -> OptionalInt.empty();
         private boolean everyType;
         private UnaryOperator<GroupObservation> selection = group -> group;
@@ -247,6 +255,18 @@ public final class ConsumerGroups {
          */
         public Builder readCommitted(Predicate<String> which) {
             this.readCommitted = Objects.requireNonNull(which, "which");
+            return this;
+        }
+
+        /**
+         * Reports the logs of the partitions in which a group has no committed offset; public only because the health monitor uses it. A
+         * log that cannot be read is left out.
+         *
+         * @param listener gets the group id and the log, on the thread that reads the groups
+         * @return this builder
+         */
+        public Builder uncommittedLogListener(BiConsumer<String, UncommittedLog> listener) {
+            this.uncommittedLogListener = Objects.requireNonNull(listener, "listener");
             return this;
         }
 

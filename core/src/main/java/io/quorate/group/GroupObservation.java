@@ -4,6 +4,7 @@ package io.quorate.group;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.topic.ByPartition;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -91,6 +92,23 @@ record GroupObservation(
                                         .toList()))
                         .orElseGet(() -> Observed.unavailable(commits.gaps().get(0))),
                 description.value().map(GroupObservation::assignedTopics));
+    }
+
+    /** Returns the readable logs of the partitions without a commit. {@code ranges} must cover all partitions of {@code withLag}. */
+    List<UncommittedLog> uncommittedLogs(ConsumerGroup withLag, LogRanges ranges) {
+        List<UncommittedLog> logs = new ArrayList<>();
+        withLag.partitions().orElse(Map.of()).forEach((partition, position) -> {
+            if (position.lag() instanceof PartitionLag.NoCommit) {
+                boolean assigned = description.value().stream()
+                        .flatMap(described -> described.members().stream())
+                        .anyMatch(member -> member.assignment().contains(partition));
+                ranges.range(partition)
+                        .value()
+                        .ifPresent(
+                                range -> logs.add(new UncommittedLog(partition, assigned, range.start(), range.end())));
+            }
+        });
+        return logs;
     }
 
     private static Set<String> assignedTopics(GroupDescription description) {

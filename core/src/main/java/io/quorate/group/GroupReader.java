@@ -19,6 +19,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -44,12 +45,15 @@ final class GroupReader {
 
     private final Function<String, OptionalInt> partitionCounts;
     private final UnaryOperator<GroupObservation> selection;
+    private final @Nullable BiConsumer<String, UncommittedLog> uncommittedLogListener;
 
     GroupReader(
             AdminCalls calls,
             Predicate<String> readCommitted,
             Function<String, OptionalInt> partitionCounts,
-            UnaryOperator<GroupObservation> selection) {
+            UnaryOperator<GroupObservation> selection,
+            @Nullable BiConsumer<String, UncommittedLog> uncommittedLogListener) {
+        this.uncommittedLogListener = uncommittedLogListener;
         this.selection = selection;
         this.calls = calls;
         this.readCommitted = readCommitted;
@@ -104,11 +108,19 @@ final class GroupReader {
                     wanted.computeIfAbsent(isolation(group.id()), any -> new ByPartition<>());
             group.partitions().forEach(partition -> partitions.put(partition, partition));
         }
+        PartitionCounts counts = PartitionCounts.ask(leaders, committedTopics, partitionCounts);
+        if (uncommittedLogListener != null) {
+            // The partitions that have neither a commit nor an owner join the same requests.
+            for (GroupObservation group : observed) {
+                ByPartition<TopicPartition> partitions = Objects.requireNonNull(wanted.get(isolation(group.id())));
+                counts.otherPartitionsOfSameTopics(
+                                group.commits().orElse(Map.of()).keySet())
+                        .forEach(partition -> partitions.put(partition, partition));
+            }
+        }
         Map<IsolationLevel, LogRanges> ends = new EnumMap<>(IsolationLevel.class);
         wanted.forEach(
                 (isolation, partitions) -> ends.put(isolation, LogRanges.ask(leaders, partitions.values(), isolation)));
-
-        PartitionCounts counts = PartitionCounts.ask(leaders, committedTopics, partitionCounts);
 
         List<Gap> gaps = new ArrayList<>(listingGaps);
         gaps.addAll(counts.gaps());
@@ -117,8 +129,14 @@ final class GroupReader {
         }
         Map<String, ConsumerGroup> groups = new TreeMap<>();
         for (GroupObservation group : observed) {
-            groups.put(
-                    group.id(), group.toConsumerGroup(Objects.requireNonNull(ends.get(isolation(group.id()))), counts));
+            LogRanges ranges = Objects.requireNonNull(ends.get(isolation(group.id())));
+            ConsumerGroup withLag = group.toConsumerGroup(ranges, counts);
+            groups.put(group.id(), withLag);
+            if (uncommittedLogListener != null) {
+                for (UncommittedLog log : group.uncommittedLogs(withLag, ranges)) {
+                    uncommittedLogListener.accept(group.id(), log);
+                }
+            }
         }
         // A group may commit and then delete what it has read, as Kafka Streams does. Only a commit that was read
         // after the log start proves a loss, and it must in turn be compared with a later end.

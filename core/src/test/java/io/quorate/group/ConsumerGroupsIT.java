@@ -24,6 +24,7 @@ import io.quorate.testkit.junit.TestClusterExtension;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -107,6 +108,69 @@ class ConsumerGroupsIT {
                     .extractingByKeys("job-idle", "job-dead", "job-plain")
                     .extracting(group -> group.status())
                     .containsExactly(GroupStatus.OK, GroupStatus.STOPPED, GroupStatus.STOPPED);
+        }
+    }
+
+    @Test
+    void theStatusOfAGroupWithMembersFollowsWhatWaitsInItsLogs() {
+        List<String> topics = List.of("wait-idempotent", "wait-plain", "wait-marker", "wait-uncommitted", "wait-empty");
+        topics.forEach(topic -> live.topic(topic, List.of(List.of(1), List.of(1)), Map.of()));
+        Map<String, Object> plainConfig = new HashMap<>(cluster.clientConfig());
+        plainConfig.put("enable.idempotence", false);
+        Map<String, Object> transactionalConfig = new HashMap<>(cluster.clientConfig());
+        transactionalConfig.put("transactional.id", "wait");
+        List<KafkaConsumer<String, String>> members = new ArrayList<>();
+        try (var idempotent =
+                        new KafkaProducer<>(cluster.clientConfig(), new StringSerializer(), new StringSerializer());
+                var plain = new KafkaProducer<>(plainConfig, new StringSerializer(), new StringSerializer());
+                var transactional =
+                        new KafkaProducer<>(transactionalConfig, new StringSerializer(), new StringSerializer())) {
+            transactional.initTransactions();
+            transactional.beginTransaction();
+            for (int i = 0; i < 2; i++) {
+                Live.get(idempotent.send(new ProducerRecord<>("wait-idempotent", 0, "key", "value")));
+                Live.get(plain.send(new ProducerRecord<>("wait-plain", 0, "key", "value")));
+                Live.get(transactional.send(new ProducerRecord<>("wait-marker", 0, "key", "value")));
+            }
+            for (String topic : topics) {
+                commitWithoutMembers(topic, topic, topic.equals("wait-marker") ? 2 : 0);
+                Map<String, Object> config = new HashMap<>(cluster.clientConfig());
+                config.putAll(Map.of("group.id", topic, "enable.auto.commit", false));
+                members.add(new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer()));
+                members.get(members.size() - 1).subscribe(List.of(topic));
+            }
+            Live.until(
+                    () -> {
+                        members.forEach(member -> member.poll(Duration.ofMillis(20)));
+                        return members.stream()
+                                .noneMatch(member -> member.assignment().isEmpty());
+                    },
+                    assigned -> assigned);
+            try (var monitor = HealthMonitor.builder(cluster.clientConfig())
+                    .groups(topics::contains)
+                    .pollInterval(Duration.ofMillis(100))
+                    .start()) {
+                Live.awaitGroupReads(monitor, 2);
+                transactional.commitTransaction();
+                Live.get(idempotent.send(new ProducerRecord<>("wait-uncommitted", 1, "key", "value")));
+                Live.awaitGroupReads(monitor, 20);
+
+                assertThat(monitor.latest()
+                                .orElseThrow()
+                                .groups()
+                                .orElse(Map.of())
+                                .values())
+                        .extracting(group -> group.groupId() + " " + group.status() + " "
+                                + group.maxLag().orElse(-1))
+                        .containsExactly(
+                                "wait-empty OK 0",
+                                "wait-idempotent STALLED 2",
+                                "wait-marker OK 0",
+                                "wait-plain STALLED 2",
+                                "wait-uncommitted STALLED -1");
+            }
+        } finally {
+            members.forEach(KafkaConsumer::close);
         }
     }
 

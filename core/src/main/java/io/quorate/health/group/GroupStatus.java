@@ -25,7 +25,7 @@ public enum GroupStatus {
      * {@linkplain GroupHealth#isLosingRecords() is losing records}.
      */
     LAGGING,
-    /** The group has members, but its committed offset is not advancing on a partition with lag. */
+    /** The group has members, but its committed offset is not advancing on a partition with lag, or is missing while records arrive. */
     STALLED,
     /** The group has lag and no members. A group that commits without members has this status only if its next commit is overdue. */
     STOPPED,

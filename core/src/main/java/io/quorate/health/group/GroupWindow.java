@@ -7,6 +7,7 @@ import io.quorate.group.GroupPartition;
 import io.quorate.group.GroupPhase;
 import io.quorate.group.LagSum;
 import io.quorate.group.PartitionLag;
+import io.quorate.group.UncommittedLog;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Derives the health of one consumer group from its recent polls. {@link GroupWindows} adds each poll.
  *
- * <p>The status is STOPPED if the group has lag and nobody consumes, and otherwise the worst verdict of its {@link PartitionWindow}s.
- * {@link CrashLoop} and {@link RecentLoss} can then make it worse.
+ * <p>The status is STOPPED if the group has lag and nobody consumes, and otherwise the worst verdict of its {@link PartitionWindow}s and
+ * {@link UncommittedWindow}s. {@link CrashLoop} and {@link RecentLoss} can then make it worse.
  */
 final class GroupWindow {
     /** How many polls a group must be without members to count as stopped, so that a restart of all members at once does not count. */
@@ -33,6 +34,10 @@ final class GroupWindow {
     private static final PartitionVerdict NOTHING_TO_READ = new PartitionVerdict(GroupStatus.OK, "has no lag");
 
     private final Map<TopicPartition, PartitionWindow> partitions = new HashMap<>();
+    private final Map<TopicPartition, UncommittedWindow> uncommitted = new HashMap<>();
+
+    /** Whether the group has had a commit since it last had no members. In a group that never commits, a missing commit is no stall. */
+    private boolean usesCommits;
 
     /** Topics with commits that were not assigned to any member when the group was last stable. */
     private Set<String> abandoned = Set.of();
@@ -54,7 +59,20 @@ final class GroupWindow {
         return ++missedPolls;
     }
 
-    GroupHealth add(ConsumerGroup group, long millis) {
+    /** Drops the history of a topic that was deleted and created again. */
+    void forgetTopic(String topic) {
+        partitions.keySet().removeIf(partition -> partition.topic().equals(topic));
+        uncommitted.keySet().removeIf(partition -> partition.topic().equals(topic));
+        loss.forgetTopic(topic);
+    }
+
+    void addRememberedTopics(Set<String> topics) {
+        partitions.keySet().forEach(partition -> topics.add(partition.topic()));
+        uncommitted.keySet().forEach(partition -> topics.add(partition.topic()));
+        loss.topic().ifPresent(topics::add);
+    }
+
+    GroupHealth add(ConsumerGroup group, LogEvidence evidence, long millis) {
         missedPolls = 0;
         pollsWithoutMembers = group.members().orElse(-1) == 0 ? pollsWithoutMembers + 1 : 0;
         if (group.partitions().value().isEmpty()) {
@@ -64,11 +82,14 @@ final class GroupWindow {
         Map<TopicPartition, GroupPartition> read = group.partitions().value().get();
         abandoned = abandonedTopics(group, read.keySet());
         partitions.keySet().retainAll(read.keySet());
+        if (!isRebalancing(group)) {
+            uncommitted.keySet().retainAll(read.keySet());
+        }
         if (!abandoned.isEmpty()) {
             partitions.keySet().removeIf(partition -> abandoned.contains(partition.topic()));
         }
 
-        PollSummary poll = new PollSummary(millis);
+        PollSummary poll = new PollSummary(group, evidence, millis);
         read.forEach((partition, one) -> {
             if (!abandoned.contains(partition.topic())) {
                 poll.addPartition(partition, one);
@@ -79,17 +100,19 @@ final class GroupWindow {
             hasMembers = group.members().getAsInt() > 0;
             pollsSinceMembers = hasMembers ? 0 : Math.min(2, pollsSinceMembers + 1);
         }
+        usesCommits = !partitions.isEmpty() || (usesCommits && hasMembers);
         if (hasMembers && poll.lostIn != null) {
             loss.recordLoss(poll.lostIn);
         }
         checkpoints.add(pollsSinceMembers, poll.advanced, poll.maxLag.orElse(0) > 0);
         pollsBeyondEnd = poll.beyondEnd == null ? 0 : pollsBeyondEnd + 1;
         PartitionVerdict verdict = verdictIfStopped(poll)
-                .orElseGet(() -> poll.verdict(group.partitions().gaps()));
+                .orElseGet(() -> poll.withUncommittedPartitions(
+                        poll.verdict(group.partitions().gaps())));
         boolean caughtUp = poll.unreadableEnd == null && poll.maxLag.orElse(0) <= 1; // a final marker may remain
         verdict = loss.recordPollAndAdjust(crashLoop.recordPollAndAdjust(verdict, poll.advanced || caughtUp), caughtUp);
-        // If the end of a log could not be read, a lag of 0 in the others does not show that the group has none.
-        boolean lagMayBeHidden = poll.unreadableEnd != null && poll.maxLag.orElse(0) == 0;
+        // If the lag of one partition is unknown, a lag of 0 in the others does not show that the group has none.
+        boolean lagMayBeHidden = poll.hasUnknownLag() && poll.maxLag.orElse(0) == 0;
         return new GroupHealth(
                 group.groupId(),
                 verdict.status(),
@@ -98,6 +121,11 @@ final class GroupWindow {
                 lagMayBeHidden ? OptionalLong.empty() : poll.maxLag,
                 lagMayBeHidden ? Optional.empty() : poll.behind(),
                 group.members());
+    }
+
+    /** Whether members may own partitions that the poll does not show. */
+    private static boolean isRebalancing(ConsumerGroup group) {
+        return group.phase() != GroupPhase.STABLE && group.members().orElse(1) > 0;
     }
 
     /**
@@ -135,6 +163,8 @@ final class GroupWindow {
 
     /** Adds the partitions of one poll to their windows, and sums them up. */
     private final class PollSummary {
+        private final ConsumerGroup group;
+        private final LogEvidence evidence;
         private final long millis;
         private final List<GroupPartition> counted = new ArrayList<>();
         private OptionalLong maxLag = OptionalLong.empty();
@@ -144,10 +174,14 @@ final class GroupWindow {
         private @Nullable PartitionVerdict worst;
         private @Nullable Gap unreadableEnd;
         private @Nullable PartitionVerdict beyondEnd;
+        private @Nullable PartitionVerdict worstUncommitted;
+        private boolean mayHaveUncommittedRecords;
         private int withoutCommit;
         private boolean advanced;
 
-        PollSummary(long millis) {
+        PollSummary(ConsumerGroup group, LogEvidence evidence, long millis) {
+            this.group = group;
+            this.evidence = evidence;
             this.millis = millis;
         }
 
@@ -164,9 +198,47 @@ final class GroupWindow {
             } else if (one.commit().isEmpty()) {
                 partitions.remove(partition);
                 withoutCommit++;
+                addUncommittedPartition(partition);
             } else {
+                uncommitted.remove(partition);
                 addCommittedPartition(partition, one, one.commit().get().offset());
             }
+        }
+
+        private void addUncommittedPartition(TopicPartition partition) {
+            Optional<UncommittedLog> log = evidence.uncommittedLog(group.groupId(), partition);
+            if (log.filter(UncommittedLog::isEmpty).isEmpty()) {
+                mayHaveUncommittedRecords = true;
+            } else if (maxLag.isEmpty()) {
+                maxLag = OptionalLong.of(0);
+                behind = LagTime.NONE;
+            }
+            PartitionVerdict verdict;
+            if (log.isPresent()
+                    && (log.get().assigned() || (isRebalancing(group) && uncommitted.containsKey(partition)))) {
+                verdict = uncommitted
+                        .computeIfAbsent(partition, any -> new UncommittedWindow())
+                        .recordPollAndJudge(log.get(), evidence.hasWaitingRecords(group.groupId(), partition));
+            } else if (log.isEmpty() && group.assignedTopics().orElse(Set.of()).contains(partition.topic())) {
+                verdict = UncommittedWindow.LAG_UNKNOWN;
+            } else {
+                // A client that assigns partitions to itself may read only some of a topic.
+                uncommitted.remove(partition);
+                return;
+            }
+            if (worstUncommitted == null || verdict.badness() > worstUncommitted.badness()) {
+                worstUncommitted = verdict.namingPartition(partition);
+            }
+        }
+
+        PartitionVerdict withUncommittedPartitions(PartitionVerdict ofCommitted) {
+            return usesCommits && worstUncommitted != null && worstUncommitted.badness() > ofCommitted.badness()
+                    ? worstUncommitted
+                    : ofCommitted;
+        }
+
+        boolean hasUnknownLag() {
+            return unreadableEnd != null || beyondEnd != null || mayHaveUncommittedRecords;
         }
 
         private void addCommittedPartition(TopicPartition partition, GroupPartition one, long commit) {
@@ -186,15 +258,15 @@ final class GroupWindow {
             }
             LagTime age = window.behind(millis);
             behind = behind == null ? age : behind.or(age);
-            PartitionVerdict verdict = window.verdict(checkpoints.allowedPolls());
+            PartitionVerdict verdict =
+                    window.verdict(checkpoints.allowedPolls(), evidence.hasWaitingRecords(group.groupId(), partition));
             if (worst == null || verdict.badness() > worst.badness()) {
                 worst = verdict.namingPartition(partition);
             }
         }
 
         Optional<LagTime> behind() {
-            return Optional.ofNullable(behind)
-                    .map(time -> unreadableEnd == null ? time : new LagTime(time.atLeast(), false));
+            return Optional.ofNullable(behind).map(time -> hasUnknownLag() ? new LagTime(time.atLeast(), false) : time);
         }
 
         /**

@@ -19,7 +19,7 @@ final class PartitionWindow {
 
     private final long[] commits = new long[WINDOW_POLLS];
     private final long[] lags = new long[WINDOW_POLLS];
-    private final EndHistory ends = new EndHistory();
+    private EndHistory ends = new EndHistory();
     private int polls;
     private boolean rewound;
     private long lastEnd;
@@ -39,6 +39,9 @@ final class PartitionWindow {
     private long startAfterCommit;
 
     private boolean lostRecords;
+
+    /** Whether a poll has shown the group without lag, which never happens if it commits the last offset instead of the next one. */
+    private boolean hasReachedEnd;
 
     /**
      * Records one poll.
@@ -63,6 +66,7 @@ final class PartitionWindow {
         if (lag == 0 || (rewound && polls == WINDOW_POLLS)) {
             rewound = false;
         }
+        hasReachedEnd |= lag == 0 && commit > 0;
         lastEnd = end;
         ends.add(end, millis);
         // A commit can stay below the start of an empty log forever. After the first poll, a loss therefore counts only
@@ -96,6 +100,9 @@ final class PartitionWindow {
         }
         // If the log end went back too, the topic was recreated, which is not a rewind.
         rewound = end >= lastEnd;
+        if (!rewound) {
+            ends = new EndHistory();
+        }
         polls = 0;
     }
 
@@ -128,15 +135,16 @@ final class PartitionWindow {
      * Returns the status in this partition.
      *
      * @param allowedPolls for how many polls an unchanged commit is not a stall, because the group commits at checkpoints; 0 if it does not
+     * @param holdsRecords whether the lag is known to be more than transaction markers
      */
-    PartitionVerdict verdict(int allowedPolls) {
-        PartitionVerdict verdict = verdict();
+    PartitionVerdict verdict(int allowedPolls, boolean holdsRecords) {
+        PartitionVerdict verdict = verdict(holdsRecords);
         return verdict.status() == GroupStatus.STALLED && allowedPolls > 0 && pollsWaiting <= allowedPolls
                 ? new PartitionVerdict(GroupStatus.OK, "commits at intervals, and has a lag of " + lag())
                 : verdict;
     }
 
-    private PartitionVerdict verdict() {
+    private PartitionVerdict verdict(boolean holdsRecords) {
         long commit = commits[polls - 1];
         if (rewound) {
             return new PartitionVerdict(
@@ -161,7 +169,7 @@ final class PartitionWindow {
                     "is consuming, but its lag of " + lag() + " has not shrunk in " + WINDOW_POLLS + " polls");
         }
         // The commit has not changed in the whole window, and nothing was written for at least part of it.
-        return lagAtCommit > MAX_MARKER_LAG
+        return lagAtCommit > MAX_MARKER_LAG || (holdsRecords && (lag() > 1 || hasReachedEnd))
                 ? new PartitionVerdict(
                         GroupStatus.STALLED,
                         "is stuck at offset " + commit + " with a lag of " + lag()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health.group;
 
+import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,17 @@ final class RecentLoss {
 
     private @Nullable TopicPartition partition;
     private int pollsSinceLoss;
+
+    /** Returns the topic of the loss that is remembered. */
+    Optional<String> topic() {
+        return Optional.ofNullable(partition).map(TopicPartition::topic);
+    }
+
+    void forgetTopic(String topic) {
+        if (partition != null && partition.topic().equals(topic)) {
+            partition = null;
+        }
+    }
 
     void recordLoss(TopicPartition lostIn) {
         partition = lostIn;

@@ -64,8 +64,9 @@ final class GroupSamples {
     /** Adds the series of one group. An unknown value gets no series, because 0 would claim that the group has no lag. */
     private static void putGroup(GroupHealth group, Samples samples) {
         String id = group.groupId();
-        // A lag of 0 can be trusted only if every log end was read, no commit is beyond its log end, and the group does
-        // not lack a commit in every partition.
+        // A lag of 0 can be trusted only if every log end was read, no commit is beyond its log end, and every
+        // partition
+        // without a commit is empty. If one is not, a group without a known lag has no maxLag.
         boolean zeroIsKnown = group.lag()
                 .filter(sum -> sum.unknown() == 0 && sum.beyondEnd() == 0)
                 .filter(sum -> sum.withoutCommit() == 0 || group.maxLag().isPresent())

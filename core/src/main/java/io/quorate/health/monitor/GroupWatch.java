@@ -4,7 +4,6 @@ package io.quorate.health.monitor;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.error.OperationInterruptedException;
-import io.quorate.group.ConsumerGroup;
 import io.quorate.health.group.GroupHealth;
 import io.quorate.health.group.GroupWindows;
 import io.quorate.internal.admin.AdminErrors;
@@ -28,7 +27,7 @@ final class GroupWatch {
     private static final Observed<Map<String, GroupHealth>> PENDING =
             Observed.unavailable(new Gap("groups", Gap.Kind.UNREACHABLE, "they are still being read"));
 
-    private record Read(Observed<Map<String, ConsumerGroup>> groups, Instant endedAt) {}
+    private record Read(GroupRead result, Instant endedAt) {}
 
     private final ClusterSource source;
     private final MonitorSettings settings;
@@ -91,7 +90,9 @@ final class GroupWatch {
             runningRead = null;
             // Add each read to the windows only once: a repeated result would look like a group that has stopped
             // committing.
-            lastResult = windows.add(read.get().groups(), read.get().endedAt());
+            GroupRead result = read.get().result();
+            lastResult =
+                    windows.add(result.groups(), result.evidence(), read.get().endedAt());
             readAt = startedAt;
             deniedBackoff =
                     lastResult.value().isEmpty() && lastResult.gaps().get(0).kind() == Gap.Kind.DENIED

@@ -1,37 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health.monitor;
 
-import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.group.CommittedOffset;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupPartition;
 import io.quorate.group.PartitionLag;
-import io.quorate.internal.admin.LeaderCalls;
-import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.group.UncommittedLog;
+import io.quorate.health.group.LogEvidence;
+import io.quorate.health.monitor.TailProofs.Content;
+import io.quorate.health.monitor.TailProofs.Tail;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.clients.admin.ProducerState;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /**
- * Sets the lag of a group without members to zero where that lag consists only of transaction markers. Markers have offsets but are not
- * delivered as records. So a job that assigns its own partitions, and thus has no members, can have read everything and still stay behind
- * the last marker. {@link AdminSource} passes each background read of the groups through this class, so that the monitor does not take such
- * a job for lagging.
+ * Decides whether a small lag that stays is transaction markers or records. Markers have offsets but are not delivered as records, so a
+ * group can have read everything and still stay behind the last marker. {@link AdminSource} passes each background read of the groups
+ * through this class. It sets a lag of only markers to zero, and reports a lag of records as evidence of a stall. Without a proof from
+ * {@link TailProofs}, the lag stays and is no evidence.
  *
- * <p>Admin cannot read the log, so the proof for a lag of n uses the state of the partition's producers. If n producers last wrote a
- * marker, and nothing before the committed offset is as new as the oldest of those n markers, then the markers fill all n offsets of the
- * lag. For example, take a commit at 10 and a log end of 12. Two producers last wrote a marker, at the times 500 and 700. If the first
- * offset with a time of at least 500 is 10, then offsets 10 and 11 are these markers.
- *
- * <p>Without that proof (Kafka before 2.8, no READ on the topic, expired producers), the lag stays. This class is thread-safe, because an
- * interrupted read of the groups may overlap the next one.
+ * <p>A group that keeps committing causes no request. This class is thread-safe, because an interrupted read of the groups may overlap the
+ * next one.
  */
 final class TrailingMarkers {
     /** The largest lag that is checked. */
@@ -40,125 +37,220 @@ final class TrailingMarkers {
     /** The most tails that are checked after one read of the groups. It also limits the verdicts that are kept for vanished tails. */
     private static final int MAX_CHECKS_PER_READ = 1000;
 
-    /** The end of a log that a group has not read: {@code lag} offsets, starting at the committed offset. */
-    private record Tail(TopicPartition partition, long commit, long lag) {}
+    /** The reads with an unchanged commit until a check, which must precede the third read, at which a group would be STOPPED. */
+    private static final int READS_WITHOUT_MEMBERS = 2;
 
-    /** For each tail that has been checked, whether it was proved to hold only markers. */
-    private final Map<Tail, Boolean> holdsOnlyMarkers = new HashMap<>();
+    /** The same for a group with members, which can be STALLED at the ninth read. */
+    private static final int READS_WITH_MEMBERS = 7;
 
-    private Set<Tail> tailsOfPreviousRead = Set.of();
+    /** For how many reads a check that found no records spares the partition: an hour with the monitor's default. */
+    private static final int READS_UNTIL_NEXT_SEARCH = 360;
+
+    private record Reader(String groupId, TopicPartition partition) {}
 
     /**
-     * Returns the groups with a lag of zero for each tail that is proved to hold only markers. A tail is checked when two reads of the
-     * groups in a row have shown it. Once it has a verdict, it is not checked again.
+     * What waits for a group in one partition, and for how many reads something has waited from the same offset.
+     *
+     * @param mayAlarm whether the group may get an alarming status without a check, because it has no members or the log has grown since
+     *     its commit
      */
-    synchronized Map<String, ConsumerGroup> removeMarkerLag(Map<String, ConsumerGroup> groups, LeaderCalls leaders) {
-        Set<Tail> tails = new HashSet<>();
-        groups.values().forEach(group -> tails.addAll(candidateTails(group)));
+    private record Wait(Tail tail, int reads, boolean hasMembers, boolean mayAlarm) {
+        boolean isDue() {
+            return tail.length() <= MAX_MARKERS && reads >= (hasMembers ? READS_WITH_MEMBERS : READS_WITHOUT_MEMBERS);
+        }
+    }
+
+    private record Evidence(
+            Map<String, Uuid> topicIds,
+            Map<String, Map<TopicPartition, UncommittedLog>> logs,
+            Set<Reader> behindRecords)
+            implements LogEvidence {
+        @Override
+        public Optional<UncommittedLog> uncommittedLog(String groupId, TopicPartition partition) {
+            return Optional.ofNullable(logs.getOrDefault(groupId, Map.of()).get(partition));
+        }
+
+        @Override
+        public boolean hasWaitingRecords(String groupId, TopicPartition partition) {
+            return !behindRecords.isEmpty() && behindRecords.contains(new Reader(groupId, partition));
+        }
+    }
+
+    private final Map<Tail, Content> contents = new HashMap<>();
+    private Map<Reader, Wait> waits = Map.of();
+    private Map<String, ConsumerGroup> previousGroups = Map.of();
+    private long readCount;
+
+    /** For each recently checked tail in which no records were found, the number of that read. */
+    private final Map<Tail, Long> searchedInVainAt = new HashMap<>();
+
+    /** The groups that have had a commit since they last had no members. A recreated topic can take all of a group's commits with it. */
+    private final Set<String> committingGroups = new HashSet<>();
+
+    /**
+     * Checks the tails that are due, and returns the groups without their lag of markers, together with the evidence. A tail that has a
+     * verdict is not checked again.
+     *
+     * @param logs by group id, the logs of the partitions without a commit
+     * @param prover finds the contents of tails; not called if none is due
+     */
+    synchronized GroupRead examine(
+            Observed<Map<String, ConsumerGroup>> groups,
+            Map<String, Uuid> topicIds,
+            Map<String, Map<TopicPartition, UncommittedLog>> logs,
+            Function<Map<TopicPartition, Tail>, Map<Tail, Content>> prover) {
+        Set<Reader> behindRecords = new HashSet<>();
+        Evidence evidence = new Evidence(topicIds, logs, behindRecords);
+        Map<String, ConsumerGroup> byId = groups.orElse(Map.of());
+        Map<Reader, Wait> current = new HashMap<>();
+        byId.values().forEach(group -> addWaits(group, evidence, current));
+        // A group whose commits this read has missed keeps its count, or its check would come after the alarm.
+        waits.forEach((reader, wait) -> {
+            ConsumerGroup group = byId.get(reader.groupId());
+            if (group == null ? groups.value().isEmpty() : isUnread(group, reader.partition())) {
+                current.put(reader, wait);
+            }
+        });
+        waits = current;
+        previousGroups = byId;
+        if (groups.value().isPresent()) {
+            committingGroups.retainAll(byId.keySet());
+        }
+        if (byId.isEmpty()) {
+            return new GroupRead(groups, evidence);
+        }
+        checkDueTails(prover);
+        Map<String, Set<TopicPartition>> behindMarkers = new HashMap<>();
+        waits.forEach((reader, wait) -> {
+            Content content = contents.get(wait.tail());
+            if (content == Content.ONLY_MARKERS) {
+                behindMarkers
+                        .computeIfAbsent(reader.groupId(), any -> new HashSet<>())
+                        .add(reader.partition());
+            } else if (content == Content.RECORDS && wait.hasMembers()) {
+                behindRecords.add(reader);
+            }
+        });
+        Map<String, ConsumerGroup> result = new HashMap<>(byId);
+        behindMarkers.forEach(
+                (id, partitions) -> result.computeIfPresent(id, (any, group) -> withoutLagIn(partitions, group)));
+        return new GroupRead(Observed.of(result, groups.gaps()), evidence);
+    }
+
+    private static boolean isUnread(ConsumerGroup group, TopicPartition partition) {
+        GroupPartition position = group.partitions().orElse(Map.of()).get(partition);
+        return position == null ? !group.partitions().isComplete() : position.lag() instanceof PartitionLag.EndUnknown;
+    }
+
+    private void addWaits(ConsumerGroup group, LogEvidence evidence, Map<Reader, Wait> current) {
+        // Share groups are left out, because their lag is not the distance to the log end. The type is compared by
+        // name, because old kafka-clients do not have that constant.
+        if (group.type().name().equals("SHARE")) {
+            return;
+        }
+        boolean hasMembers = group.members().orElse(1) > 0;
+        Map<TopicPartition, GroupPartition> positions = group.partitions().orElse(Map.of());
+        boolean commits =
+                positions.values().stream().anyMatch(one -> one.commit().isPresent());
+        positions.forEach((partition, position) -> {
+            Reader reader = new Reader(group.groupId(), partition);
+            Uuid topicId = evidence.topicIds().getOrDefault(partition.topic(), Uuid.ZERO_UUID);
+            Optional<Wait> previous = Optional.ofNullable(waits.get(reader))
+                    .filter(wait -> wait.tail().topicId().equals(topicId));
+            Optional<Tail> found = Optional.empty();
+            if (position.lag() instanceof PartitionLag.Lag lag && lag.offsets() > 0 && lag.offsets() <= MAX_MARKERS) {
+                found = position.commit().map(commit -> new Tail(partition, topicId, commit.offset(), lag.offsets()));
+            } else if (position.lag() instanceof PartitionLag.NoCommit
+                    && (commits || committingGroups.contains(group.groupId()))) {
+                found = evidence.uncommittedLog(group.groupId(), partition)
+                        .filter(UncommittedLog::assigned)
+                        .map(log -> tailSinceFirstRead(log, topicId, previous));
+            }
+            found.ifPresent(tail -> {
+                int earlierReads = previous.filter(wait -> wait.tail().from() == tail.from())
+                        .map(Wait::reads)
+                        .orElse(0);
+                int reads = tail.length() == 0 ? 0 : Math.min(READS_WITH_MEMBERS, earlierReads + 1);
+                boolean mayAlarm = !hasMembers
+                        || (earlierReads > 0 && previous.orElseThrow().mayAlarm())
+                        || mayHaveGrownSinceCommit(reader, position);
+                current.put(reader, new Wait(tail, reads, hasMembers, mayAlarm));
+            });
+        });
+        if (commits) {
+            committingGroups.add(group.groupId());
+        } else if (!hasMembers) {
+            committingGroups.remove(group.groupId());
+        }
+    }
+
+    private boolean mayHaveGrownSinceCommit(Reader reader, GroupPartition position) {
+        return Optional.ofNullable(previousGroups.get(reader.groupId()))
+                .map(group -> group.partitions().orElse(Map.of()).get(reader.partition()))
+                .map(before -> offsetOf(before).equals(offsetOf(position))
+                        && !before.lag().equals(position.lag()))
+                .orElse(true);
+    }
+
+    private static Optional<Long> offsetOf(GroupPartition position) {
+        return position.commit().map(CommittedOffset::offset);
+    }
+
+    /** Without a commit, only what was written since the first read is known to wait. */
+    private static Tail tailSinceFirstRead(UncommittedLog log, Uuid topicId, Optional<Wait> previous) {
+        long from = previous.map(wait -> wait.tail().from())
+                .filter(first -> first < log.end() && !log.isEmpty())
+                .orElse(log.end());
+        return new Tail(log.partition(), topicId, from, log.end() - from);
+    }
+
+    private void checkDueTails(Function<Map<TopicPartition, Tail>, Map<Tail, Content>> prover) {
         // Drop the verdicts of vanished tails only when the verdicts outnumber the present tails by more than the
         // limit of checks. A read that misses a group must not discard the proofs for that group, which cannot be
         // repeated once the producers have expired.
-        if (holdsOnlyMarkers.size() > tails.size() + MAX_CHECKS_PER_READ) {
-            holdsOnlyMarkers.keySet().retainAll(tails);
+        if (contents.size() > waits.size() + MAX_CHECKS_PER_READ) {
+            contents.keySet().retainAll(waits.values().stream().map(Wait::tail).collect(Collectors.toSet()));
         }
+        // A healthy consumer of a transactional topic stops behind a new marker after each burst. Do not search for
+        // records each time.
+        readCount++;
+        searchedInVainAt.values().removeIf(read -> readCount - read > READS_UNTIL_NEXT_SEARCH);
+        Map<TopicPartition, Uuid> spared = new HashMap<>();
+        searchedInVainAt.keySet().forEach(tail -> spared.put(tail.partition(), tail.topicId()));
         // Check the smallest lags first, and at most one tail of each partition. The others wait for a later read.
         Map<TopicPartition, Tail> tailsToCheck = new HashMap<>();
-        tails.stream()
-                .filter(tail -> tailsOfPreviousRead.contains(tail) && !holdsOnlyMarkers.containsKey(tail))
-                .sorted(Comparator.comparingLong(Tail::lag))
+        waits.values().stream()
+                .filter(wait -> wait.isDue() && !contents.containsKey(wait.tail()))
+                .filter(wait -> wait.mayAlarm()
+                        || !wait.tail().topicId().equals(spared.get(wait.tail().partition())))
+                .map(Wait::tail)
+                .distinct()
+                .sorted(Comparator.comparingLong(Tail::length))
                 .limit(MAX_CHECKS_PER_READ)
                 .forEach(tail -> tailsToCheck.putIfAbsent(tail.partition(), tail));
-        tailsOfPreviousRead = tails;
         if (!tailsToCheck.isEmpty()) {
-            checkAndStoreVerdicts(tailsToCheck, leaders);
+            prover.apply(tailsToCheck).forEach((tail, content) -> {
+                contents.put(tail, content);
+                if (content != Content.RECORDS) {
+                    searchedInVainAt.put(tail, readCount);
+                }
+            });
         }
-        Map<String, ConsumerGroup> result = new HashMap<>(groups);
-        result.replaceAll((id, group) -> withoutMarkerLag(group));
-        return result;
     }
 
-    /** Returns the group's tails that are small enough to check; none unless the group is known to have no members. */
-    private static List<Tail> candidateTails(ConsumerGroup group) {
-        // Share groups are left out, because their lag is not the distance to the log end. The type is compared by
-        // name, because old kafka-clients do not have that constant.
-        if (group.members().orElse(1) > 0 || group.type().name().equals("SHARE")) {
-            return List.of();
-        }
-        return group.partitions().orElse(Map.of()).entrySet().stream()
-                .flatMap(entry -> candidateTail(entry.getKey(), entry.getValue()).stream())
-                .toList();
-    }
-
-    private static Optional<Tail> candidateTail(TopicPartition partition, GroupPartition position) {
-        return position.lag() instanceof PartitionLag.Lag lag && lag.offsets() > 0 && lag.offsets() <= MAX_MARKERS
-                ? position.commit().map(commit -> new Tail(partition, commit.offset(), lag.offsets()))
-                : Optional.empty();
-    }
-
-    /**
-     * Attempts the proof for each tail, and stores the verdict. A tail gets no verdict, and is checked again at a later read, if the
-     * request for its producers got no response or an offset could not be read. Below, n is the tail's lag.
-     */
-    private void checkAndStoreVerdicts(Map<TopicPartition, Tail> tailsToCheck, LeaderCalls leaders) {
-        // Step 1: for a lag of n, find the time of the oldest of the n newest markers.
-        Map<TopicPartition, Long> oldestMarkerTimes = new HashMap<>();
-        leaders.describeProducers(tailsToCheck.keySet()).forEach((partition, reply) -> {
-            Tail tail = Objects.requireNonNull(tailsToCheck.get(partition));
-            var producers = reply.observed(() -> "producers of " + partition);
-            if (producers.gaps().stream().noneMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE)) {
-                // A producer last wrote a marker if it has a coordinator epoch, which only a marker sets, and no open
-                // transaction. Its last timestamp is then the time of that marker, or negative if unknown. The
-                // verdict is false if there are fewer than n such times, or if the request was refused or failed,
-                // which leaves no producers.
-                producers.value().stream()
-                        .flatMap(state -> state.activeProducers().stream())
-                        .filter(producer -> producer.coordinatorEpoch().orElse(-1) >= 0
-                                && producer.currentTransactionStartOffset().isEmpty())
-                        .map(ProducerState::lastTimestamp)
-                        .filter(time -> time >= 0)
-                        .sorted(Comparator.reverseOrder())
-                        .skip(tail.lag() - 1)
-                        .findFirst()
-                        .ifPresentOrElse(
-                                time -> oldestMarkerTimes.put(partition, time),
-                                () -> holdsOnlyMarkers.put(tail, false));
-            }
-        });
-        // Step 2: the first offset at or after that time must be the committed one, and the log must end n offsets
-        // later.
-        var offsetsAtMarkerTime = OffsetQuery.atTime(
-                        partition -> Objects.requireNonNull(oldestMarkerTimes.get(partition)))
-                .send(leaders, oldestMarkerTimes.keySet());
-        // Read the log end again, because a marker may have been written after the lag was computed.
-        var endOffsets = OffsetQuery.END.send(leaders, oldestMarkerTimes.keySet());
-        oldestMarkerTimes.keySet().forEach(partition -> {
-            Tail tail = Objects.requireNonNull(tailsToCheck.get(partition));
-            if (endOffsets.get(partition).get() instanceof Observed.Present<Long> end
-                    && offsetsAtMarkerTime.get(partition).get() instanceof Observed.Present<Long> first) {
-                holdsOnlyMarkers.put(
-                        tail, first.content() == tail.commit() && end.content() == tail.commit() + tail.lag());
-            }
-        });
-    }
-
-    private ConsumerGroup withoutMarkerLag(ConsumerGroup group) {
-        List<Tail> markerTails = candidateTails(group).stream()
-                .filter(tail -> holdsOnlyMarkers.getOrDefault(tail, false))
-                .toList();
-        if (markerTails.isEmpty()) {
-            return group;
-        }
+    private static ConsumerGroup withoutLagIn(Set<TopicPartition> partitions, ConsumerGroup group) {
         Map<TopicPartition, GroupPartition> all =
                 new HashMap<>(group.partitions().orElse(Map.of()));
-        markerTails.forEach(tail -> all.computeIfPresent(
-                tail.partition(),
-                (partition, position) -> new GroupPartition(position.commit(), new PartitionLag.Lag(0))));
+        all.replaceAll(
+                (partition, position) -> partitions.contains(partition) && position.lag() instanceof PartitionLag.Lag
+                        ? new GroupPartition(position.commit(), new PartitionLag.Lag(0))
+                        : position);
         return new ConsumerGroup(
                 group.groupId(),
                 group.type(),
                 group.phase(),
                 group.members(),
-                Observed.of(all, group.partitions().gaps()),
+                group.partitions().map(any -> all),
                 group.assignedTopics());
     }
 }

@@ -13,6 +13,7 @@ import io.quorate.cluster.TieredPartition;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.transaction.OpenTransaction;
+import io.quorate.health.group.LogEvidence;
 import io.quorate.health.probe.ProbeReport;
 import io.quorate.observe.Section;
 import io.quorate.time.Time;
@@ -146,11 +147,11 @@ final class FakeSource implements ClusterSource {
     }
 
     @Override
-    public Supplier<Observed<Map<String, ConsumerGroup>>> prepareGroupRead() {
+    public Supplier<GroupRead> prepareGroupRead() {
         calls.add("groups");
         return () -> {
             beforeGroups.run();
-            return groups;
+            return new GroupRead(groups, new LogEvidence() {});
         };
     }
 

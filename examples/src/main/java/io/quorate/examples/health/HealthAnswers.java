@@ -159,7 +159,9 @@ final class HealthAnswers {
                 .put("status", group.status())
                 .put("reason", group.reason())
                 .put("maxLag", group.maxLag())
-                .put("lag", group.lag().map(LagSum::offsets))
+                .put(
+                        "lag",
+                        group.lag().filter(sum -> group.maxLag().isPresent()).map(LagSum::offsets))
                 .put("behind", group.behind().map(LagTime::describe));
     }
 }

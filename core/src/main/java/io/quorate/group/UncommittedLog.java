@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.group;
+
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The log of a partition in which a group has {@linkplain PartitionLag.NoCommit no committed offset}; public only because the health
+ * monitor uses it.
+ *
+ * @param partition the partition
+ * @param assigned whether a member of the group owns the partition
+ * @param start the log start offset
+ * @param end the log end offset, at the group's isolation level
+ */
+public record UncommittedLog(TopicPartition partition, boolean assigned, long start, long end) {
+    /** {@return whether the log is empty, so that the group has no lag wherever it starts} */
+    public boolean isEmpty() {
+        return end <= start;
+    }
+}
