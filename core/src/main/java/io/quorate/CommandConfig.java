@@ -2,6 +2,7 @@
 package io.quorate;
 
 import io.quorate.client.ClientConfigFile;
+import io.quorate.client.ConfiguredClient;
 import io.quorate.internal.admin.ClientSettings;
 import io.quorate.internal.file.DataFile;
 import io.quorate.internal.file.TextFile;
@@ -11,8 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 
 /**
@@ -45,12 +48,21 @@ final class CommandConfig {
         try {
             // A pipe can be read only once.
             return Files.isRegularFile(file)
-                    && ClientConfigFile.read(file).clients().stream()
+                    && clientsOfOneRole(ClientConfigFile.read(file))
                             .anyMatch(client -> client.config().containsKey(ClientSettings.BOOTSTRAP)
                                     || client.config().containsKey("security.protocol"));
         } catch (IllegalArgumentException e) {
             return false; // Kafka's tools accept an empty file, and one with unknown keys
         }
+    }
+
+    /** Leaves out a prefix that a producer and a consumer share, because earlier releases accepted a file with such a prefix. */
+    private static Stream<ConfiguredClient> clientsOfOneRole(ClientConfigFile file) {
+        List<ConfiguredClient> clients = file.clients();
+        return clients.stream().filter(client -> clients.stream()
+                .noneMatch(other -> other.role() != client.role()
+                        && other.name().equals(client.name())
+                        && other.config().equals(client.config())));
     }
 
     /** Copies the properties, including their defaults and values that are not strings. */

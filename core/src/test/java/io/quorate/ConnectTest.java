@@ -38,6 +38,17 @@ class ConnectTest {
     }
 
     @Test
+    void acceptsAPrefixThatAProducerAndAConsumerShareAsEarlierReleasesDid(@TempDir Path directory) throws IOException {
+        String producer = "shop.bootstrap.servers=" + ADDRESS + "\nshop.acks=all\n";
+        Path shared = Files.writeString(directory.resolve("shared.properties"), producer + "shop.group.id=billing");
+        Path single = Files.writeString(directory.resolve("single.properties"), producer);
+
+        Quorate.connect(ADDRESS, shared).close();
+        assertThatThrownBy(() -> Quorate.connect(ADDRESS, single))
+                .hasMessageContaining("is an application's configuration");
+    }
+
+    @Test
     void badSettingsAreNamedWithoutTheirSecrets(@TempDir Path directory) {
         assertThatThrownBy(() -> Quorate.connect("127.0.0.1"))
                 .isInstanceOf(IllegalArgumentException.class)
