@@ -115,7 +115,15 @@ final class GroupLag {
                 ? "no committed offset"
                 : lags.entrySet().stream()
                         .map(entry -> entry.getKey() + ": " + entry.getValue().text())
-                        .collect(Collectors.joining("\n  "));
+                        .collect(Collectors.joining("\n  ", "", adviceFor(lags)));
+    }
+
+    private static String adviceFor(Map<TopicPartition, Lag> lags) {
+        return lags.values().stream().allMatch(Lag::isCommitted)
+                ? ""
+                : "\n  A partition without a committed offset counts from its start. If the group skips it on purpose, as with"
+                        + " auto.offset.reset=latest, assert hasCommitted for the others. If it holds only aborted transactions,"
+                        + " use assertThat(TestCluster), which can read it.";
     }
 
     /** {@code from} is the committed offset, or the partition's start offset if there is none. */

@@ -228,7 +228,8 @@ class KafkaAssertionsIT {
         send(nodes, new ProducerRecord<>(topic, stuck.partition(), "key", "waiting"));
         String waiting = stuck + ": no committed offset, start 0, end 1, lag 1";
         assertThatThrownBy(() -> cluster.group(group).within(SHORT).hasNoLag()).hasMessageContaining(waiting);
-        assertThatThrownBy(() -> impatient.group(group).hasNoLag()).hasMessageContaining(waiting);
+        assertThatThrownBy(() -> impatient.group(group).hasNoLag())
+                .hasMessageContainingAll(waiting, "assert hasCommitted for the others");
         assertThatThrownBy(() -> impatient.group(group).hasCommitted(topic, stuck.partition(), 0))
                 .isInstanceOf(AssertionError.class);
         cluster.group(group).hasLagAtMost(1);
