@@ -158,6 +158,21 @@ final class ClientSources {
     }
 
     /**
+     * Whether the application has clients, and all of them connect as {@code source} does, so that they are denied what it is denied. A
+     * bean that does not exist yet may connect otherwise.
+     */
+    boolean allClientsConnectAs(ClientSource source) {
+        List<ClientSource> clients = clients();
+        return !clients.isEmpty()
+                && clients.stream()
+                        .allMatch(client -> client.sharesAddressWith(source)
+                                && client.security().equals(source.security()))
+                && clientTypes().stream()
+                        .flatMap(type -> Stream.of(beans.getBeanNamesForType(type, true, false)))
+                        .allMatch(beans::containsSingleton);
+    }
+
+    /**
      * Returns a test of whether a client that shares an address with {@code source} now has since failed over to other addresses, while
      * {@code source} has not.
      */
@@ -182,10 +197,8 @@ final class ClientSources {
     private List<ClientSource> clients() {
         boolean allLazy = context.getEnvironment().getProperty("spring.main.lazy-initialization", Boolean.class, false);
         Set<Class<?>> factories = Set.of(ProducerFactory.class, ConsumerFactory.class, KafkaStreamsConfiguration.class);
-        List<Class<?>> types = new ArrayList<>(ClientFactories.HOLDERS);
-        types.add(KafkaStreamsConfiguration.class);
         List<ClientSource> clients = new ArrayList<>();
-        for (Class<?> type : types) {
+        for (Class<?> type : clientTypes()) {
             for (String name : beans.getBeanNamesForType(type, false, false)) {
                 bean(name, BOOT_FACTORY_BEANS.contains(name) || (allLazy && factories.contains(type)))
                         .flatMap(bean -> source(name, bean))
@@ -194,6 +207,12 @@ final class ClientSources {
             }
         }
         return clients;
+    }
+
+    private static List<Class<?>> clientTypes() {
+        List<Class<?>> types = new ArrayList<>(ClientFactories.HOLDERS);
+        types.add(KafkaStreamsConfiguration.class);
+        return types;
     }
 
     private static Optional<ClientSource> source(String name, Object bean) {

@@ -211,6 +211,11 @@ final class ClusterTopics {
         return beans.keySet().stream().filter(topic -> !isInProperties(topic)).collect(Collectors.toSet());
     }
 
+    /** The topics that the application may be able to use even if {@code source} may not describe them. */
+    Set<String> topicsThatMayBeHiddenFrom(ClientSource source) {
+        return sources.allClientsConnectAs(source) ? Set.of() : topicsOfBeansAlone();
+    }
+
     /** Without the topics that only {@code @RetryableTopic} asks for. */
     Set<String> declaredTopics() {
         Set<String> topics = policies.topics();

@@ -125,7 +125,7 @@ final class TopicMonitors implements AutoCloseable {
             builder.bootstrapServers(() -> String.join(",", source.addresses()));
         }
         // What the start-up check tolerates must not keep the application from becoming ready.
-        cluster.ifPresent(declared -> builder.topicsThatMayBeHidden(declared.topicsOfBeansAlone())
+        cluster.ifPresent(declared -> builder.topicsThatMayBeHidden(declared.topicsThatMayBeHiddenFrom(source))
                 .topicsThatMayComeLater(declared.admin().autoCreates() ? Set.of() : declared.topicsOfBeansAlone()));
         return builder.callTimeout(ClientSettings.of(configs).callTimeout(CALL_TIMEOUT))
                 .pollInterval(interval)

@@ -243,6 +243,18 @@ class OrdinaryApplicationsIT {
     }
 
     @Test
+    void aHiddenTopicIsDownIfEveryClientHasTheSameLogin() {
+        application(prefix, List.of(Orders.class))
+                .with(Stream.of("admin", "producer", "consumer")
+                        .map(role -> "spring.kafka." + role + ".properties." + LOGIN + ": " + loginOf("reader"))
+                        .toArray(String[]::new))
+                .run(context -> {
+                    await(() -> health(context).contains(prefix + "orders"));
+                    assertThat(health(context)).startsWith("DOWN");
+                });
+    }
+
+    @Test
     void aTopicThatTheLoginCouldWriteToIsDownOnceItIsHidden() throws Exception {
         create(prefix + "orders", 2);
         AclBinding write = new AclBinding(
