@@ -65,8 +65,7 @@ final class GroupSamples {
     private static void putGroup(GroupHealth group, Samples samples) {
         String id = group.groupId();
         // A lag of 0 can be trusted only if every log end was read, no commit is beyond its log end, and every
-        // partition
-        // without a commit is empty. If one is not, a group without a known lag has no maxLag.
+        // partition without a commit is empty. If one is not, a group without a known lag has no maxLag.
         boolean zeroIsKnown = group.lag()
                 .filter(sum -> sum.unknown() == 0 && sum.beyondEnd() == 0)
                 .filter(sum -> sum.withoutCommit() == 0 || group.maxLag().isPresent())
