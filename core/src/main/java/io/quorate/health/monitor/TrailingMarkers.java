@@ -167,7 +167,7 @@ final class TrailingMarkers {
                         .map(log -> tailSinceFirstRead(log, topicId, previous));
             }
             found.ifPresent(tail -> {
-                int earlierReads = previous.filter(wait -> wait.tail().from() == tail.from())
+                int earlierReads = previous.filter(wait -> continuesWait(wait.tail(), tail, hasMembers))
                         .map(Wait::reads)
                         .orElse(0);
                 int reads = tail.length() == 0 ? 0 : Math.min(READS_WITH_MEMBERS, earlierReads + 1);
@@ -182,6 +182,15 @@ final class TrailingMarkers {
         } else if (!hasMembers) {
             committingGroups.remove(group.groupId());
         }
+    }
+
+    /**
+     * Whether the reads of the earlier tail count for the current one. A job without members commits only at checkpoints, so a tail that
+     * grows between them is normal. It is checked once it stops growing, or if it held only markers before.
+     */
+    private boolean continuesWait(Tail earlier, Tail current, boolean hasMembers) {
+        return earlier.from() == current.from()
+                && (hasMembers || earlier.equals(current) || contents.get(earlier) == Content.ONLY_MARKERS);
     }
 
     private boolean mayHaveGrownSinceCommit(Reader reader, GroupPartition position) {

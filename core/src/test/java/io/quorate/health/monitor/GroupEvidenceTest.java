@@ -44,6 +44,7 @@ class GroupEvidenceTest {
     private Uuid topicId = new Uuid(1, 1);
     private Content content = Content.RECORDS;
     private Instant now = Instant.parse("2026-11-20T12:00:00Z");
+    private int members = 1;
     private int checks;
 
     @Test
@@ -99,6 +100,26 @@ class GroupEvidenceTest {
         }
 
         assertThat(checks).isZero();
+        assertThat(statuses).noneMatch(GroupStatus::isAlarming);
+    }
+
+    @Test
+    void aJobWithoutMembersThatCommitsAtCheckpointsCausesNoCheck() {
+        members = 0;
+        for (int poll = 0; poll < 60; poll++) {
+            set(0, poll / 6 * 6L, poll + 1).polls(1);
+        }
+
+        assertThat(checks).isZero();
+    }
+
+    @Test
+    void aFurtherMarkerDoesNotStopAJobWithoutMembers() {
+        members = 0;
+        content = Content.ONLY_MARKERS;
+        set(0, 5, 6).polls(20);
+        set(0, 5, 7).polls(20);
+
         assertThat(statuses).noneMatch(GroupStatus::isAlarming);
     }
 
@@ -171,10 +192,10 @@ class GroupEvidenceTest {
         ConsumerGroup group = new ConsumerGroup(
                 "billing",
                 GroupType.CLASSIC,
-                GroupPhase.STABLE,
-                OptionalInt.of(1),
+                members == 0 ? GroupPhase.EMPTY : GroupPhase.STABLE,
+                OptionalInt.of(members),
                 Observed.present(positions),
-                Optional.of(Set.of("orders")));
+                Optional.of(members == 0 ? Set.of() : Set.of("orders")));
         GroupRead read = markers.examine(
                 Observed.present(Map.of("billing", group)),
                 Map.of("orders", topicId),
