@@ -15,6 +15,10 @@ import java.util.TreeMap;
  * <p>Values are preserved exactly: everything but printable ASCII is escaped. Characters that Kafka or a container runtime would treat as
  * separators are rejected. The path of a mounted log directory must not contain a comma or a colon. The path of the secrets directory must
  * not contain a comma, a colon or a closing brace. The SCRAM user name must not contain a comma.
+ *
+ * <p>A topology whose clients must log in is refused until it declares its controller listener, because the default one is PLAINTEXT and
+ * bypasses the login. The exception is the topology of a change to a cluster that already runs that way. {@link ComposeFile} and
+ * {@link KubernetesManifests} contain these files, so they refuse the same topologies.
  */
 public final class ServerProperties {
     private static final Map<String, String> WHY = Map.of(
@@ -78,6 +82,7 @@ public final class ServerProperties {
         if (topology.quorum() == QuorumKind.STATIC) {
             topology.requireNoSecondQuorum();
         }
+        topology.requireNoUndeclaredOpenController();
         return topology.nodeProperties(nodeId);
     }
 }

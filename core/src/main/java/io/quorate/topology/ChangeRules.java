@@ -63,6 +63,11 @@ final class ChangeRules {
                 .flatMap(former -> new AccessChangeCheck(before, former, after).problems.stream())
                 .distinct()
                 .forEach(problems::add);
+        // This remedy declares the default listener, which is right only once the topology matches the running
+        // listeners.
+        if (problems.isEmpty()) {
+            DefaultControllerListener.findProblemOfChange(before, after).ifPresent(problems::add);
+        }
         return problems;
     }
 

@@ -33,6 +33,7 @@ final class SuccessorTopology {
         builder.existingVoters = before.voters().stream()
                 .filter(id -> declared.nodes().containsKey(id))
                 .collect(Collectors.toUnmodifiableSet());
+        builder.controllersBypassingLoginBefore = DefaultControllerListener.bypassingLoginBefore(before, declared);
         builder.nodes.clear();
         builder.nodes.addAll(nodesWithFinalRacks(before, declared));
         builder.nodes.replaceAll(node -> node.withOrigin(before.origin(node)));

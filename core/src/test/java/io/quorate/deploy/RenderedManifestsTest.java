@@ -174,8 +174,10 @@ class RenderedManifestsTest {
 
     @Test
     void clientsNeedCertificatesOnlyIfTheTopologyRequiresThem() {
-        var topology =
-                base("mutual").combined(1, 2, 3).listener(Listener.clients("CLIENT", 9092, SecurityProtocol.SSL));
+        var topology = base("mutual")
+                .combined(1, 2, 3)
+                .listener(Listener.clients("CLIENT", 9092, SecurityProtocol.SSL))
+                .listener(Listener.controller("CONTROLLER", 9093, SecurityProtocol.SSL));
         var security = TopologySecurity.builder("/etc/kafka/secrets");
 
         assertThat(ServerProperties.of(topology.security(security.build()).build(), 1))

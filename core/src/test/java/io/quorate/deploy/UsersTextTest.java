@@ -188,6 +188,7 @@ class UsersTextTest {
     private static ClusterTopologyBuilder secured(String text) {
         return topology()
                 .listener(Listener.clients("INTERNAL", 9092, SecurityProtocol.SASL_PLAINTEXT))
+                .listener(Listener.controller("CONTROLLER", 9093, SecurityProtocol.PLAINTEXT))
                 .security(TopologySecurity.builder("/" + text)
                         .scram("SCRAM-SHA-512")
                         .user(text)

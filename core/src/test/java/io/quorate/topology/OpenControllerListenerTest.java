@@ -82,7 +82,10 @@ class OpenControllerListenerTest {
                 .singleElement()
                 .satisfies(finding -> assertThat(finding.describe())
                         .startsWith("WARNING: controller listener CONTROLLER does not authenticate"));
-        assertThat(lint(topology)).isNotEmpty().allMatch(finding -> finding.severity() == LintFinding.Severity.WARNING);
+        // Files with the default listener are generated only for a cluster that already runs with it.
+        assertThat(lint(topology.changeFrom(topology).topology()))
+                .isNotEmpty()
+                .allMatch(finding -> finding.severity() == LintFinding.Severity.WARNING);
     }
 
     private static void assertNoWarning(ClusterTopologyBuilder builder) {

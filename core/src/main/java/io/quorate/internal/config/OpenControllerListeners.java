@@ -83,6 +83,12 @@ public final class OpenControllerListeners {
                 .toList();
     }
 
+    /** Returns whether a node binds this listener, and accepts clients on it from other hosts without a login or a certificate. */
+    public static boolean isOpen(Map<String, String> settingsOfNode, String listener) {
+        NodeListeners node = new NodeListeners(settingsOfNode);
+        return node.boundHosts().containsKey(listener) && node.isOpen(listener);
+    }
+
     /** Describes the risk of these listeners, starting in lower case and without a final period. */
     public static String describe(Collection<String> names) {
         return "controller " + Text.plural(names.size(), "listener ", "listeners ") + Text.and(List.copyOf(names))
