@@ -20,6 +20,11 @@ final class FileHeader {
                     # ClusterTopology.changeFrom, even if the topology is unchanged. Then recreate containers one at a time.
                     """;
         }
+        return behindGate(topology);
+    }
+
+    /** The comment without the advice to replace the founding command, which a {@link FormatGate} runs only with a permit. */
+    static String behindGate(ClusterTopology topology) {
         return topology.isForNewCluster() ? """
                 # Generated for a NEW cluster. To change a cluster that has run, edit the topology and generate its files
                 # through ClusterTopology.changeFrom. Files for a new cluster could found a second quorum in it.

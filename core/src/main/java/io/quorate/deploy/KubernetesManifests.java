@@ -21,6 +21,11 @@ import java.util.regex.Pattern;
  * <p>Node ids are written into the files, not computed at startup: each pod has its own Kafka properties file, named after the pod. Pods
  * are replaced only when they are deleted ({@code OnDelete}), so Kubernetes never decides which broker restarts next.
  *
+ * <p><b>A new cluster starts only after you run {@link #foundingCommand()}.</b> Without that permit, a controller with an empty volume waits
+ * until the others show a majority without it, and then joins them. A formatted controller starts at once. There is no such gate with fewer
+ * than three controllers, before Kafka 3.7, or with {@code metadata.max.idle.interval.ms=0}, because the others could never show that
+ * majority. The advice of {@link StorageFormat} then applies.
+ *
  * <p>If the topology changes an existing cluster ({@link ClusterTopology#changeFrom}), each added node has a StatefulSet of its own. If the
  * change removes nodes from an existing StatefulSet, move all replicas off those nodes before you apply the file of that StatefulSet.
  * Applying the file makes Kubernetes stop the pods of the removed nodes. Until they are gone, use {@link Builder#forbidEvictions()}.
@@ -36,6 +41,7 @@ public final class KubernetesManifests {
     private final PodSettings settings;
     private final List<StatefulSet> sets;
     private final BudgetManifests budgets;
+    private final Optional<FormatGate> gate;
 
     private KubernetesManifests(Builder builder) {
         this.settings = new PodSettings(
@@ -54,6 +60,7 @@ public final class KubernetesManifests {
         this.topology = builder.topology.inPods(builder.namespace);
         this.sets = StatefulSet.of(topology);
         this.budgets = new BudgetManifests(topology, builder.namespace, builder.forbidsEvictions);
+        this.gate = FormatGate.of(topology, builder.foundsUnattended);
     }
 
     /**
@@ -84,11 +91,25 @@ public final class KubernetesManifests {
         policies.add(services.networkPolicy());
         files.add(YamlFile.of("policies.yaml", policies));
         for (StatefulSet set : sets) {
-            PodManifests pods = new PodManifests(topology, settings, set);
-            files.add(FileHeader.prependTo(
-                    YamlFile.of(set.name() + ".yaml", List.of(pods.configMap(), pods.statefulSet())), topology));
+            PodManifests pods = new PodManifests(topology, settings, set, gate);
+            RenderedFile file = YamlFile.of(set.name() + ".yaml", List.of(pods.configMap(), pods.statefulSet()));
+            files.add(new RenderedFile(file.path(), pods.header() + file.content()));
         }
         return files;
+    }
+
+    /**
+     * Returns the command that permits the controllers to found the cluster. Run it once, after the first {@code kubectl apply}. It needs a
+     * POSIX shell, and a {@code kubectl} that may get pods and execute commands in them.
+     *
+     * <p>The command waits until the pod of every controller waits with an empty volume, and fails if that takes 30 minutes. If a
+     * controller is already formatted, it succeeds without giving a permit. Never run it for a cluster that has lost the volumes of all its
+     * controllers, because it would found that cluster again.
+     *
+     * @return one line for a shell, or empty if there is no permit to give: the manifests are for an existing cluster, or have no gate
+     */
+    public Optional<String> foundingCommand() {
+        return gate.flatMap(present -> present.foundingCommand(settings.namespace()));
     }
 
     /** {@return a map from the name of each StatefulSet to its node ids, in the order of the pod ordinals} */
@@ -120,6 +141,7 @@ public final class KubernetesManifests {
         private Optional<String> storageClass = Optional.empty();
         private String image;
         private boolean forbidsEvictions;
+        private boolean foundsUnattended;
 
         private Builder(ClusterTopology topology) {
             this.topology = topology;
@@ -241,6 +263,19 @@ public final class KubernetesManifests {
          */
         public Builder forbidEvictions() {
             this.forbidsEvictions = true;
+            return this;
+        }
+
+        /**
+         * Lets a new cluster start without {@link KubernetesManifests#foundingCommand()}. Use this only for a cluster that you will throw
+         * away: each controller that gets an empty volume is formatted as a founder, and its vote can erase topics.
+         *
+         * <p>This option has no effect on a topology from {@link ClusterTopology#changeFrom}, whose cluster has been founded.
+         *
+         * @return this builder
+         */
+        public Builder foundUnattended() {
+            this.foundsUnattended = true;
             return this;
         }
 

@@ -9,6 +9,7 @@ import io.quorate.topology.TopologyNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Builds one StatefulSet, and the ConfigMap with the properties of its nodes, for {@link KubernetesManifests}. */
 final class PodManifests {
@@ -25,13 +26,15 @@ final class PodManifests {
     private final String name;
     private final StatefulSet set;
     private final TopologyNode first;
+    private final Optional<FormatGate> gate;
 
-    PodManifests(ClusterTopology topology, PodSettings settings, StatefulSet set) {
+    PodManifests(ClusterTopology topology, PodSettings settings, StatefulSet set, Optional<FormatGate> gate) {
         this.topology = topology;
         this.settings = settings;
         this.name = set.name();
         this.set = set;
         this.first = set.first();
+        this.gate = gate;
         Mounts.requireMountable(first);
         for (TopologyNode node : set.pods().values()) {
             if (!node.logDirs().equals(first.logDirs()) || node.storage() != first.storage()) {
@@ -42,11 +45,16 @@ final class PodManifests {
         }
     }
 
+    /** The opening comment of the StatefulSet's file, and of the properties of its nodes. */
+    String header() {
+        return gate.isPresent() ? FileHeader.behindGate(topology) : FileHeader.of(topology);
+    }
+
     YamlMap configMap() {
         YamlMap data = new YamlMap();
         set.pods()
                 .forEach((ordinal, node) ->
-                        data.put(name + "-" + ordinal + ".properties", ServerProperties.file(topology, node.nodeId())));
+                        data.put(name + "-" + ordinal + ".properties", ServerProperties.file(topology, node.nodeId(), header())));
         return new YamlMap()
                 .put("apiVersion", "v1")
                 .put("kind", "ConfigMap")
@@ -166,14 +174,17 @@ final class PodManifests {
     }
 
     private YamlMap formatContainer() {
-        String script = StorageFormat.of(topology, first.nodeId(), CONFIG + "/${HOSTNAME}.properties")
-                .shell("/opt/kafka/bin/kafka-storage.sh")
+        String config = CONFIG + "/${HOSTNAME}.properties";
+        String tool = "/opt/kafka/bin/kafka-storage.sh";
+        String script = gate.filter(any -> first.isController())
+                .map(present -> present.script(first, config, tool))
+                .orElseGet(() -> "exec " + StorageFormat.of(topology, first.nodeId(), config).shell(tool))
                 // Kubernetes reduces $$ to $ and expands $(NAME).
                 .replaceAll("\\$(?=\\$|\\(\\w+\\))", "\\$\\$");
-        return baseContainer("format")
+        return baseContainer(FormatGate.CONTAINER)
                 .put(
                         "command",
-                        List.of("sh", "-c", "exec " + script),
+                        List.of("sh", "-c", script),
                         "Runs on every start: formatted storage is left unchanged, and storage of another"
                                 + " cluster is rejected.")
                 .put(

@@ -66,8 +66,12 @@ public final class ServerProperties {
      * @return the text of its {@code server.properties}
      */
     public static String file(ClusterTopology topology, int nodeId) {
+        return file(topology, nodeId, FileHeader.of(topology));
+    }
+
+    static String file(ClusterTopology topology, int nodeId, String header) {
         StringBuilder text = new StringBuilder("# Node " + nodeId + " of " + topology.name() + ", Kafka "
-                + topology.release() + ".\n" + FileHeader.of(topology));
+                + topology.release() + ".\n" + header);
         properties(topology, nodeId).forEach((key, value) -> {
             String why = WHY.get(key);
             if (why != null) {

@@ -29,6 +29,9 @@ final class KafkaContainerSpec {
 
     private static final String ID = "[\\w-]{22}";
     private static final Pattern FORMAT = Pattern.compile("--cluster-id[= ]+['\"]?(" + ID + ")(?![\\w-])");
+    /** What can end a script with status 0 before its last line, or make that line conditional. */
+    private static final Pattern EARLY_SUCCESS = Pattern.compile("\\bexec\\b|\\bexit\\b(?! [1-9])|[|&\\\\]\\s*\\z");
+
     private static final KafkaVersion VERIFIES_CLUSTER_ID = KafkaVersion.of("3.7.0");
 
     private final PodSpec pod;
@@ -176,10 +179,19 @@ final class KafkaContainerSpec {
         // Not from a script that may skip the command, or ignore its failure.
         return pod.getInitContainers().stream()
                 .map(KafkaContainerSpec::command)
+                .map(KafkaContainerSpec::decisivePart)
                 .filter(command -> !command.contains("||") && !command.matches("(?s).*\\bif\\b.*"))
                 .flatMap(command -> FORMAT.matcher(command).results())
                 .map(found -> found.group(1))
                 .findFirst();
+    }
+
+    /** Returns the last line of a script that can succeed only through an {@code exec} on that line, and otherwise the whole script. */
+    private static String decisivePart(String script) {
+        int lastLine = script.stripTrailing().lastIndexOf('\n') + 1;
+        boolean endsWithOnlyExec = script.startsWith("exec ", lastLine)
+                && !EARLY_SUCCESS.matcher(script.substring(0, lastLine)).find();
+        return endsWithOnlyExec ? script.substring(lastLine) : script;
     }
 
     Optional<EnvVar> lastVariable(String name) {
