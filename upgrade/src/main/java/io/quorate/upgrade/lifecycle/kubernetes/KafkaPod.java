@@ -116,7 +116,9 @@ record KafkaPod(Pod pod, String container) {
 
     /** The container whose log explains the state of the pod. */
     String containerToRead() {
-        return decisiveContainerStatus().map(ContainerStatus::getName).orElse(container);
+        return runningInitContainer()
+                .or(() -> decisiveContainerStatus().map(ContainerStatus::getName))
+                .orElse(container);
     }
 
     NodeStatus status(int nodeId, Optional<KafkaVersion> version) {
@@ -132,7 +134,27 @@ record KafkaPod(Pod pod, String container) {
                 isRunning() ? Optional.empty() : Optional.of(whyNotRunning()));
     }
 
+    /** The init container that has not finished yet. A sidecar is an init container too, but Kafka does not wait for its end. */
+    private Optional<String> runningInitContainer() {
+        return Stream.ofNullable(pod.getStatus())
+                .flatMap(status -> status.getInitContainerStatuses().stream())
+                .filter(status -> status.getState() != null && status.getState().getRunning() != null)
+                .map(ContainerStatus::getName)
+                .filter(name -> pod.getSpec().getInitContainers().stream()
+                        .anyMatch(init -> name.equals(init.getName()) && !"Always".equals(init.getRestartPolicy())))
+                .findFirst()
+                .filter(name -> !isRunning());
+    }
+
     private String whyNotRunning() {
+        return runningInitContainer()
+                .map(name -> "its init container " + name + " has not finished, and its log may say why: kubectl -n "
+                        + pod.getMetadata().getNamespace() + " logs "
+                        + pod.getMetadata().getName() + " -c " + name)
+                .orElseGet(this::reasonGivenByKubernetes);
+    }
+
+    private String reasonGivenByKubernetes() {
         return decisiveContainerStatus()
                 .map(ContainerStatus::getState)
                 .map(ContainerState::getWaiting)
