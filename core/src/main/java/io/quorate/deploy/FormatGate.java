@@ -95,7 +95,8 @@ final class FormatGate {
             -o 'jsonpath={.status.initContainerStatuses[?(@.name=="%3$s")].state.terminated.exitCode}')" = 0 ]; };
             again() { [ "$(date +%%s)" -lt "$end" ] || { echo "Gave up after 30 minutes: $1" >&2; exit 1; }; echo "$1"; sleep 2; };
             while :; do late=; for pod in $pods; do
-            if formatted "$pod"; then echo "No permit is given: $pod is formatted, so the cluster has been founded."; exit 0; fi;
+            if formatted "$pod"; then echo "No permit is given, because $pod is formatted.
+            If an interrupted first run left the others waiting, see 'Founding on Kubernetes' in docs/topology.md of Quorate."; exit 0; fi;
             k exec "$pod" -c %3$s -- test -e %4$s/waiting || late="$late $pod"; done;
             [ -z "$late" ] && break; again "No permit is given before these pods wait for one:$late"; done;
             for pod in $pods; do until k exec "$pod" -c %3$s -- touch %4$s/permit; do
@@ -152,7 +153,8 @@ final class FormatGate {
                 Shell.word("s/^" + prefix.replace(".", "\\.") + "/ssl./p"),
                 listener.protocol().name,
                 Shell.word(topology.controllers().stream()
-                        .map(controller -> topology.endpoint(controller, listener).toString())
+                        .map(controller ->
+                                topology.endpoint(controller, listener).toString())
                         .collect(Collectors.joining(","))));
     }
 

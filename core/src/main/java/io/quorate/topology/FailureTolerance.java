@@ -28,7 +28,8 @@ import java.util.TreeSet;
  * </ol>
  *
  * <p>Data is safe only if no controller votes with an empty disk. A dynamic quorum ensures that once its founding files are replaced by
- * those of {@link ClusterTopology#changeFrom}. A static quorum has no such protection.
+ * those of {@link ClusterTopology#changeFrom}. A static quorum has no such protection. With either kind, the gate in generated Kubernetes
+ * manifests keeps an empty controller down until the others have a majority.
  */
 public final class FailureTolerance {
     private static final int MAX_LOST_BROKERS_IN_TABLE = 3;

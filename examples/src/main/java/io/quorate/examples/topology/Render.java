@@ -50,14 +50,18 @@ public final class Render implements Callable<Integer> {
         ClusterTopology topology = Objects.requireNonNull(layout).topology(id, release);
         Path directory = Objects.requireNonNull(out);
         write(directory.resolve("compose"), ComposeFile.of(topology));
-        write(
-                directory.resolve("kubernetes"),
-                KubernetesManifests.builder(topology).build().files());
+        KubernetesManifests manifests = KubernetesManifests.builder(topology).build();
+        write(directory.resolve("kubernetes"), manifests.files());
         write(directory, List.of(new RenderedFile("topology.html", topology.html())));
         write(directory.resolve("monitoring"), List.of(PrometheusRules.of(topology), GrafanaDashboard.of(topology)));
         write(directory, List.of(ClientProperties.of(topology, Listener.INTERNAL)));
         System.out.print(topology.describe());
         System.out.println("bootstrap.servers=" + topology.bootstrapServers(Listener.INTERNAL));
+        manifests.foundingCommand().ifPresent(command -> {
+            System.out.println(
+                    "On Kubernetes, run this after the first kubectl apply, only for a cluster that has never run:");
+            System.out.println(command);
+        });
         System.out.println("Files: " + directory);
         return 0;
     }
