@@ -3,6 +3,7 @@ package io.quorate.topology;
 
 import io.quorate.internal.config.OpenControllerListeners;
 import io.quorate.internal.text.Text;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,8 +17,9 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
  * cannot become SSL, because nodes with regenerated files could then no longer reach the running ones. So files are refused until the user
  * declares the listener, unless a change shows that the cluster already runs that way.
  *
- * <p>Clients must log in if every client listener requires SASL or a certificate. Unlike {@link OpenControllerListeners#find}, this rule
- * ignores the replication listener, because declaring that one as PLAINTEXT is no decision about the controllers' port.
+ * <p>Clients must log in if every client listener of some network requires SASL or a certificate. Unlike
+ * {@link OpenControllerListeners#find}, this rule ignores the replication listener and the listeners of other networks, because declaring
+ * those as PLAINTEXT is no decision about the controllers' port.
  */
 final class DefaultControllerListener {
     static final Listener LISTENER = Listener.controller("CONTROLLER", 9093, SecurityProtocol.PLAINTEXT);
@@ -44,8 +46,11 @@ final class DefaultControllerListener {
 
     /** Returns the controllers of a topology on which the default listener already bypassed a login in the predecessor. */
     static Set<Integer> bypassingLoginBefore(Predecessor before, ClusterTopology declared) {
-        boolean requiredLogin =
-                clientsMustLogIn(declared, before.nodes().values().stream().map(FormerNode::effectiveSettings));
+        boolean requiredLogin = clientsMustLogIn(
+                declared,
+                before.nodes().values().stream()
+                        .map(FormerNode::effectiveSettings)
+                        .toList());
         return bypassingLogin(declared)
                 .filter(id -> requiredLogin && wasOpen(before, id))
                 .collect(Collectors.toUnmodifiableSet());
@@ -53,7 +58,8 @@ final class DefaultControllerListener {
 
     private static Stream<Integer> bypassingLogin(ClusterTopology topology) {
         if (!topology.hasDefaultControllerListener
-                || !clientsMustLogIn(topology, topology.settingsOfNodes().stream())) {
+                || topology.security().isEmpty()
+                || !clientsMustLogIn(topology, topology.settingsOfNodes())) {
             return Stream.empty();
         }
         return topology.controllers().stream()
@@ -61,14 +67,21 @@ final class DefaultControllerListener {
                 .filter(id -> OpenControllerListeners.isOpen(topology.nodeProperties(id), LISTENER.name()));
     }
 
-    private static boolean clientsMustLogIn(ClusterTopology topology, Stream<Map<String, String>> settingsOfNodes) {
-        Set<String> clientListeners = topology.listeners().stream()
-                .filter(listener -> listener.use() == Listener.Use.CLIENTS)
-                .map(Listener::name)
+    private static boolean clientsMustLogIn(ClusterTopology topology, List<Map<String, String>> settingsOfNodes) {
+        Set<String> withLogin = new HashSet<>();
+        Set<String> withoutLogin = new HashSet<>();
+        for (Map<String, String> settings : settingsOfNodes) {
+            withLogin.addAll(OpenControllerListeners.brokerListenersWithLogin(settings));
+            withoutLogin.addAll(OpenControllerListeners.brokerListenersWithoutLogin(settings));
+        }
+        return !clientNetworks(topology, withoutLogin).containsAll(clientNetworks(topology, withLogin));
+    }
+
+    private static Set<String> clientNetworks(ClusterTopology topology, Set<String> listenerNames) {
+        return topology.listeners().stream()
+                .filter(listener -> listener.use() == Listener.Use.CLIENTS && listenerNames.contains(listener.name()))
+                .map(Listener::network)
                 .collect(Collectors.toSet());
-        return settingsOfNodes
-                .flatMap(settings -> OpenControllerListeners.brokerListenersWithoutLogin(settings).stream())
-                .noneMatch(clientListeners::contains);
     }
 
     /**

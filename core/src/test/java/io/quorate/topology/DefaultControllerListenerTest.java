@@ -37,6 +37,26 @@ class DefaultControllerListenerTest {
     }
 
     @Test
+    void anOpenListenerInAnotherNetworkIsNoConsent() {
+        ClusterTopology internal = base().node(TopologyNode.combined(1)
+                        .host("public", "kafka.example.com")
+                        .build())
+                .listener(Listener.clients("INTERNAL", 9092, SecurityProtocol.PLAINTEXT))
+                .build();
+        ClusterTopology both = internal.toBuilder()
+                .listener(Listener.clients("PUBLIC", 9094, SecurityProtocol.SASL_SSL)
+                        .inNetwork("public"))
+                .security(security().scram("SCRAM-SHA-512").build())
+                .build();
+
+        assertFilesRefused(both);
+        assertFilesRefused(both.changeFrom(internal).topology());
+        assertThat(ServerProperties.of(both.changeFrom(both).topology(), 1)).isEqualTo(both.nodeProperties(1));
+        assertThat(ServerProperties.of(both.toBuilder().listener(PLAIN).build(), 1))
+                .isEqualTo(both.nodeProperties(1));
+    }
+
+    @Test
     void nothingIsRefusedWithoutALoginToBypass() {
         Listener open = Listener.clients("OPEN", 9094, SecurityProtocol.PLAINTEXT);
         TopologyNode local = TopologyNode.combined(1)
@@ -127,6 +147,15 @@ class DefaultControllerListenerTest {
                 .isThrownBy(() -> running.toBuilder().listener(TLS).build().changeFrom(running))
                 .withMessageContaining("stop all nodes")
                 .withMessageNotContaining("rolling restart");
+    }
+
+    @Test
+    void theScramUsersAreCreatedBeforeAllNodesStop() {
+        ClusterTopology running = base().combined(1, 2, 3).build();
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> scram().combined(1, 2, 3).build().changeFrom(running))
+                .withMessageContaining("create the SCRAM user quorate and those of the clients, then stop all nodes");
     }
 
     private static ClusterTopologyBuilder base() {

@@ -83,6 +83,12 @@ public final class OpenControllerListeners {
                 .toList();
     }
 
+    /** Returns the names of a node's broker listeners that are known to require a login or a certificate, in upper case. */
+    public static List<String> brokerListenersWithLogin(Map<String, String> settingsOfNode) {
+        NodeListeners node = new NodeListeners(settingsOfNode);
+        return node.brokerListeners().stream().filter(node::authenticates).toList();
+    }
+
     /** Returns whether a node binds this listener, and accepts clients on it from other hosts without a login or a certificate. */
     public static boolean isOpen(Map<String, String> settingsOfNode, String listener) {
         NodeListeners node = new NodeListeners(settingsOfNode);
