@@ -3,6 +3,7 @@ package io.quorate.deploy;
 
 import io.quorate.topology.ClusterTopology;
 import io.quorate.topology.Listener;
+import io.quorate.topology.Storage;
 import io.quorate.topology.TopologyNode;
 import java.util.List;
 import java.util.Locale;
@@ -86,8 +87,8 @@ final class FormatGate {
             """;
 
     /**
-     * Permits all controllers or none, and only while all of them are empty. It is therefore harmless in a script that runs at each
-     * deployment, and no founder misses its vote by starting late.
+     * Permits all controllers or none, and only while all of them are empty. It is therefore harmless while any controller has its volume,
+     * and no founder misses its vote by starting late.
      */
     private static final String FOUNDING_COMMAND = """
             (pods='%1$s'; k() { kubectl -n %2$s "$@"; }; end=$(($(date +%%s) + 1800));
@@ -123,18 +124,27 @@ final class FormatGate {
                 && !idleInterval.trim().matches("[+-]?0+");
     }
 
-    /** Returns the script of a controller's init container. It ends with a format command that founds nothing without the permit. */
+    /** Returns the script of a controller's init container. It formats an empty volume only with the permit, or to join a majority. */
     String script(TopologyNode node, String config, String storageTool) {
         StorageFormat format = StorageFormat.of(topology, node.nodeId(), config);
         List<String> arguments = format.arguments();
         int voters = arguments.indexOf(INITIAL_CONTROLLERS);
-        if (voters < 0) {
+        if (voters < 0 || wouldLoseVoteWithEachPod(node)) {
             return waitScript(node, config, "") + "exec " + format.shell(storageTool) + "\n";
         }
         String founding = "      set -- " + INITIAL_CONTROLLERS + " " + Shell.word(arguments.get(voters + 1)) + "\n";
         StorageFormat common = new StorageFormat(arguments.subList(0, voters), format.scramUser());
         return "set -- " + NO_INITIAL_CONTROLLERS + "\n" + waitScript(node, config, founding) + "exec "
                 + common.shell(storageTool) + " \"$@\"\n";
+    }
+
+    /**
+     * Such a node must join with its founding directory id, or the second pod that is recreated would cost the quorum its majority. After
+     * the wait, its vote is as safe as that of a static voter.
+     */
+    private boolean wouldLoseVoteWithEachPod(TopologyNode node) {
+        String autoJoin = topology.nodeProperties(node.nodeId()).get("controller.quorum.auto.join.enable");
+        return node.storage() == Storage.EPHEMERAL && !Boolean.parseBoolean(autoJoin);
     }
 
     private String waitScript(TopologyNode node, String config, String beforeFounding) {

@@ -7,6 +7,7 @@ import io.quorate.topology.ClusterTopology;
 import io.quorate.topology.ClusterTopologyBuilder;
 import io.quorate.topology.Listener;
 import io.quorate.topology.QuorumKind;
+import io.quorate.topology.Storage;
 import io.quorate.topology.TopologyNode;
 import io.quorate.topology.TopologySecurity;
 import java.io.IOException;
@@ -112,6 +113,23 @@ class FormatGateTest {
         assertThat(gate(manifests(three()), mark(9), "exit 1", mark(10)))
                 .contains("advanced from 9 to 10")
                 .endsWith(" --no-initial-controllers\n");
+    }
+
+    @Test
+    void anEphemeralFounderWithoutAutoJoinWaitsAndThenKeepsItsVote() throws Exception {
+        assertThat(gate(ephemeral("4.1.2"), mark(9), mark(9)))
+                .contains(STILL_WAITING)
+                .doesNotContain("storage format");
+        assertThat(gate(ephemeral("4.1.2"), mark(9), mark(10))).contains(" --initial-controllers 1@");
+        assertThat(gate(ephemeral("4.2.0"), mark(9), mark(10))).endsWith(" --no-initial-controllers\n");
+    }
+
+    private static KubernetesManifests ephemeral(String release) {
+        ClusterTopologyBuilder topology = base().release(release).quorum(QuorumKind.DYNAMIC);
+        Stream.of(1, 2, 3)
+                .forEach(id -> topology.node(
+                        TopologyNode.combined(id).storage(Storage.EPHEMERAL).build()));
+        return manifests(topology);
     }
 
     @Test
