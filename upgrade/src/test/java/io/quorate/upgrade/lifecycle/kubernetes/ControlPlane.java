@@ -122,6 +122,27 @@ final class ControlPlane implements AutoCloseable {
                 .isZero();
     }
 
+    /** Starts a shell command as it is printed for a user, whose kubectl is that of {@link LocalKubectl}. */
+    Process shell(String command) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder("sh", "-c", command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("shell.log").toFile());
+        builder.environment().clear();
+        builder.environment().put("PATH", LocalKubectl.install(programs, directory) + ":/usr/bin:/bin");
+        Process process = builder.start();
+        processes.add(process);
+        return process;
+    }
+
+    /** Waits for a command of {@link #shell}, and returns its output; fails with that unless it succeeds. */
+    String awaitSuccess(Process shell) throws IOException, InterruptedException {
+        boolean ended = shell.waitFor(5, TimeUnit.MINUTES);
+        String output = Files.readString(directory.resolve("shell.log"));
+        assertThat(ended && shell.exitValue() == 0).as("%s", output).isTrue();
+        return output;
+    }
+
     private static boolean isReady(KubernetesClient admin) {
         try {
             return "ok".equals(admin.raw("/readyz"));

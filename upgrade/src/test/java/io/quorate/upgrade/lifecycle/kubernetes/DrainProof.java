@@ -69,6 +69,7 @@ record DrainProof(ControlPlane plane, KubernetesClient client, KubernetesManifes
                         .map(id -> kubelet.node("machine-" + id))
                         .collect(Collectors.joining()));
                 KubernetesProof.deploy(plane, "kafka", manifests);
+                plane.awaitSuccess(plane.shell(manifests.foundingCommand().orElseThrow()));
                 plane.apply(Files.readString(Path.of("docs/upgrades/kubernetes-role.yaml")));
 
                 new BudgetProof(plane, kubernetes, "missing").aMissingPodCounts();

@@ -58,6 +58,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * .ci/bench upgrade io.quorate.upgrade.lifecycle.kubernetes.AdmissionProof target/kubernetes/bin
  * .ci/bench upgrade io.quorate.upgrade.lifecycle.kubernetes.DrainProof target/kubernetes/bin
  * .ci/bench upgrade io.quorate.upgrade.lifecycle.kubernetes.PodOrderProof target/kubernetes/bin
+ * .ci/bench upgrade io.quorate.upgrade.lifecycle.kubernetes.FoundingProof target/kubernetes/bin
  * }</pre>
  */
 final class KubernetesProof {
@@ -109,6 +110,7 @@ final class KubernetesProof {
                         .endMetadata()
                         .build()));
                 deploy(plane, NAMESPACE, manifests);
+                plane.awaitSuccess(plane.shell(manifests.foundingCommand().orElseThrow()));
                 plane.apply(Files.readString(Path.of("docs/upgrades/kubernetes-role.yaml")));
                 KubernetesLifecycleBuilder lifecycle = KubernetesLifecycle.builder(restricted, NAMESPACE);
                 manifests.statefulSets().forEach(lifecycle::statefulSet);
@@ -163,14 +165,18 @@ final class KubernetesProof {
     static void deploy(ControlPlane plane, String namespace, KubernetesManifests manifests) throws Exception {
         List<String> documents =
                 new ArrayList<>(List.of("apiVersion: v1\nkind: Namespace\nmetadata: {name: " + namespace + "}"));
-        manifests.topology().nodes().keySet().forEach(id -> documents.add("""
-                apiVersion: v1
-                kind: PersistentVolume
-                metadata: {name: %s-%s}
-                spec: {capacity: {storage: 100Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /never-mounted}}
-                """.formatted(namespace, id)));
+        manifests.topology().nodes().keySet().forEach(id -> documents.add(volume(namespace + "-" + id)));
         manifests.files().forEach(file -> documents.add(file.content()));
         plane.apply(String.join("\n---\n", documents));
+    }
+
+    static String volume(String name) {
+        return """
+                apiVersion: v1
+                kind: PersistentVolume
+                metadata: {name: %s}
+                spec: {capacity: {storage: 100Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /never-mounted}}
+                """.formatted(name);
     }
 
     private void run(Map<String, Object> client) throws Exception {
