@@ -12,6 +12,30 @@ import org.apache.kafka.common.TopicPartition;
  * Checks {@link CutoverRule#DRAINED} for one partition, for {@link LogRules}. The copy must end with the source's last record, and must
  * reach back to the oldest record that has neither expired nor been compacted away. It must not keep a key that the source has
  * deleted, or another latest value of a compacted key. The source must hold no records that the mirror cannot see yet.
+ *
+ * <p>Often only samples of the logs were read. So once the last records allow it ({@link #checkLastRecords}), {@link #judge} goes down this
+ * ladder, and the first step that applies decides about the history:
+ *
+ * <ol>
+ *   <li>An unexpired record is missing, and the copy was read whole or is too short to reach back to it: a violation, or undecided if
+ *       {@code retention.bytes} may explain it.
+ *   <li>Both logs were read whole: the copy is complete.
+ *   <li>Offsets count records, the copy was never trimmed but is shorter, and no shorter history was asked for: a violation.
+ *   <li>An unexpired record seems to be missing, or the mirror has skipped records: undecided.
+ *   <li>One of the proofs below shows that the copy starts early enough: it is complete, because a mirror copies in order.
+ *   <li>Otherwise: undecided.
+ * </ol>
+ *
+ * <p>The proofs of {@link #startsEarlyEnough}, of which one suffices:
+ *
+ * <ul>
+ *   <li>The copy has the oldest needed record, or had it before compaction; or the whole source has no needed record.
+ *   <li>The copy is as long as the source or longer, and ends at the same offset.
+ *   <li>By the first records: the copy is untrimmed, and starts with the same record or is at least as long as a trimmed source; it lacks
+ *       only expired records; or it starts with an older record, and no count shows it to be shorter.
+ *   <li>Without both first records: the copy is empty, and all records have expired; or it is untrimmed, and is long enough or no samples
+ *       were taken of the source.
+ * </ul>
  */
 final class DrainedPartition {
     private static final String GIVE_CONSUMER = "Give the observer of each cluster a consumer";
