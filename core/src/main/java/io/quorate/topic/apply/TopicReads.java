@@ -46,11 +46,24 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Reads the cluster for one call of {@link TopicReconciler}, and keeps all reads within the deadline of that call, if it has one.
- *
- * <p>A start-up check ({@code declaredOnly}) runs in every instance of every application, with the ACLs of that application. It therefore
- * asks only for what was declared, and lists topics only for patterns, owned names and rules for the whole cluster.
+ * How much it reads depends on its {@link Scope}.
  */
 final class TopicReads {
+    private enum Scope {
+        /** For {@code observe}, {@code plan} and {@code apply}, which also report undeclared configs and colliding names. */
+        COMPLETE,
+        /**
+         * A start-up check runs in every instance of every application, with the ACLs of that application. It therefore asks only for what
+         * was declared, and lists topics only for patterns, owned names and rules for the whole cluster.
+         */
+        START_UP;
+
+        /** Whether to read what only the changes of {@code changing} depend on. A start-up check does if its mode may make them. */
+        boolean readsForChangesOf(Mode changing, Mode mode) {
+            return this == COMPLETE || mode.compareTo(changing) >= 0;
+        }
+    }
+
     private static final Duration MAX_RESERVE = Duration.ofSeconds(2);
     /** How far a busy broker's metadata may be behind the controller's. No request tells how far it is. */
     private static final Duration METADATA_LAG = Duration.ofSeconds(5);
@@ -59,28 +72,24 @@ final class TopicReads {
 
     private final AdminCalls calls;
     private final Time time;
-    private final boolean declaredOnly;
+    private final Scope scope;
     private final Optional<Duration> timeout;
     private final long start;
 
-    private TopicReads(AdminCalls calls, Time time, boolean declaredOnly, Optional<Duration> timeout) {
+    private TopicReads(AdminCalls calls, Time time, Scope scope, Optional<Duration> timeout) {
         this.calls = calls;
         this.time = time;
-        this.declaredOnly = declaredOnly;
+        this.scope = scope;
         this.timeout = timeout;
         this.start = time.nanos();
     }
 
-    /**
-     * For {@code observe}, {@code plan} and {@code apply}. Unlike a start-up check, these also report undeclared configs and colliding
-     * names.
-     */
     static TopicReads complete(AdminCalls calls, Time time) {
-        return new TopicReads(calls, time, false, Optional.empty());
+        return new TopicReads(calls, time, Scope.COMPLETE, Optional.empty());
     }
 
     static TopicReads atStartUp(AdminCalls calls, Time time) {
-        return new TopicReads(calls, time, true, Optional.empty());
+        return new TopicReads(calls, time, Scope.START_UP, Optional.empty());
     }
 
     /** Returns a copy with a deadline that counts from now. Each call gets at most a third of the limit, so that several attempts fit. */
@@ -88,15 +97,12 @@ final class TopicReads {
         Duration callTimeout =
                 Collections.min(List.of(calls.callTimeout(), limit.dividedBy(3).plusMillis(1)));
         return new TopicReads(
-                new AdminCalls(calls.admin(), callTimeout).withQuotaWait(limit),
-                time,
-                declaredOnly,
-                Optional.of(limit));
+                new AdminCalls(calls.admin(), callTimeout).withQuotaWait(limit), time, scope, Optional.of(limit));
     }
 
     /** Whether the defaults of every broker are normally read. A start-up check avoids that, so that a frozen broker cannot hold it up. */
     boolean asksAllBrokers() {
-        return !declaredOnly;
+        return scope == Scope.COMPLETE;
     }
 
     AdminCalls calls() {
@@ -127,15 +133,16 @@ final class TopicReads {
                 .map(TopicDrift::topic)
                 .collect(Collectors.toSet());
         // A start-up check has read only what was declared, so it reads again if a risk depends on more.
-        TopicReport full = !declaredOnly || risky.isEmpty() ? report : validate(policies, state(policies, risky));
+        TopicReport full =
+                scope == Scope.COMPLETE || risky.isEmpty() ? report : validate(policies, state(policies, risky));
         TopicReport judged = full.violations().stream().anyMatch(drift -> needsBrokerDefaults(drift, mode))
                 ? policies.validate(withBrokerDefaults(full.state()))
                 : full;
-        if (declaredOnly && mode.compareTo(Mode.RECONCILE_SAFE) < 0) {
+        if (!scope.readsForChangesOf(Mode.RECONCILE_SAFE, mode)) {
             return withReaders(judged, mode);
         }
         Set<Topic> atRisk = new LinkedHashSet<>(ReplicaDefaults.topicsAtRisk(judged.state(), valuesToSet(judged)));
-        if (!declaredOnly || mode.compareTo(Mode.RECONCILE) >= 0) {
+        if (scope.readsForChangesOf(Mode.RECONCILE, mode)) {
             atRisk.addAll(growingTopicsThatMayBeCompacted(judged));
         }
         ClusterState asked = new TopicDefaultsReader(calls()).readInto(judged.state(), atRisk);
@@ -200,11 +207,11 @@ final class TopicReads {
         List<TopicDrift> growing = report.drifts().stream()
                 .filter(drift -> drift instanceof TopicDrift.TooFewPartitions && drift.isFixableOnline())
                 .toList();
-        if (growing.isEmpty() || (declaredOnly && mode.compareTo(Mode.RECONCILE) < 0)) {
+        if (growing.isEmpty() || !scope.readsForChangesOf(Mode.RECONCILE, mode)) {
             return report;
         }
         List<String> names = growing.stream().map(TopicDrift::topic).toList();
-        Optional<TopicReaders> found = declaredOnly
+        Optional<TopicReaders> found = scope == Scope.START_UP
                 ? streamsReaders(names)
                 : Optional.of(new TopicReaders(
                         TopicReaders.groups(calls, names).observe(report.state()), TopicReaders.topics(calls)));
@@ -230,8 +237,8 @@ final class TopicReads {
 
     /** A start-up check reads the configs of brokers only to remove an override, because applications rarely have the ACL for that. */
     private boolean needsBrokerDefaults(TopicDrift drift, Mode mode) {
-        if (declaredOnly) {
-            return drift instanceof TopicDrift.UndeclaredOverride && mode.compareTo(Mode.RECONCILE) >= 0;
+        if (scope == Scope.START_UP) {
+            return drift instanceof TopicDrift.UndeclaredOverride && scope.readsForChangesOf(Mode.RECONCILE, mode);
         }
         return drift instanceof TopicDrift.UndeclaredOverride
                 || drift instanceof TopicDrift.TooFewPartitions
@@ -342,11 +349,11 @@ final class TopicReads {
         policies.policies().forEach(policy -> names.addAll(policy.coPartitionedWith()));
         Set<String> keys = new HashSet<>(policies.configKeys());
         keys.addAll(ConfigRisk.contextKeys());
-        ClusterObserver.Builder observer = observer(names, !declaredOnly || !detailed.isEmpty())
+        ClusterObserver.Builder observer = observer(names, scope == Scope.COMPLETE || !detailed.isEmpty())
                 .topics(policies::concerns)
                 .topicConfigs(configsOf(policies).or(detailed::contains))
                 .topicConfigKeys(keys);
-        if (declaredOnly && !isOpenEnded(policies)) {
+        if (scope == Scope.START_UP && !isOpenEnded(policies)) {
             observer.withoutListing();
         }
         // Check for hidden topics only if patterns or rules for the whole cluster may apply to them. Such rules
@@ -371,7 +378,7 @@ final class TopicReads {
                                     ? Set.of("cleanup.policy")
                                     : Set.of(ReplicaChoice.MIN_ISR);
             keys.addAll(own);
-            if (!own.isEmpty() || !declaredOnly) {
+            if (!own.isEmpty() || scope == Scope.COMPLETE) {
                 withConfigs.add(step.topic());
             }
         }
@@ -402,7 +409,7 @@ final class TopicReads {
     }
 
     Predicate<String> configsOf(TopicPolicies policies) {
-        return topic -> !declaredOnly || policies.needsConfigs(topic);
+        return topic -> scope == Scope.COMPLETE || policies.needsConfigs(topic);
     }
 
     /** For each missing topic, the existing one that was probably meant. This lists all topics. */
