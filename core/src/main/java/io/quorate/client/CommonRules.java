@@ -2,6 +2,7 @@
 package io.quorate.client;
 
 import io.quorate.internal.config.KeySuggestion;
+import io.quorate.internal.text.Hosts;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -15,7 +16,6 @@ final class CommonRules {
     private static final String CONTROLLERS = "bootstrap.controllers";
     private static final Pattern IP =
             Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}|\\[?[0-9a-fA-F]*:[0-9a-fA-F:.%]*]?");
-    private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "::1", "[::1]");
 
     private CommonRules() {}
 
@@ -120,7 +120,7 @@ final class CommonRules {
         addresses.forEach(address -> hosts.add(Addresses.host(address).orElseThrow()));
         checkSingleHost(context, addresses, hosts);
         List<String> literals = hosts.stream()
-                .filter(host -> LOOPBACK.contains(host) || IP.matcher(host).matches())
+                .filter(host -> Hosts.isLoopback(host) || IP.matcher(host).matches())
                 .sorted()
                 .toList();
         if (!literals.isEmpty()) {
@@ -129,7 +129,7 @@ final class CommonRules {
                     Severity.WARNING,
                     BOOTSTRAP,
                     String.join(", ", literals)
-                            + (LOOPBACK.containsAll(literals)
+                            + (literals.stream().allMatch(Hosts::isLoopback)
                                     ? " is local: on any other machine, the client cannot reach the cluster"
                                     : " is not a host name: an IP address stops working when the broker moves"),
                     "Use the brokers' host names, except in development");
@@ -156,7 +156,7 @@ final class CommonRules {
             return;
         }
         String host = hosts.iterator().next();
-        if (LOOPBACK.contains(host) || ManagedService.of(context.config()).hasOneEndpoint()) {
+        if (Hosts.isLoopback(host) || ManagedService.of(context.config()).hasOneEndpoint()) {
             // C02 reports loopback, and the endpoint of a service stands for all its brokers.
             return;
         }

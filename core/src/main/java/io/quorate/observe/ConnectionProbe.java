@@ -3,6 +3,7 @@ package io.quorate.observe;
 
 import io.quorate.cluster.Endpoint;
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.text.Hosts;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.AddressProbe.Outcome;
 import java.net.InetAddress;
@@ -201,8 +202,7 @@ final class ConnectionProbe {
                         + " enough: use an external listener with an address for each broker.";
             case PORT_CLOSED, PORT_SILENT, UNDETERMINED ->
                 "If that broker is running, open the port to this client, or correct its advertised.listeners."
-                        + (problem == ConnectionProblem.PORT_CLOSED
-                                        && address.host().matches("localhost|127\\..*")
+                        + (problem == ConnectionProblem.PORT_CLOSED && Hosts.isLoopback(address.host())
                                 ? " In Docker, advertise the published port to the host, and the container's name to"
                                         + " other containers."
                                 : "");

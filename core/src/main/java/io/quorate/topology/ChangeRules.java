@@ -2,6 +2,7 @@
 package io.quorate.topology;
 
 import io.quorate.cluster.Endpoint;
+import io.quorate.internal.text.Hosts;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -161,14 +162,10 @@ final class ChangeRules {
     private void addLoopbackProblem(TopologyNode added, int formerId, FormerNode former) {
         Stream.concat(after.controllerListener().stream(), Stream.of(after.interBrokerListener()))
                 .flatMap(listener -> Stream.ofNullable(former.endpoints().get(listener.name())))
-                .filter(endpoint -> isLoopback(endpoint.host()) && !isLoopback(added.host()))
+                .filter(endpoint -> Hosts.isLoopback(endpoint.host()) && !Hosts.isLoopback(added.host()))
                 .findFirst()
                 .ifPresent(endpoint -> problems.add("node " + added.nodeId() + " on " + added.host()
                         + " could not reach node " + formerId + " at " + endpoint + ": first restart node " + formerId
                         + " with advertised.listeners that other hosts can reach, and declare that host"));
-    }
-
-    private static boolean isLoopback(String host) {
-        return host.matches("localhost|127(\\.\\d+){3}|\\[?::1]?");
     }
 }

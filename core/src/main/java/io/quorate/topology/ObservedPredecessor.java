@@ -11,6 +11,7 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.file.DataFile;
+import io.quorate.internal.text.Hosts;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -156,7 +157,7 @@ final class ObservedPredecessor {
     }
 
     private static void putUnlessWildcard(Map<String, Endpoint> endpoints, String listener, String host, String port) {
-        if (!host.equals("0.0.0.0")) {
+        if (!Hosts.isWildcard(host)) {
             endpoints.put(listener.strip().toUpperCase(Locale.ROOT), new Endpoint(host, Integer.parseInt(port)));
         }
     }

@@ -2,6 +2,7 @@
 package io.quorate.topology;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.internal.text.Hosts;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -245,7 +246,7 @@ public final class TopologyNode {
          * @return this builder
          */
         public Builder host(String network, String host) {
-            if (host.isBlank() || host.equals("0.0.0.0")) {
+            if (host.isBlank() || Hosts.isRefusedAsAdvertised(host)) {
                 throw new IllegalArgumentException("Node " + nodeId + ": host \"" + host
                         + "\" is not a connectable address. Use the name by which other nodes and clients reach it.");
             }

@@ -2,6 +2,7 @@
 package io.quorate.deploy.lint;
 
 import io.quorate.deploy.lint.LintFinding.Place;
+import io.quorate.internal.text.Hosts;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -242,5 +243,10 @@ final class KafkaNode {
     /** Whether the node's properties depend on an unknown image. They do not if its command starts Kafka from a file that was read. */
     boolean needsUnknownImage() {
         return !image.isKnown() && (stockEntryPoint || !isComplete);
+    }
+
+    /** Whether the host is one of the node's own. A node on the host's network has every loopback address. */
+    boolean isReachedAt(String host) {
+        return hosts.contains(host) || (Hosts.isLoopback(host) && hosts.stream().anyMatch(Hosts::isLoopback));
     }
 }

@@ -2,6 +2,7 @@
 package io.quorate.deploy.lint;
 
 import io.quorate.deploy.lint.KafkaNode.Address;
+import io.quorate.internal.text.Hosts;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,6 @@ import java.util.stream.Stream;
 /** A listener for clients on the host whose advertised port Compose does not publish: K09. */
 final class PublishedPorts implements Rules {
     private static final String ADVERTISED = "advertised.listeners";
-    private static final Set<String> THE_HOST = Set.of("localhost", "127.0.0.1", "host.docker.internal");
     private static final Pattern RANGE = Pattern.compile("(\\d{1,5})(?:-(\\d{1,5}))?(?:/\\w+)?");
 
     /** An entry of {@code ports}; each side is a port or a range. Without a published one, Docker chooses it. */
@@ -75,9 +75,7 @@ final class PublishedPorts implements Rules {
             // Between brokers, localhost is either right (there is one) or a finding of its own.
             boolean isForBrokers = name.equals(node.interBrokerListener())
                     && (advertised.size() > 1 || cluster.brokers().size() > 1);
-            if (!isForBrokers
-                    && THE_HOST.contains(address.host())
-                    && address.port().matches("\\d{1,5}")) {
+            if (!isForBrokers && isDockerHost(address.host()) && address.port().matches("\\d{1,5}")) {
                 String bound =
                         node.listeners("listeners").getOrDefault(name, address).port();
                 findings.error(
@@ -93,10 +91,14 @@ final class PublishedPorts implements Rules {
     }
 
     /** With one listener that works from outside, another at localhost is for tools inside the container. */
+    private static boolean isDockerHost(String host) {
+        return Hosts.isLoopback(host) || host.equals("host.docker.internal");
+    }
+
     private static boolean isReachable(KafkaNode node, Map<String, Address> advertised, List<Port> ports) {
         return advertised.values().stream()
                 .filter(address -> !node.hosts.contains(address.host())
-                        || THE_HOST.contains(address.host())
+                        || isDockerHost(address.host())
                         || address.host().contains("."))
                 .anyMatch(address -> ports.stream().anyMatch(port -> mayPublish(port, address.port())));
     }

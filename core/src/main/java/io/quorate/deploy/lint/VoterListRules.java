@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.text.Hosts;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +16,6 @@ import java.util.stream.Collectors;
  */
 final class VoterListRules implements Rules {
     static final String BOOTSTRAP = "controller.quorum.bootstrap.servers";
-    private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "::1");
 
     /** The controllers by id, and the ids of those that count themselves as voters. */
     private record Controllers(Map<String, KafkaNode> byId, Set<String> voting) {
@@ -151,11 +151,11 @@ final class VoterListRules implements Rules {
                             + " has its controller listener on " + String.join(" and ", ports),
                     "Use the port of the controller listener");
         }
-        boolean aloneWithItself = cluster.nodes().size() == 1 && LOOPBACK.contains(voter.host());
+        boolean aloneWithItself = cluster.nodes().size() == 1 && Hosts.isLoopback(voter.host());
         boolean compose = controller.origin == KafkaNode.Origin.COMPOSE;
         boolean mayBeOtherMachine =
-                compose && !LOOPBACK.contains(voter.host()) && LintedCluster.mayBeOtherMachine(node, voter.host());
-        if (aloneWithItself || controller.hosts.contains(voter.host()) || mayBeOtherMachine) {
+                compose && !Hosts.isLoopback(voter.host()) && LintedCluster.mayBeOtherMachine(node, voter.host());
+        if (aloneWithItself || controller.isReachedAt(voter.host()) || mayBeOtherMachine) {
             return;
         }
         Optional<Manifests.Resource> service = VoterServices.leadingOnlyTo(controller, voter.host(), node, cluster);

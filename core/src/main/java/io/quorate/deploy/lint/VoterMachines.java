@@ -1,20 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.text.Hosts;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /**
  * Voters that share a machine: K08. Other rules do not count the nodes of a properties file, because it describes only
  * one. These are warnings, as such a cluster works and is usual for development.
  */
 final class VoterMachines implements Rules {
-    private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d+){3}|\\[?::1]?");
-
     @Override
     public void check(LintedCluster cluster, LintFindingCollector findings) {
         for (KafkaNode node : cluster.nodes()) {
@@ -34,7 +32,7 @@ final class VoterMachines implements Rules {
 
     private static String machine(Voter voter) {
         String host = voter.host().toLowerCase(Locale.ROOT);
-        return LOOPBACK.matcher(host).matches() ? "localhost" : host;
+        return Hosts.isLoopback(host) ? "localhost" : host;
     }
 
     private static void reportSharedMachine(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.acl;
 
+import io.quorate.internal.text.Hosts;
 import io.quorate.internal.text.Ipv6Addresses;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -25,7 +26,7 @@ public final class AclHosts {
      * Address ranges (CIDR) pass, because newer brokers support them.
      */
     public static Optional<String> likelyMistake(String host) {
-        if (host.equals("0.0.0.0") || host.equals("::") || host.equals("0:0:0:0:0:0:0:0")) {
+        if (Hosts.isWildcard(host)) {
             return Optional.of("matches no client, because it is not a wildcard in an ACL; write '*' for all");
         }
         if (host.equals("*") || IPV4_ADDRESS_OR_RANGE.matcher(host).matches()) {

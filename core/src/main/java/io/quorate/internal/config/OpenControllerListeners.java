@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.config;
 
-import io.quorate.internal.text.Ipv6Addresses;
+import io.quorate.internal.text.Hosts;
 import io.quorate.internal.text.Text;
 import java.util.Collection;
 import java.util.HashMap;
@@ -32,7 +32,6 @@ public final class OpenControllerListeners {
                     + " docs/one-to-three.md#protect-the-controller-listener";
 
     private static final Pattern LISTENER = Pattern.compile("(.+)://(.*):[^:]+");
-    private static final Pattern LOOPBACK = Pattern.compile("(?i)localhost|127(\\.\\d+){3}|(0:){7}1");
 
     private OpenControllerListeners() {}
 
@@ -104,8 +103,7 @@ public final class OpenControllerListeners {
     }
 
     private static boolean isKnownAndNotLoopback(String host) {
-        return !host.contains("$")
-                && !LOOPBACK.matcher(Ipv6Addresses.expanded(host)).matches();
+        return !host.contains("$") && !Hosts.isLoopback(host);
     }
 
     /** The listener settings of one node. Listener names are in upper case, because Kafka ignores their case. */

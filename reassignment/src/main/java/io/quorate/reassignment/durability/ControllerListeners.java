@@ -5,6 +5,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ControllerEndpoint;
 import io.quorate.cluster.Endpoint;
 import io.quorate.internal.config.OpenControllerListeners;
+import io.quorate.internal.text.Hosts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -16,9 +17,6 @@ import java.util.regex.Pattern;
 
 /** Reads the controller listeners from a node's broker configs. */
 final class ControllerListeners {
-    /** Addresses that a listener may be bound to and that nobody can connect to from elsewhere. */
-    private static final Set<String> EVERYWHERE = Set.of("", "0.0.0.0", "::", "[::]");
-
     private ControllerListeners() {}
 
     /** Returns one endpoint for each controller listener, or none at all if any listener has no usable address. */
@@ -72,7 +70,7 @@ final class ControllerListeners {
             }
             String host = text.substring(scheme + 3, colon);
             String port = text.substring(colon + 1);
-            if (!EVERYWHERE.contains(host) && port.matches("[1-9][0-9]{0,4}")) {
+            if (!host.isEmpty() && !Hosts.isWildcard(host) && port.matches("[1-9][0-9]{0,4}")) {
                 return Optional.of(new Endpoint(host.replaceAll("[\\[\\]]", ""), Integer.parseInt(port)));
             }
         }

@@ -3,6 +3,7 @@ package io.quorate.upgrade.plan;
 
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
+import io.quorate.internal.text.Hosts;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.internal.Changes;
@@ -33,9 +34,6 @@ final class ListenerChecks {
 
     /** Matches one {@code NAME://host:port} of a list. Group 1 is the name, group 2 the host without IPv6 brackets, and group 3 the port. */
     private static final Pattern LISTENER = Pattern.compile("([^,\\s]+?)://\\[?([^,\\s]*?)]?:(\\d+)\\s*(?=,|$)");
-
-    /** Matches loopback and wildcard hosts. Every machine can bind to these, so nodes may share them unless they advertise them. */
-    private static final Pattern LOOPBACK_OR_WILDCARD = Pattern.compile("localhost|127\\..*|0\\.0\\.0\\.0|[0:]+1?");
 
     private final ClusterState state;
     private final Map<Integer, ConfigChange> changes;
@@ -98,8 +96,8 @@ final class ListenerChecks {
                 ? parseListeners(value).map(entry -> new Address(entry.group(2), entry.group(2) + ":" + entry.group(3)))
                 : value.stream().map(String::strip).map(host -> new Address(host, host));
         return all.filter(entry -> !entry.host().isEmpty() && !entry.host().contains("${"))
-                .filter(entry -> key.startsWith("advertised")
-                        || !LOOPBACK_OR_WILDCARD.matcher(entry.host()).matches())
+                // Every machine can bind to these hosts, so nodes may share them unless they advertise them.
+                .filter(entry -> key.startsWith("advertised") || !Hosts.isLoopbackOrWildcard(entry.host()))
                 .map(entry -> entry.text().toLowerCase(Locale.ROOT))
                 .toList();
     }

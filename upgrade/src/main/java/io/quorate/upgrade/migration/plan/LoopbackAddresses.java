@@ -3,6 +3,7 @@ package io.quorate.upgrade.migration.plan;
 
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.Endpoint;
+import io.quorate.internal.text.Hosts;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.plan.internal.BrokerListeners;
 import java.util.ArrayList;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -22,7 +22,6 @@ import java.util.stream.Stream;
  */
 final class LoopbackAddresses {
     private static final String CONNECT = "zookeeper.connect";
-    private static final Pattern LOOPBACK = Pattern.compile("localhost(\\.localdomain)?|127(\\.\\d+){3}|::1|(0:){7}1");
 
     private final MigrationSurvey survey;
     private final MigrationRequest request;
@@ -39,13 +38,13 @@ final class LoopbackAddresses {
 
     /** Whether every controller has a loopback address. The brokers must then be on the same host, where such addresses work. */
     boolean areAllControllersOnLoopback() {
-        return controllerHosts().allMatch(LoopbackAddresses::isLoopback);
+        return controllerHosts().allMatch(Hosts::isLoopback);
     }
 
     /** The controllers' host names that are neither loopback nor in a listener of any broker. */
     Set<String> separateControllerHosts() {
         Set<String> hosts = new TreeSet<>(
-                controllerHosts().filter(host -> !isLoopback(host)).toList());
+                controllerHosts().filter(host -> !Hosts.isLoopback(host)).toList());
         survey.cluster()
                 .state()
                 .brokers()
@@ -66,7 +65,7 @@ final class LoopbackAddresses {
         // A value in the request is meant for the controllers' hosts. One reachable server is enough for a client.
         if (!request.controllerSettings().containsKey(CONNECT)
                 && Stream.of(zooKeeper.replaceFirst("/.*", "").split(",", -1))
-                        .allMatch(server -> isLoopback(hostOf(server)))) {
+                        .allMatch(server -> Hosts.isLoopback(hostOf(server)))) {
             problems.add("the controllers would copy " + CONNECT + "=" + zooKeeper
                     + " from the brokers, and exit on a host without that ZooKeeper: set its address as the controllers"
                     + " reach it, with the same chroot, with MigrationRequest.Builder.controllerSetting");
@@ -77,7 +76,7 @@ final class LoopbackAddresses {
                 .toUpperCase(Locale.ROOT);
         for (int node : new TreeSet<>(survey.settings().keySet())) {
             advertisedAddress(node, listener)
-                    .filter(address -> isLoopback(hostOf(address)))
+                    .filter(address -> Hosts.isLoopback(hostOf(address)))
                     .ifPresent(address -> problems.add("broker " + node + " advertises " + listener + address
                             + ", so a controller on another host would take over and not reach it, which is an outage:"
                             + " first restart the broker with an address that the controllers can reach in"
@@ -118,9 +117,5 @@ final class LoopbackAddresses {
     /** The host, in lower case and without brackets, of {@code host}, {@code host:port} or {@code ://host:port}. */
     private static String hostOf(String address) {
         return address.strip().replaceAll("^://|:\\d+$|[\\[\\]]", "").toLowerCase(Locale.ROOT);
-    }
-
-    private static boolean isLoopback(String host) {
-        return LOOPBACK.matcher(host).matches();
     }
 }
