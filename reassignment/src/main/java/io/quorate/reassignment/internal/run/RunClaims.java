@@ -30,6 +30,18 @@ import org.apache.kafka.common.errors.TimeoutException;
  * what it is waiting for. Nothing starts on a broker that the run does not hold. Use it from one thread at a time.
  */
 public final class RunClaims implements AutoCloseable {
+    /** What the run holds. A refused claim is no state: the run keeps what it has, and {@link #reasons} says why it waits. */
+    private enum State {
+        /** At first, and after {@link #release}. A granted claim leads to any of the other states. */
+        NOTHING,
+        /** The brokers in {@code held}. {@link #hold} adds more, but can give some up only by way of {@code NOTHING}. */
+        BROKERS,
+        /** The whole cluster, from {@link #takeAtStart} or {@link #awaitCluster} until {@link #hold} or {@link #release}. */
+        CLUSTER,
+        /** A claim has shown that the cluster has not opted in. From then on, the run may work on any broker. */
+        DISABLED
+    }
+
     /** A broker is kept this long after its last use, which bridges the pause between two steps. */
     private static final Duration LINGER = Duration.ofSeconds(5);
 
@@ -44,11 +56,8 @@ public final class RunClaims implements AutoCloseable {
     private final Set<Integer> held = new TreeSet<>();
     private final Map<Integer, Long> lastUsed = new HashMap<>();
 
-    /** False once a claim has shown that the cluster has not opted in. */
-    private boolean enabled = true;
-
+    private State state = State.NOTHING;
     private ClusterPin pin = ClusterPin.NONE;
-    private boolean holdsCluster;
     private Optional<ClaimException> refusal = Optional.empty();
 
     public RunClaims(ClusterGateway gateway, String purpose) {
@@ -95,15 +104,14 @@ public final class RunClaims implements AutoCloseable {
 
     private void take(Set<Integer> brokers) {
         HeldClaim claim = gateway.claim(brokers, purpose);
-        // A claim without an id means that the cluster does not use claims.
-        enabled = !claim.id().isEmpty();
         claims.add(claim);
         held.addAll(brokers);
-        holdsCluster = brokers.isEmpty();
+        // A claim without an id means that the cluster does not use claims.
+        state = claim.id().isEmpty() ? State.DISABLED : brokers.isEmpty() ? State.CLUSTER : State.BROKERS;
     }
 
     public boolean isEnabled() {
-        return enabled;
+        return state != State.DISABLED;
     }
 
     /** Throws if a claim of the run is lost, or one that it works under. */
@@ -137,7 +145,7 @@ public final class RunClaims implements AutoCloseable {
             List<HeldClaim> live = claims.stream().filter(HeldClaim::isHeld).toList();
             live.forEach(HeldClaim::close);
             claims.removeAll(live);
-            HeldClaim again = gateway.claim(holdsCluster ? Set.of() : Set.copyOf(held), purpose);
+            HeldClaim again = gateway.claim(state == State.CLUSTER ? Set.of() : Set.copyOf(held), purpose);
             claims.forEach(HeldClaim::close);
             claims.clear();
             claims.add(again);
@@ -150,10 +158,10 @@ public final class RunClaims implements AutoCloseable {
      * @param work the brokers of each copy that is in flight, or could start
      */
     public void hold(List<? extends Collection<Integer>> work, Set<Integer> online, RunContext run) {
-        if (!enabled) {
+        if (state == State.DISABLED) {
             return;
         }
-        if (holdsCluster) {
+        if (state == State.CLUSTER) {
             release();
         }
         refusal = extendTo(brokers(work, List.of()));
@@ -194,12 +202,12 @@ public final class RunClaims implements AutoCloseable {
 
     /** Returns whether the run may start work on these brokers. */
     boolean covers(Collection<Integer> brokers) {
-        return !enabled || held.containsAll(brokers);
+        return state == State.DISABLED || held.containsAll(brokers);
     }
 
     /** Waits until the run holds the whole cluster, or is told to stop. */
     public void awaitCluster(RunControl control, Consumer<List<String>> waiting) {
-        if (enabled && !holdsCluster) {
+        if (state == State.NOTHING || state == State.BROKERS) {
             release();
             control.until("claiming the cluster", missing -> {}, () -> {
                 List<String> before = reasons();
@@ -260,6 +268,8 @@ public final class RunClaims implements AutoCloseable {
         claims.forEach(HeldClaim::close);
         claims.clear();
         held.clear();
-        holdsCluster = false;
+        if (state != State.DISABLED) {
+            state = State.NOTHING;
+        }
     }
 }
