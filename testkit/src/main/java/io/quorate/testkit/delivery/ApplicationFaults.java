@@ -112,7 +112,7 @@ final class ApplicationFaults {
             groups.noteCommits(active, waiting);
             for (Subject subject : List.copyOf(waiting)) {
                 if (active.isEmpty()
-                        || !subject.traffic().sender().yieldsRecordMetadata
+                        || !subject.traffic().sender().yieldsRecordMetadata()
                         || subject.ledger().hasCommitted(since)) {
                     run.supervisor().stop(subject);
                     waiting.remove(subject);
@@ -361,10 +361,10 @@ final class ApplicationFaults {
         List<Subject> subjects = run.subjects().stream()
                 .filter(subject -> subject.check().abortsTransactions())
                 .toList();
-        subjects.forEach(subject -> subject.traffic().sender().aborting = true);
+        subjects.forEach(subject -> subject.traffic().sender().begin(Sender.Variation.ABORTING));
         boolean aborted = run.await(run.timeout(), () -> subjects.stream()
                 .allMatch(subject -> subject.ledger().count(Outcome.ABORTED) >= 5));
-        subjects.forEach(subject -> subject.traffic().sender().aborting = false);
+        subjects.forEach(subject -> subject.traffic().sender().end(Sender.Variation.ABORTING));
         if (!aborted) {
             throw new NotApplicable("no transaction could be aborted."
                     + subjects.get(0).traffic().diagnosis());

@@ -356,11 +356,17 @@ final class CheckRun implements Waiter {
      */
     boolean awaitCatchUp(List<Subject> some, long since, Duration atMost) throws InterruptedException {
         boolean done = await(atMost, () -> {
-            subjects.forEach(subject -> subject.traffic().sender().slow = isCatchingUp(subject.ledger(), since));
+            for (Subject subject : subjects) {
+                if (isCatchingUp(subject.ledger(), since)) {
+                    subject.traffic().sender().begin(Sender.Variation.SLOW);
+                } else {
+                    subject.traffic().sender().end(Sender.Variation.SLOW);
+                }
+            }
             return some.stream()
                     .allMatch(subject -> subject.ledger().stalledKeys(since).isEmpty());
         });
-        subjects.forEach(subject -> subject.traffic().sender().slow = false);
+        subjects.forEach(subject -> subject.traffic().sender().end(Sender.Variation.SLOW));
         return done;
     }
 

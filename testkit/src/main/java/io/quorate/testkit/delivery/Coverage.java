@@ -136,7 +136,7 @@ final class Coverage {
     private static void noteTraffic(Subject subject) {
         Evidence evidence = subject.evidence();
         Sender sender = subject.traffic().sender();
-        if (!subject.isProcess() && subject.check().canRestart() && !sender.yieldsRecordMetadata) {
+        if (!subject.isProcess() && subject.check().canRestart() && !sender.yieldsRecordMetadata()) {
             evidence.limits.add(
                     "commits ahead of the output (the input names no offsets; use inputTopic or application)");
         }

@@ -120,7 +120,7 @@ final class ItemTraffic implements AutoCloseable {
     }
 
     void stopSending() {
-        sender.sending = false;
+        sender.stop();
         ledger.endStallMeasurement(time.nanos());
     }
 
@@ -135,7 +135,7 @@ final class ItemTraffic implements AutoCloseable {
 
     /** What is known about input and output, as sentences with a leading space. */
     String diagnosis() {
-        Throwable input = sender.error;
+        Throwable input = sender.lastError();
         Throwable read = outputError;
         return (input == null ? "" : " The last failed input: " + input + ".")
                 + (read == null ? "" : " The output cannot be read: " + read + ".")

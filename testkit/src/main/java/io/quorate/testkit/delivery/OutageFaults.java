@@ -127,7 +127,7 @@ final class OutageFaults {
                 .toList();
         Set<String> groups = run.groups().active();
         // Error handlers count attempts by partition and take the partitions in turn, so they give up soonest with one.
-        subjects.forEach(subject -> subject.traffic().sender().firstKeyOnly = true);
+        subjects.forEach(subject -> subject.traffic().sender().begin(Sender.Variation.FIRST_KEY_ONLY));
         long narrowed = time.nanos();
         run.await(duration, () -> subjects.stream().allMatch(subject -> deliversFirstKey(subject, narrowed)));
         Liveness liveness = new Liveness(run, subjects);
@@ -138,7 +138,7 @@ final class OutageFaults {
             awaitGivingUpAndReturnRetrying(subjects, groups, since).forEach(subject -> subject.evidence()
                     .limits
                     .add("retries or timeouts that outlast the outage of " + name + " (raise faultDuration)"));
-            subjects.forEach(subject -> subject.traffic().sender().firstKeyOnly = false);
+            subjects.forEach(subject -> subject.traffic().sender().end(Sender.Variation.FIRST_KEY_ONLY));
             new Outage(run, run.footprint()).hold(duration, run.inputFromNow(), run.timeout());
             Set<String> diverted = Footprint.topics(run.footprint().writtenSince(before));
             diverted.removeAll(run.usualTopics());

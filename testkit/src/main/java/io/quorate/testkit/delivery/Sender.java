@@ -21,12 +21,18 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Submits items to one application, and records their outcomes in the {@link Ledger}. Each key has a thread that runs {@link #send}. The
- * faults steer these threads through the volatile fields.
+ * Submits items to one application, and records their outcomes in the {@link Ledger}. Each key has a thread that runs {@link #send}. Before
+ * each item, until {@link #stop}, these threads read a state that has two independent parts:
+ *
+ * <ul>
+ *   <li>The {@link Overlap} starts as {@code NONE}. For an asynchronous input, {@link StartUp} may change it before the first fault: to
+ *       {@code OF_RECORDS}, or to {@code TRIAL} and from there to {@code ORDERED} or back to {@code NONE}.
+ *   <li>Each {@link Variation} applies from {@link #begin} to {@link #end}. Without any, all keys send at the full rate.
+ * </ul>
  */
 final class Sender {
-    /** Whether several items of a key may be in flight at once. {@link StartUp} chooses the mode for an asynchronous input. */
-    enum Overlap {
+    /** Whether several items of a key may be in flight at once. */
+    private enum Overlap {
         /** Each item waits for the answer to the one before, except in a backlog for an input topic. */
         NONE,
         /**
@@ -38,6 +44,16 @@ final class Sender {
         TRIAL,
         /** The trial has shown that the input keeps the order, so items overlap and must keep their places. */
         ORDERED
+    }
+
+    /** A temporary change of the traffic. Several may apply at once. */
+    enum Variation {
+        /** Every second item is written in a transaction that is aborted. */
+        ABORTING,
+        /** The threads of all keys but the first pause. */
+        FIRST_KEY_ONLY,
+        /** Only one in {@code SLOWDOWN} items is sent, while the application works off a backlog. */
+        SLOW
     }
 
     static final int BURST = 12;
@@ -55,32 +71,61 @@ final class Sender {
     private final int keys;
     private final int backlogOfKey;
     private final AtomicInteger backlogsRequested = new AtomicInteger();
-    volatile Overlap overlap = Overlap.NONE;
-    volatile boolean sending = true;
-    /** Every second item is written in a transaction that is aborted. */
-    volatile boolean aborting;
-    /** The threads of all keys but the first pause. */
-    volatile boolean firstKeyOnly;
-    /** Only one in {@code SLOWDOWN} items is sent, while the application works off a backlog. */
-    volatile boolean slow;
-
-    volatile boolean yieldsRecordMetadata;
+    private final Set<Variation> variations = ConcurrentHashMap.newKeySet();
+    private volatile Overlap overlap = Overlap.NONE;
+    private volatile boolean sending = true;
 
     /** The topics with {@code LogAppendTime}, whose timestamps do not show when a record was created. */
-    volatile Set<String> appendTimeTopics = Set.of();
+    private volatile Set<String> appendTimeTopics = Set.of();
 
     /** The topics of the records whose timestamps are later than the return of their calls. */
     private final Set<String> lateTopics = ConcurrentHashMap.newKeySet();
 
+    private volatile boolean yieldsRecordMetadata;
     private volatile boolean yieldsTasks;
-
-    volatile @Nullable Throwable error;
+    private volatile @Nullable Throwable lastError;
 
     Sender(Source source, Ledger ledger, int keys, int itemsPerSecond) {
         this.source = source;
         this.ledger = ledger;
         this.keys = keys;
         this.backlogOfKey = Math.max(1, Math.min(MAX_BACKLOG, BACKLOG_SECONDS * itemsPerSecond) / keys);
+    }
+
+    void overlapRecords(Set<String> appendTimeTopics) {
+        this.appendTimeTopics = Set.copyOf(appendTimeTopics);
+        overlap = Overlap.OF_RECORDS;
+    }
+
+    void beginTrial() {
+        overlap = Overlap.TRIAL;
+    }
+
+    /** Lets items overlap from now on if the output has kept their order, and returns whether it has. */
+    boolean endTrial() {
+        overlap = ledger.isInOrder() ? Overlap.ORDERED : Overlap.NONE;
+        return overlap == Overlap.ORDERED;
+    }
+
+    void begin(Variation variation) {
+        variations.add(variation);
+    }
+
+    void end(Variation variation) {
+        variations.remove(variation);
+    }
+
+    void stop() {
+        sending = false;
+    }
+
+    boolean yieldsRecordMetadata() {
+        return yieldsRecordMetadata;
+    }
+
+    @Nullable
+    Throwable lastError() {
+        return lastError;
     }
 
     /** Makes each key's thread send a few seconds' worth of items without a pause, and returns the total number of these items. */
@@ -95,7 +140,8 @@ final class Sender {
         int backlogLeft = 0;
         int backlogsBegun = 0;
         for (int count = 0; sending; count++) {
-            if ((firstKeyOnly && key > 0) || (slow && count % SLOWDOWN != 0)) {
+            if ((variations.contains(Variation.FIRST_KEY_ONLY) && key > 0)
+                    || (variations.contains(Variation.SLOW) && count % SLOWDOWN != 0)) {
                 collectAnswers(calls, 0, time.nanos());
                 time.sleep(interval);
                 continue;
@@ -106,7 +152,7 @@ final class Sender {
                             "A delivery check sends fewer than " + Ledger.IDS + " items. Lower itemsPerSecond.", null));
             Overlap mode = overlap;
             try {
-                if (aborting && count % 2 == 0 && source instanceof TopicSource topic) {
+                if (variations.contains(Variation.ABORTING) && count % 2 == 0 && source instanceof TopicSource topic) {
                     topic.putAndAbort(item);
                     ledger.recordOutcome(item, Outcome.ABORTED, time.nanos());
                 } else {
@@ -203,7 +249,7 @@ final class Sender {
     }
 
     private void recordFailed(Item item, Throwable e) {
-        error = e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
+        lastError = e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
         ledger.recordOutcome(item, Outcome.UNKNOWN, time.nanos());
     }
 

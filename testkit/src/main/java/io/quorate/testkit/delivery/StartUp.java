@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.delivery;
 
-import io.quorate.testkit.delivery.Sender.Overlap;
 import io.quorate.testkit.internal.Texts;
 import io.quorate.testkit.load.WorkloadException;
 import io.quorate.testkit.load.internal.history.OutcomeLog.Outcome;
@@ -67,7 +66,7 @@ final class StartUp {
         run.await(timeout, () -> {
             boolean inputIsOverdue = time.nanos() - began > FAILING_INPUT.toNanos();
             for (Subject subject : run.subjects()) {
-                Throwable error = subject.traffic().sender().error;
+                Throwable error = subject.traffic().sender().lastError();
                 // Fail early if every input call has failed. A process gets the whole timeout, as it may still be
                 // starting.
                 if (inputIsOverdue
@@ -96,9 +95,9 @@ final class StartUp {
      */
     private void chooseOverlap(Subject subject) throws InterruptedException {
         Sender sender = subject.traffic().sender();
-        if (sender.yieldsRecordMetadata) {
+        if (sender.yieldsRecordMetadata()) {
             readTimestampTypes(subject);
-            sender.overlap = Overlap.OF_RECORDS;
+            sender.overlapRecords(subject.evidence().appendTimeTopics);
             if (sender.isPooled()) {
                 // Judge the order of a pool's sends only now, before the faults. During a fault, even a pool that only
                 // adapts a blocking call releases its sends in any order.
@@ -106,21 +105,20 @@ final class StartUp {
                 run.awaitOutput();
                 subject.ledger().expectOrderBeyond(OVERTAKING);
             }
-            return;
-        }
-        if (subject.isProcess()) {
-            // Without record metadata, only the output can show the order. Each key sends one burst.
-            sender.overlap = Overlap.TRIAL;
-            run.awaitOutput();
-            // The items that are put in from now on are behind the bursts.
-            run.awaitOutput();
-            sender.overlap = subject.ledger().isInOrder() ? Overlap.ORDERED : Overlap.NONE;
-        }
-        if (sender.overlap == Overlap.NONE) {
+        } else if (!subject.isProcess() || !keepsOrderInTrial(sender)) {
             subject.evidence()
                     .limits
                     .add("several items of a key in flight (the input is not known to keep them in order)");
         }
+    }
+
+    /** Without record metadata, only the output can show the order. Each key sends one burst. */
+    private boolean keepsOrderInTrial(Sender sender) throws InterruptedException {
+        sender.beginTrial();
+        run.awaitOutput();
+        // The items that are put in from now on are behind the bursts.
+        run.awaitOutput();
+        return sender.endTrial();
     }
 
     private void readTimestampTypes(Subject subject) throws InterruptedException {
@@ -136,7 +134,6 @@ final class StartUp {
                 }
             }
         }
-        subject.traffic().sender().appendTimeTopics = Set.copyOf(evidence.appendTimeTopics);
     }
 
     private String describeMissingOutput(Subject subject, long since) throws InterruptedException {
