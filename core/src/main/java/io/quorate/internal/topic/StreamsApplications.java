@@ -8,16 +8,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
  * Recognizes Kafka Streams applications by their internal topics, which also works while they are stopped: the group id is the
- * {@code application.id}, and the topics are named {@code ID-NAME-changelog} or {@code ID-NAME-repartition}. Immutable.
+ * {@code application.id}, and the topics are named {@code ID-NAME-SUFFIX}. Immutable.
  *
  * <p>Plans that add partitions or delete a topic use it to warn of the applications that would stop. Restores and cutover checks use it to
  * find the changelogs whose state belongs to a group's offsets.
  */
 public final class StreamsApplications {
+    /** Ends the name of a changelog, a repartition topic, or a topic of a foreign-key join, which may be named or numbered. */
+    private static final Pattern SUFFIX =
+            Pattern.compile("-(changelog|repartition|subscription-(registration|response)-topic"
+                    + "|(?<=.-KTABLE-)FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\\d+-topic)$");
+
     private static final String RESET_ADVICE =
             "reset it with kafka-streams-application-reset.sh --input-topics, and delete its local state";
 
@@ -28,25 +35,29 @@ public final class StreamsApplications {
      * {@code shop-eu-counts-changelog} belongs to {@code shop-eu}, not to {@code shop}. A topic that fits no group is ignored.
      */
     public StreamsApplications(Set<String> groups, Collection<String> topics) {
-        topics.stream()
-                .filter(StreamsApplications::isStreamsInternalTopic)
-                .sorted()
-                .forEach(topic -> {
-                    // Skip the suffix, then cut the name at each earlier dash until the rest is a group id.
-                    int idEnd = topic.lastIndexOf('-');
-                    do {
-                        idEnd = topic.lastIndexOf('-', idEnd - 1);
-                    } while (idEnd > 0 && !groups.contains(topic.substring(0, idEnd)));
-                    if (idEnd > 0) {
-                        internalTopicsByApplication
-                                .computeIfAbsent(topic.substring(0, idEnd), id -> new ArrayList<>())
-                                .add(topic);
-                    }
-                });
+        for (String topic : topics.stream().sorted().toList()) {
+            // Skip the suffix, then cut the name at each earlier dash until the rest is a group id.
+            Matcher suffix = SUFFIX.matcher(topic);
+            int idEnd = suffix.find() ? suffix.start() : 0;
+            do {
+                idEnd = topic.lastIndexOf('-', idEnd - 1);
+            } while (idEnd > 0 && !groups.contains(topic.substring(0, idEnd)));
+            if (idEnd > 0) {
+                internalTopicsByApplication
+                        .computeIfAbsent(topic.substring(0, idEnd), id -> new ArrayList<>())
+                        .add(topic);
+            }
+        }
     }
 
+    /** Whether the name is one that Kafka's {@code StreamsResetter} takes for an internal topic. */
     public static boolean isStreamsInternalTopic(String topic) {
-        return topic.endsWith("-changelog") || topic.endsWith("-repartition");
+        return SUFFIX.matcher(topic).find();
+    }
+
+    /** Whether Kafka Streams deletes the records that it has processed, as it does in all internal topics but changelogs. */
+    public static boolean isPurgedByStreams(String topic) {
+        return isStreamsInternalTopic(topic) && !topic.endsWith("-changelog");
     }
 
     /** Returns the topics that hold the state of a group; empty if it has no state, or is no Streams application. */

@@ -4,7 +4,10 @@ package io.quorate.internal.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.tools.StreamsResetter;
 import org.junit.jupiter.api.Test;
 
 class StreamsApplicationsTest {
@@ -20,6 +23,50 @@ class StreamsApplicationsTest {
                 .contains("application shop-eu (internal topic shop-eu-counts-changelog)");
         assertThat(streams.warningsForDeletion("shop-eu-counts-changelog", List.of()))
                 .hasSize(1);
+    }
+
+    @Test
+    void theTopicsOfAForeignKeyJoinBelongToTheirApplicationAndHoldNoState() {
+        List<String> topics = List.of(
+                "shop-KTABLE-FK-JOIN-SUBSCRIPTION-REGISTRATION-0000000006-topic",
+                "shop-join-subscription-response-topic");
+        var joining = new StreamsApplications(Set.of("shop", "shop-join", "shop-KTABLE"), topics);
+
+        assertThat(topics).allSatisfy(topic -> assertThat(joining.warningsForDeletion(topic, List.of()))
+                .singleElement()
+                .asString()
+                .contains("application shop ("));
+        assertThat(topics).allMatch(StreamsApplications::isPurgedByStreams);
+        assertThat(joining.changelogs("shop")).isEmpty();
+        assertThat(StreamsApplications.isPurgedByStreams("shop-counts-changelog"))
+                .isFalse();
+    }
+
+    @Test
+    void agreesWithKafkasResetTool() {
+        List<String> parts = List.of(
+                "shop",
+                "",
+                "changelog",
+                "repartition",
+                "Repartition",
+                "topic",
+                "06",
+                "06-topic",
+                "subscription-registration",
+                "subscription-response",
+                "KTABLE-FK-JOIN-SUBSCRIPTION-REGISTRATION",
+                "KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE",
+                "FK-JOIN-SUBSCRIPTION-RESPONSE");
+        Random random = new Random(1);
+        for (int i = 0; i < 20_000; i++) {
+            String topic = random.ints(1 + random.nextInt(4), 0, parts.size())
+                    .mapToObj(parts::get)
+                    .collect(Collectors.joining("-"));
+            assertThat(StreamsApplications.isStreamsInternalTopic(topic))
+                    .as(topic)
+                    .isEqualTo(StreamsResetter.matchesInternalTopicFormat(topic));
+        }
     }
 
     @Test
