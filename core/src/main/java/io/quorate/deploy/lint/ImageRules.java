@@ -13,6 +13,19 @@ import java.util.stream.Stream;
 /**
  * Checks that a node's image is available and pinned, supports the node's mode, reads the variables that are set, and gets those that it
  * requires: K03, K04, K25.
+ *
+ * <p>It reads these keys of the image's section in {@code images.properties}:
+ *
+ * <ul>
+ *   <li>{@code gone.image}, {@code gone} and {@code instead}: the repository that can no longer be pulled, why, and what to use instead.
+ *   <li>{@code ignores.VARIABLE}: the variable to set instead of one that the image overwrites.
+ *   <li>{@code file}: the properties file of an image that derives no properties from {@code KAFKA_*} variables.
+ *   <li>{@code needs}: variables without which the image exits. Of those that a bar separates, one is enough.
+ *   <li>{@code needs.broker}, {@code needs.ssl} and {@code needs.sasl}: the same for a broker, for an advertised listener whose name ends
+ *       with {@code SSL}, and for one whose name contains {@code SASL_}.
+ *   <li>{@code needs.kraft}: the same for KRaft mode, from the release {@code since.kraft} on.
+ *   <li>{@code refuses}: variables with which the image exits. Those of {@code refuses.controller} count only on a dedicated controller.
+ * </ul>
  */
 final class ImageRules implements Rules {
     static final List<String> OF_ZOOKEEPER =
