@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
-import io.quorate.deploy.lint.KafkaNode.Address;
+import io.quorate.internal.config.NodeListeners;
+import io.quorate.internal.config.WrittenAddress;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /** Checks for listener settings with which Kafka refuses to start: K10, and K34 for the case of the inter-broker protocol. */
 final class ContradictionRules implements Rules {
-    private static final Set<String> SECURE = Set.of("SSL", "SASL_SSL", "SASL_PLAINTEXT");
     private static final String CONTROLLER_LISTENERS = "controller.listener.names";
     private static final String ADVERTISED = "advertised.listeners";
     private static final String MAP = "listener.security.protocol.map";
@@ -93,7 +92,7 @@ final class ContradictionRules implements Rules {
     }
 
     private static void checkPortsAndProtocolMap(KafkaNode node, LintFindingCollector findings) {
-        Map<String, Address> listeners = node.listeners("listeners");
+        Map<String, WrittenAddress> listeners = node.listeners("listeners");
         Set<String> ports = new HashSet<>();
         listeners.forEach((name, address) -> {
             if (!ports.add(address.port()) && !maySharePort(address.port(), node)) {
@@ -105,10 +104,8 @@ final class ContradictionRules implements Rules {
                         "Give each listener its own port");
             }
             // A map that is unknown, or may be set in something that was not read, is assumed to have the listener.
-            boolean mapped = node.isSet(MAP)
-                    ? node.value(MAP).isEmpty() || node.protocols().containsKey(name)
-                    : !node.isComplete || isMappedByDefault(name, node);
-            if (!mapped) {
+            boolean isMapKnown = node.value(MAP).isPresent() || node.isKnownUnset(MAP);
+            if (isMapKnown && lacksProtocol(name, node)) {
                 findings.error(
                         LintRule.K10,
                         node,
@@ -127,9 +124,9 @@ final class ContradictionRules implements Rules {
             return;
         }
         node.list(CONTROLLER_LISTENERS).stream()
-                .map(KafkaNode::normalized)
+                .map(NodeListeners::normalized)
                 .filter(name -> !node.listeners("listeners").containsKey(name))
-                .filter(name -> node.isSet(MAP) ? !node.protocols().containsKey(name) : !isMappedByDefault(name, node))
+                .filter(name -> lacksProtocol(name, node))
                 .forEach(name -> findings.error(
                         LintRule.K10,
                         node,
@@ -142,7 +139,7 @@ final class ContradictionRules implements Rules {
     private static boolean maySharePort(String port, KafkaNode node) {
         List<String> hosts = node.listeners("listeners").values().stream()
                 .filter(address -> address.port().equals(port))
-                .map(Address::host)
+                .map(WrittenAddress::host)
                 .toList();
         return port.equals("0")
                 || (hosts.size() == 2
@@ -170,7 +167,7 @@ final class ContradictionRules implements Rules {
                 node.listeners(areDerived ? ADVERTISED : "listeners").keySet();
         List<String> missing =
                 names.stream().filter(name -> !listeners.contains(name)).toList();
-        List<String> inUpperCase = names.stream().map(KafkaNode::normalized).toList();
+        List<String> inUpperCase = names.stream().map(NodeListeners::normalized).toList();
         if (node.isController() && !missing.isEmpty() && listeners.containsAll(inUpperCase)) {
             findings.error(
                     LintRule.K10,
@@ -251,14 +248,13 @@ final class ContradictionRules implements Rules {
         }
     }
 
-    /**
-     * Without a map, names of protocols mean themselves, and listeners of controllers are PLAINTEXT if no listener has the name
-     * of another protocol (Kafka's {@code effectiveListenerSecurityProtocolMap}).
-     */
-    private static boolean isMappedByDefault(String name, KafkaNode node) {
-        List<String> controllers = node.list(CONTROLLER_LISTENERS);
-        boolean plain = Stream.concat(controllers.stream(), node.listeners("listeners").keySet().stream())
-                .noneMatch(SECURE::contains);
-        return SecurityProtocol.names().contains(name) || (plain && controllers.contains(name));
+    /** Kafka's default map has a controller listener only under its name as written, and depends on the names of all listeners. */
+    private static boolean lacksProtocol(String name, KafkaNode node) {
+        boolean isMapped = node.listenerSettings().protocol(name).isPresent();
+        if (node.isSet(MAP) || SecurityProtocol.names().contains(name)) {
+            return !isMapped;
+        }
+        String names = NodeListeners.names(node.value("listeners").orElse("")) + " " + node.list(CONTROLLER_LISTENERS);
+        return !node.list(CONTROLLER_LISTENERS).contains(name) || (!isMapped && !names.contains("$"));
     }
 }

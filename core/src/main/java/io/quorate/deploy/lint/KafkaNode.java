@@ -2,13 +2,14 @@
 package io.quorate.deploy.lint;
 
 import io.quorate.deploy.lint.LintFinding.Place;
+import io.quorate.internal.config.NodeListeners;
+import io.quorate.internal.config.WrittenAddress;
 import io.quorate.internal.text.Hosts;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -176,44 +177,22 @@ final class KafkaNode {
      * Listeners by name, in upper case, as Kafka reads them. It takes {@code controller.listener.names} as written, so only a name in
      * upper case there matches one of these.
      */
-    Map<String, Address> listeners(String key) {
-        Map<String, Address> found = new LinkedHashMap<>();
-        for (String text : list(key)) {
-            int scheme = text.indexOf("://");
-            int colon = text.lastIndexOf(':');
-            if (scheme > 0 && colon > scheme + 2) {
-                found.put(
-                        normalized(text.substring(0, scheme)),
-                        new Address(text.substring(scheme + 3, colon), text.substring(colon + 1)));
-            }
-        }
-        return found;
+    Map<String, WrittenAddress> listeners(String key) {
+        return listenerSettings().addresses(key);
     }
 
-    Map<String, String> protocols() {
-        Map<String, String> found = new LinkedHashMap<>();
-        for (String text : list("listener.security.protocol.map")) {
-            String[] parts = text.split(":", 2);
-            found.put(normalized(parts[0]), parts.length > 1 ? normalized(parts[1]) : "");
-        }
-        return found;
+    /** An unknown value counts as unset here, so a rule that relies on one of Kafka's defaults must ask {@link #isKnownUnset} too. */
+    NodeListeners listenerSettings() {
+        return new NodeListeners(this::value);
     }
 
-    /** A listener name or a protocol as Kafka compares it. A reference stays as it is, so that it still equals itself elsewhere. */
-    static String normalized(String name) {
-        return name.contains("$") ? name.strip() : name.strip().toUpperCase(Locale.ROOT);
-    }
-
+    /** Returns the listener's protocol, or its name if the files give it none. */
     String protocol(String listener) {
-        return protocols().getOrDefault(listener, listener);
+        return listenerSettings().protocol(listener).orElse(listener);
     }
 
-    /** Returns the name of the inter-broker listener. If none is set, it is the inter-broker protocol, by default PLAINTEXT. */
     String interBrokerListener() {
-        return value("inter.broker.listener.name")
-                .or(() -> value("security.inter.broker.protocol"))
-                .map(KafkaNode::normalized)
-                .orElse("PLAINTEXT");
+        return listenerSettings().interBrokerName();
     }
 
     /** Rewrites each {@code key=} in a fix as the variable that sets it, if the node's image derives properties from variables. */
@@ -237,8 +216,6 @@ final class KafkaNode {
                         : usesZooKeeper() ? "broker with ZooKeeper" : "roles unknown");
         return name + " (" + String.join(", ", parts) + ") at " + place;
     }
-
-    record Address(String host, String port) {}
 
     /** Whether the node's properties depend on an unknown image. They do not if its command starts Kafka from a file that was read. */
     boolean needsUnknownImage() {

@@ -3,6 +3,7 @@ package io.quorate.deploy.lint;
 
 import io.quorate.deploy.lint.LintFinding.Place;
 import io.quorate.deploy.lint.Manifests.Resource;
+import io.quorate.internal.config.WrittenAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -121,8 +122,8 @@ final class KubernetesServiceRules implements Rules {
                 .flatMap(service -> service.document().at("spec", "ports").items().stream())
                 .map(port -> containerPort(workload, port))
                 .toList();
-        Map<String, KafkaNode.Address> advertised = node.listeners("advertised.listeners");
-        Map<String, KafkaNode.Address> bound = node.isSet("listeners") ? node.listeners("listeners") : advertised;
+        Map<String, WrittenAddress> advertised = node.listeners("advertised.listeners");
+        Map<String, WrittenAddress> bound = node.isSet("listeners") ? node.listeners("listeners") : advertised;
         List<String> exposed = advertised.keySet().stream()
                 .filter(name -> !node.list("controller.listener.names").contains(name))
                 .filter(name -> bound.containsKey(name)

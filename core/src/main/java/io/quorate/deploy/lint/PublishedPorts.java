@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
-import io.quorate.deploy.lint.KafkaNode.Address;
+import io.quorate.internal.config.WrittenAddress;
 import io.quorate.internal.text.Hosts;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,7 +47,7 @@ final class PublishedPorts implements Rules {
     }
 
     private static void check(KafkaNode node, LintedCluster cluster, LintFindingCollector findings) {
-        Map<String, Address> advertised = new LinkedHashMap<>(node.listeners(ADVERTISED));
+        Map<String, WrittenAddress> advertised = new LinkedHashMap<>(node.listeners(ADVERTISED));
         advertised.keySet().removeAll(node.list("controller.listener.names"));
         if (isReachable(node, advertised, ports(node.service).toList())) {
             return;
@@ -95,7 +95,7 @@ final class PublishedPorts implements Rules {
         return Hosts.isLoopback(host) || host.equals("host.docker.internal");
     }
 
-    private static boolean isReachable(KafkaNode node, Map<String, Address> advertised, List<Port> ports) {
+    private static boolean isReachable(KafkaNode node, Map<String, WrittenAddress> advertised, List<Port> ports) {
         return advertised.values().stream()
                 .filter(address -> !node.hosts.contains(address.host())
                         || isDockerHost(address.host())
@@ -104,7 +104,7 @@ final class PublishedPorts implements Rules {
     }
 
     private static boolean publishesListener(KafkaNode node) {
-        Map<String, Address> listeners =
+        Map<String, WrittenAddress> listeners =
                 new LinkedHashMap<>(node.listeners(node.isSet("listeners") ? "listeners" : ADVERTISED));
         listeners.keySet().removeAll(node.list("controller.listener.names"));
         return ports(node.service).anyMatch(port -> listeners.values().stream()

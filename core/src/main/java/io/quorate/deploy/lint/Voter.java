@@ -1,18 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.config.NodeListeners;
+import io.quorate.internal.config.VoterEntry;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Stream;
 
-/** One entry of {@code controller.quorum.voters}. */
+/** An entry of {@code controller.quorum.voters} that has all its parts, and no variable. */
 record Voter(String id, String host, String port) {
-    static final String KEY = "controller.quorum.voters";
+    static final String KEY = NodeListeners.VOTERS;
 
     /** Returns the node's voters, without entries that are malformed or contain a variable. {@link VoterListRules} reports malformed ones. */
     static List<Voter> of(KafkaNode node) {
-        return node.list(KEY).stream()
-                .filter(text -> !text.contains("$"))
-                .flatMap(text -> parse(text).stream())
+        return entriesWithoutVariables(node, KEY)
+                .filter(Voter::hasAllParts)
+                .map(entry -> new Voter(
+                        entry.id(), entry.address().host(), entry.address().port()))
                 .toList();
     }
 
@@ -20,18 +23,17 @@ record Voter(String id, String host, String port) {
     static List<String> hosts(KafkaNode node) {
         return node.isSet(KEY)
                 ? of(node).stream().map(Voter::host).toList()
-                : node.list(VoterListRules.BOOTSTRAP).stream()
-                        .filter(text -> !text.contains("$"))
-                        .map(text -> text.replaceFirst(":\\d+$", ""))
+                : entriesWithoutVariables(node, VoterListRules.BOOTSTRAP)
+                        .map(entry -> entry.address().host())
                         .toList();
     }
 
-    static Optional<Voter> parse(String text) {
-        int at = text.indexOf('@');
-        int colon = text.lastIndexOf(':');
-        return at < 1 || colon < at
-                ? Optional.empty()
-                : Optional.of(
-                        new Voter(text.substring(0, at), text.substring(at + 1, colon), text.substring(colon + 1)));
+    static boolean hasAllParts(VoterEntry entry) {
+        return !entry.id().isEmpty() && !entry.address().port().isEmpty();
+    }
+
+    private static Stream<VoterEntry> entriesWithoutVariables(KafkaNode node, String key) {
+        return VoterEntry.parseAll(node.value(key).orElse("")).stream()
+                .filter(entry -> !entry.text().contains("$"));
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.config.VoterEntry;
+import io.quorate.internal.config.WrittenAddress;
 import io.quorate.internal.text.Hosts;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +52,7 @@ final class VoterListRules implements Rules {
     private static boolean checkVoterSyntax(KafkaNode node, LintFindingCollector findings) {
         boolean all = true;
         for (String text : node.list(Voter.KEY)) {
-            if (!text.contains("$") && Voter.parse(text).isEmpty()) {
+            if (!text.contains("$") && !Voter.hasAllParts(VoterEntry.parse(text))) {
                 findings.error(
                         LintRule.K05,
                         node,
@@ -140,7 +142,7 @@ final class VoterListRules implements Rules {
         List<String> ports = controller.list("controller.listener.names").stream()
                 .map(name -> controller.listeners("listeners").get(name))
                 .flatMap(address -> Optional.ofNullable(address).stream())
-                .map(KafkaNode.Address::port)
+                .map(WrittenAddress::port)
                 .toList();
         if (!ports.isEmpty() && !ports.contains(voter.port())) {
             findings.error(
