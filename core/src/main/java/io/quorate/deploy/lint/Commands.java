@@ -28,8 +28,16 @@ final class Commands {
     private static final Pattern SHELL = Pattern.compile("(^|[\\s/])(ba)?sh\\s");
     private static final Pattern EDIT = Pattern.compile(
             "\\bsed\\s+-\\w?i|>\\s?[^\\s>]{1,200}\\.properties|(?:^|[;&\\n]|-c)[ \\t]{0,40}(?:source|\\.) ");
+    private static final Pattern COMPUTED_ASSIGNMENT =
+            Pattern.compile("\\b(?:eval|envsubst|xargs|source)\\b|\\b(?:export|env|declare)\\s[^=;&\\n]{0,80}[$`]");
 
     private Commands() {}
+
+    /** Whether it names the variable, or may assign variables whose names it computes. */
+    static boolean mayAssign(String command, String variable) {
+        return command.contains(variable)
+                || COMPUTED_ASSIGNMENT.matcher(command).find();
+    }
 
     /** Whether it edits a file or sources another script, either of which can set any property. */
     static boolean editsSettings(String command) {

@@ -41,6 +41,9 @@ final class KafkaNode {
     /** The {@code storage} section of its Strimzi resource. */
     Yaml storage = Yaml.MISSING;
 
+    /** The command line of its container; empty for that of the image. */
+    String command = "";
+
     Optional<LintedSetting> clusterId = Optional.empty();
     /** Whether the image's own entry point runs, which formats and turns variables into properties. */
     boolean stockEntryPoint;
@@ -116,6 +119,23 @@ final class KafkaNode {
                 && !isEditedByScript
                 && origin != Origin.STRIMZI
                 && Arrays.stream(keys).allMatch(key -> isWrittenOut(key) && (!stockEntryPoint || hasVariableFor(key)));
+    }
+
+    /**
+     * Returns the text that Kafka's parser gets, with any dollar signs, or empty if a script or the image may replace it. In a container,
+     * only a variable counts, because a mounted file may be a template. Images run variables that end with {@code _COMMAND}.
+     */
+    Optional<String> finalValue(String key) {
+        boolean isPassedOn = stockEntryPoint
+                && image.facts.isTrue("verbatim")
+                && isComplete
+                && hasAllVariables
+                && !isEditedByScript
+                && variables.keySet().stream().noneMatch(variable -> variable.endsWith("_COMMAND"))
+                && variables.values().stream()
+                        .anyMatch(variable -> variable.named(key).equals(settings.get(key))
+                                && !Commands.mayAssign(command, variable.key()));
+        return origin == Origin.FILE || isPassedOn ? value(key) : Optional.empty();
     }
 
     private boolean isWrittenOut(String key) {

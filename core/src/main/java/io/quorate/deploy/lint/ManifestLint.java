@@ -64,6 +64,7 @@ public final class ManifestLint {
             new VoterServices(),
             new ControllerRules(),
             new VoterMachines(),
+            new AddressSyntaxRules(),
             new ListenerLint(),
             new PublishedPorts(),
             new ContradictionRules(),

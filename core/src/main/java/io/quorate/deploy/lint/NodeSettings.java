@@ -19,14 +19,15 @@ final class NodeSettings {
     private NodeSettings() {}
 
     /**
-     * Fills in the settings of a node whose variables were read, and its flags {@code stockEntryPoint}, {@code isEditedByScript} and
-     * {@code isComplete}. In order of precedence, settings come from {@code --override}, variables, the mounted file, the image's defaults,
-     * and Kafka's sample file.
+     * Fills in the settings of a node whose variables were read, its command, and its flags {@code stockEntryPoint},
+     * {@code isEditedByScript} and {@code isComplete}. In order of precedence, settings come from {@code --override}, variables, the
+     * mounted file, the image's defaults, and Kafka's sample file.
      *
      * @param command the command, or empty for that of the image
      * @param mounted the properties of a file that is mounted, if there is one and it is known
      */
     static void fill(KafkaNode node, String command, Optional<Map<String, LintedSetting>> mounted) {
+        node.command = command;
         node.stockEntryPoint = !Commands.startsKafka(command);
         node.isEditedByScript = Commands.editsSettings(command) || command.contains("unset ");
         Commands.exported(command)

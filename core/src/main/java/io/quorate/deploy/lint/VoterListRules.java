@@ -52,7 +52,16 @@ final class VoterListRules implements Rules {
     private static boolean checkVoterSyntax(KafkaNode node, LintFindingCollector findings) {
         boolean all = true;
         for (String text : node.list(Voter.KEY)) {
-            if (!text.contains("$") && !Voter.hasAllParts(VoterEntry.parse(text))) {
+            VoterEntry entry = VoterEntry.parse(text);
+            // The host is left out, because older releases skip the characters in it that newer ones refuse.
+            boolean isRefused = AddressSyntaxRules.literalValue(node, Voter.KEY).isPresent()
+                    && new VoterEntry(
+                                    text,
+                                    entry.id(),
+                                    new WrittenAddress("", entry.address().port()))
+                            .refusal()
+                            .isPresent();
+            if (!text.contains("$") && (isRefused || !Voter.hasAllParts(entry))) {
                 findings.error(
                         LintRule.K05,
                         node,
