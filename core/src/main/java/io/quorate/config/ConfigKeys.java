@@ -4,6 +4,7 @@ package io.quorate.config;
 import io.quorate.internal.config.BrokerKeys;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.config.KeySuggestion;
+import io.quorate.internal.config.NodeListeners;
 import io.quorate.internal.text.NearestName;
 import java.util.List;
 import java.util.Locale;
@@ -142,9 +143,8 @@ final class ConfigKeys {
         Set<String> names = seen.definitions().stream()
                 .flatMap(config -> Stream.of("listeners", "controller.listener.names")
                         .flatMap(name -> Values.of(config.get(name)).stream()))
-                .flatMap(list -> Stream.of(list.value().split(",", -1)))
-                .map(listener -> listener.replaceFirst(":.*", "").strip().toLowerCase(Locale.ROOT))
-                .filter(name -> !name.isEmpty())
+                .flatMap(list -> NodeListeners.names(list.value()).stream())
+                .map(name -> name.toLowerCase(Locale.ROOT))
                 .collect(Collectors.toCollection(TreeSet::new));
         return names.isEmpty() || names.contains(prefix.group(1))
                 ? Optional.empty()

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topology;
 
+import io.quorate.internal.config.NodeListeners;
 import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /**
  * Checks whether a topology change would alter who may connect to a running node, or as which principal. Generated files have TLS and SASL
@@ -61,9 +61,8 @@ final class AccessChangeCheck {
         }
         for (Listener listener : after.listeners()) {
             // Compare the listeners that this node already has, which its "listeners" setting names.
-            if (Pattern.compile("(?i)(^|,)\\s*" + listener.name() + "://")
-                    .matcher(runningSettings.getOrDefault("listeners", ""))
-                    .find()) {
+            if (NodeListeners.names(runningSettings.getOrDefault("listeners", ""))
+                    .contains(listener.name())) {
                 compareAuthentication(listener);
                 comparePrincipals(listener);
             } else if (listener.use() == Listener.Use.CONTROLLER && !before.hasKnownControllerProperties()) {

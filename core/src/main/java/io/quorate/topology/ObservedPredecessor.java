@@ -10,6 +10,9 @@ import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.internal.config.NodeListeners;
+import io.quorate.internal.config.VoterEntry;
+import io.quorate.internal.config.WrittenAddress;
 import io.quorate.internal.file.DataFile;
 import io.quorate.internal.text.Hosts;
 import java.time.Duration;
@@ -17,14 +20,12 @@ import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -36,8 +37,6 @@ final class ObservedPredecessor {
     private static final Map<String, String> RELEASE_BY_METADATA_LEVEL =
             DataFile.read(ObservedPredecessor.class, "release-lines.properties");
 
-    private static final Pattern LISTENER = Pattern.compile("([^,\\s]+?)://([^,\\s]+):(\\d{1,5})");
-    private static final Pattern VOTER = Pattern.compile("(\\d+)@([^,\\s]+):(\\d{1,5})");
     /** A voter that is further behind than this counts as down, unless it is also an online broker. */
     private static final Duration DOWN_AFTER = Duration.ofSeconds(10);
 
@@ -136,30 +135,25 @@ final class ObservedPredecessor {
         Map<String, Endpoint> endpoints = new TreeMap<>();
         // Before Kafka 3.9, the quorum reports no endpoints.
         for (ConfigSet brokerConfigs : configs.values()) {
-            String listener =
-                    brokerConfigs.value("controller.listener.names").orElse("").replaceAll(",.*", "");
-            VOTER.matcher(brokerConfigs.value("controller.quorum.voters").orElse(""))
-                    .results()
-                    .filter(voter -> voter.group(1).equals(String.valueOf(id)))
-                    .forEach(voter -> putUnlessWildcard(endpoints, listener, voter.group(2), voter.group(3)));
+            String listener = new NodeListeners(brokerConfigs::value)
+                    .controllerNames().stream().findFirst().orElse("");
+            VoterEntry.parseAll(brokerConfigs.value(NodeListeners.VOTERS).orElse("")).stream()
+                    .filter(voter -> voter.id().equals(String.valueOf(id)))
+                    .forEach(voter -> putUnlessWildcard(endpoints, listener, voter.address()));
         }
         quorum.endpoints()
                 .getOrDefault(id, List.of())
                 .forEach(voter -> endpoints.put(voter.listener(), voter.endpoint()));
-        LISTENER.matcher(nodeConfigs
-                        .value("advertised.listeners")
-                        .or(() -> nodeConfigs.value("listeners"))
-                        .orElse(""))
-                .results()
-                .forEach(listener ->
-                        putUnlessWildcard(endpoints, listener.group(1), listener.group(2), listener.group(3)));
+        new NodeListeners(nodeConfigs::value)
+                .advertised()
+                .forEach((listener, address) -> putUnlessWildcard(endpoints, listener, address));
         return endpoints;
     }
 
-    private static void putUnlessWildcard(Map<String, Endpoint> endpoints, String listener, String host, String port) {
-        if (!Hosts.isWildcard(host)) {
-            endpoints.put(listener.strip().toUpperCase(Locale.ROOT), new Endpoint(host, Integer.parseInt(port)));
-        }
+    private static void putUnlessWildcard(Map<String, Endpoint> endpoints, String listener, WrittenAddress address) {
+        address.endpoint()
+                .filter(found -> !found.host().isEmpty() && !Hosts.isWildcard(found.host()))
+                .ifPresent(found -> endpoints.put(listener, new Endpoint(address.host(), found.port())));
     }
 
     private Predecessor.Replicas replicationFactors() {

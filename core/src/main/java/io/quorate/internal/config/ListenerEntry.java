@@ -22,6 +22,10 @@ public record ListenerEntry(String text, String name, WrittenAddress address) {
         return new ListenerEntry(text, name, WrittenAddress.parse(parts[parts.length - 1]));
     }
 
+    public String nameAsWritten() {
+        return text.substring(0, Math.max(text.indexOf("://"), 0));
+    }
+
     /** Whether it has a name and a port, whatever they contain. */
     public boolean isComplete() {
         return !name.isEmpty() && !address.port().isEmpty();

@@ -50,7 +50,8 @@ public record NodeListeners(Function<String, Optional<String>> settings) {
         return protocols;
     }
 
-    static List<String> split(String list) {
+    /** Returns the entries of a comma-separated list as they are written. */
+    public static List<String> split(String list) {
         return Stream.of(list.split(",", -1))
                 .map(String::strip)
                 .filter(entry -> !entry.isEmpty())

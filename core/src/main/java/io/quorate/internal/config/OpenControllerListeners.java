@@ -4,15 +4,13 @@ package io.quorate.internal.config;
 import io.quorate.internal.text.Hosts;
 import io.quorate.internal.text.Text;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -31,8 +29,6 @@ public final class OpenControllerListeners {
             "Let only the cluster's nodes reach that port with a firewall, or require a login there as in"
                     + " docs/one-to-three.md#protect-the-controller-listener";
 
-    private static final Pattern LISTENER = Pattern.compile("(.+)://(.*):[^:]+");
-
     private OpenControllerListeners() {}
 
     /**
@@ -47,12 +43,11 @@ public final class OpenControllerListeners {
     /** Like {@link #find}, but returns only the listeners that the settings of the selected nodes leave open. */
     public static Set<String> findOn(
             Collection<Map<String, String>> selected, Collection<Map<String, String>> settingsOfNodes) {
-        List<NodeListeners> nodes =
-                settingsOfNodes.stream().map(NodeListeners::new).toList();
+        List<NodeAccess> nodes = settingsOfNodes.stream().map(NodeAccess::new).toList();
         Set<String> open = new TreeSet<>();
         // There is no login to bypass unless some node is a broker and every broker listener authenticates.
         if (nodes.stream().allMatch(node -> node.brokerListeners().isEmpty())
-                || !nodes.stream().allMatch(NodeListeners::authenticatesOnEveryBrokerListener)) {
+                || !nodes.stream().allMatch(NodeAccess::authenticatesOnEveryBrokerListener)) {
             return open;
         }
         // Judge the controllers' own listeners if any controller is among the nodes. Otherwise only the listener
@@ -60,7 +55,7 @@ public final class OpenControllerListeners {
         boolean includesController =
                 nodes.stream().anyMatch(node -> !node.boundControllerListeners().isEmpty());
         for (Map<String, String> settings : selected) {
-            NodeListeners node = new NodeListeners(settings);
+            NodeAccess node = new NodeAccess(settings);
             if (includesController) {
                 node.boundControllerListeners().stream().filter(node::isOpen).forEach(open::add);
             } else {
@@ -75,7 +70,7 @@ public final class OpenControllerListeners {
      * Their clients are {@code User:ANONYMOUS}, also in the requests that the broker forwards to the controllers.
      */
     public static List<String> brokerListenersWithoutLogin(Map<String, String> settingsOfNode) {
-        NodeListeners node = new NodeListeners(settingsOfNode);
+        NodeAccess node = new NodeAccess(settingsOfNode);
         return node.brokerListeners().stream()
                 .filter(listener -> !node.authenticates(listener))
                 .sorted()
@@ -84,14 +79,14 @@ public final class OpenControllerListeners {
 
     /** Returns the names of a node's broker listeners that are known to require a login or a certificate, in upper case. */
     public static List<String> brokerListenersWithLogin(Map<String, String> settingsOfNode) {
-        NodeListeners node = new NodeListeners(settingsOfNode);
+        NodeAccess node = new NodeAccess(settingsOfNode);
         return node.brokerListeners().stream().filter(node::authenticates).toList();
     }
 
     /** Returns whether a node binds this listener, and accepts clients on it from other hosts without a login or a certificate. */
     public static boolean isOpen(Map<String, String> settingsOfNode, String listener) {
-        NodeListeners node = new NodeListeners(settingsOfNode);
-        return node.boundHosts().containsKey(listener) && node.isOpen(listener);
+        NodeAccess node = new NodeAccess(settingsOfNode);
+        return node.bound().containsKey(listener) && node.isOpen(listener);
     }
 
     /** Describes the risk of these listeners, starting in lower case and without a final period. */
@@ -106,30 +101,32 @@ public final class OpenControllerListeners {
         return !host.contains("$") && !Hosts.isLoopback(host);
     }
 
-    /** The listener settings of one node. Listener names are in upper case, because Kafka ignores their case. */
-    private record NodeListeners(Map<String, String> settings) {
+    /** Whom the listeners of one node let in. Listener names are in upper case, because Kafka ignores their case. */
+    private record NodeAccess(Map<String, String> settings) {
         List<String> brokerListeners() {
-            return boundHosts().keySet().stream()
-                    .filter(name -> !controllerListenerNames().contains(name))
+            return bound().keySet().stream()
+                    .filter(name -> !listeners().controllerNames().contains(name))
                     .toList();
         }
 
         List<String> boundControllerListeners() {
-            return controllerListenerNames().stream()
-                    .filter(boundHosts()::containsKey)
+            return listeners().controllerNames().stream()
+                    .filter(bound()::containsKey)
                     .toList();
         }
 
         /** False if the node's listeners are unknown or not set, because Kafka's default listener is PLAINTEXT. */
         boolean authenticatesOnEveryBrokerListener() {
-            return !boundHosts().isEmpty() && brokerListeners().stream().allMatch(this::authenticates);
+            return !bound().isEmpty() && brokerListeners().stream().allMatch(this::authenticates);
         }
 
         /** Returns whether a listener accepts clients without a login or a certificate, on an address that other hosts may reach. */
         boolean isOpen(String listener) {
             boolean acceptsAnyone = protocol(listener).equals("PLAINTEXT")
                     || (protocol(listener).equals("SSL") && clientAuth(listener).matches("none|requested"));
-            return acceptsAnyone && isKnownAndNotLoopback(boundHosts().getOrDefault(listener, ""));
+            return acceptsAnyone
+                    && isKnownAndNotLoopback(
+                            Objects.requireNonNull(bound().get(listener)).host());
         }
 
         /**
@@ -138,10 +135,12 @@ public final class OpenControllerListeners {
          */
         Optional<String> plaintextListenerOfRemoteControllers() {
             boolean controllersAreRemote = Stream.of("controller.quorum.voters", "controller.quorum.bootstrap.servers")
-                    .flatMap(key -> listSetting(key).stream())
-                    .map(address -> address.replaceFirst(".*@", "").replaceFirst(":\\d+$", ""))
+                    .flatMap(key -> VoterEntry.parseAll(settings.getOrDefault(key, "")).stream())
+                    .filter(voter -> !voter.text().contains("$")
+                            || voter.address().endpoint().isPresent())
+                    .map(voter -> voter.address().host())
                     .anyMatch(OpenControllerListeners::isKnownAndNotLoopback);
-            return controllerListenerNames().stream()
+            return listeners().controllerNames().stream()
                     .findFirst()
                     .filter(name -> controllersAreRemote && protocol(name).equals("PLAINTEXT"));
         }
@@ -151,18 +150,8 @@ public final class OpenControllerListeners {
                     || (protocol(listener).equals("SSL") && clientAuth(listener).equals("required"));
         }
 
-        /** Without a protocol map, a listener's name is its protocol. */
         private String protocol(String listener) {
-            String key = "listener.security.protocol.map";
-            if (!settings.containsKey(key)) {
-                return listener;
-            }
-            return listSetting(key).stream()
-                    .map(entry -> entry.toUpperCase(Locale.ROOT).split("\\s*:\\s*", 2))
-                    .filter(entry -> entry.length == 2 && entry[0].equals(listener))
-                    .map(entry -> entry[1])
-                    .findFirst()
-                    .orElse(UNKNOWN_VALUE);
+            return listeners().protocol(listener).orElse(UNKNOWN_VALUE);
         }
 
         private String clientAuth(String listener) {
@@ -172,29 +161,12 @@ public final class OpenControllerListeners {
                     .toLowerCase(Locale.ROOT);
         }
 
-        private List<String> controllerListenerNames() {
-            return listSetting("controller.listener.names").stream()
-                    .map(name -> name.toUpperCase(Locale.ROOT))
-                    .toList();
+        private Map<String, WrittenAddress> bound() {
+            return listeners().addresses(NodeListeners.LISTENERS);
         }
 
-        /** Returns the host that each listener binds. An empty host stands for every interface. */
-        private Map<String, String> boundHosts() {
-            Map<String, String> hosts = new HashMap<>();
-            for (String listener : listSetting("listeners")) {
-                Matcher parts = LISTENER.matcher(listener);
-                if (parts.matches()) {
-                    hosts.put(parts.group(1).toUpperCase(Locale.ROOT), parts.group(2));
-                }
-            }
-            return hosts;
-        }
-
-        private List<String> listSetting(String key) {
-            return Stream.of(settings.getOrDefault(key, "").split(",", -1))
-                    .map(String::strip)
-                    .filter(element -> !element.isEmpty())
-                    .toList();
+        private NodeListeners listeners() {
+            return NodeListeners.of(settings);
         }
     }
 }

@@ -33,4 +33,15 @@ public record WrittenAddress(String host, String port) {
                 ? Optional.empty()
                 : Optional.of(new Endpoint(hostWithoutBrackets(), Integer.parseInt(port)));
     }
+
+    /** Whether a broker that advertises this address may report this endpoint. For an empty host it reports the machine's name. */
+    public boolean mayBe(Endpoint reported) {
+        return port.equals(String.valueOf(reported.port()))
+                && (host.isEmpty() || hostWithoutBrackets().equalsIgnoreCase(reported.host()));
+    }
+
+    @Override
+    public String toString() {
+        return host + ":" + port;
+    }
 }

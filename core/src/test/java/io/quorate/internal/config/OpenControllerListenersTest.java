@@ -74,6 +74,20 @@ class OpenControllerListenersTest {
                 .containsExactly("CONTROLLER");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            true  | CONTROLLER | CONTROLLER://:9093
+            false | CONTROLLER | CONTROLLER://localhost:9093
+            false | SASL_SSL   | SASL_SSL://:9093
+            false | CONTROLLER | CONTROLLER://:9093,${env:MORE}
+            """)
+    void aControllerWithoutAProtocolMapHasKafkasDefault(boolean isOpen, String name, String listeners) {
+        Map<String, String> controller = Map.of("listeners", listeners, "controller.listener.names", name);
+
+        assertThat(OpenControllerListeners.find(List.of(controller, node(BROKER_ONLY))))
+                .hasSize(isOpen ? 1 : 0);
+    }
+
     private static Map<String, String> node(String... edits) {
         Map<String, String> settings = new HashMap<>(Map.of(
                 "listeners", "CLIENT://:9092,CONTROLLER://:9093",

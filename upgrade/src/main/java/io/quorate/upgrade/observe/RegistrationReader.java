@@ -5,7 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.upgrade.plan.internal.BrokerListeners;
+import io.quorate.internal.config.NodeListeners;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -56,11 +56,11 @@ record RegistrationReader(SocketFactory sockets, Duration timeout) {
     }
 
     private static boolean usesSasl(ClusterState state) {
-        return state.brokerConfigs().orElse(Map.of()).values().stream().anyMatch(configs -> {
-            String names = configs.value(BrokerListeners.CONTROLLERS).orElse("");
-            String map = configs.value(BrokerListeners.PROTOCOLS).orElse("");
-            return BrokerListeners.protocolOfFirst(map, names).orElse("").startsWith("SASL_");
-        });
+        return state.brokerConfigs().orElse(Map.of()).values().stream()
+                .anyMatch(configs -> new NodeListeners(configs::value)
+                        .controllerProtocol()
+                        .orElse("")
+                        .startsWith("SASL_"));
     }
 
     private DescribeClusterResponseData describeCluster(Endpoint endpoint) throws IOException {

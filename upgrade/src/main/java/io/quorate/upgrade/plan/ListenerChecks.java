@@ -3,6 +3,7 @@ package io.quorate.upgrade.plan;
 
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
+import io.quorate.internal.config.ListenerEntry;
 import io.quorate.internal.text.Hosts;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -16,8 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -31,9 +30,6 @@ final class ListenerChecks {
     private static final String LISTENERS = "listeners";
     private static final String ADVERTISED = "advertised.listeners";
     private static final String INTER_BROKER = "inter.broker.listener.name";
-
-    /** Matches one {@code NAME://host:port} of a list. Group 1 is the name, group 2 the host without IPv6 brackets, and group 3 the port. */
-    private static final Pattern LISTENER = Pattern.compile("([^,\\s]+?)://\\[?([^,\\s]*?)]?:(\\d+)\\s*(?=,|$)");
 
     private final ClusterState state;
     private final Map<Integer, ConfigChange> changes;
@@ -93,7 +89,9 @@ final class ListenerChecks {
     private static List<String> addressesThatMustBeUnique(String key, Optional<String> value) {
         record Address(String host, String text) {}
         Stream<Address> all = key.endsWith(LISTENERS)
-                ? parseListeners(value).map(entry -> new Address(entry.group(2), entry.group(2) + ":" + entry.group(3)))
+                ? parseListeners(value)
+                        .map(ListenerEntry::address)
+                        .map(at -> new Address(at.hostWithoutBrackets(), at.hostWithoutBrackets() + ":" + at.port()))
                 : value.stream().map(String::strip).map(host -> new Address(host, host));
         return all.filter(entry -> !entry.host().isEmpty() && !entry.host().contains("${"))
                 // Every machine can bind to these hosts, so nodes may share them unless they advertise them.
@@ -102,8 +100,10 @@ final class ListenerChecks {
                 .toList();
     }
 
-    private static Stream<MatchResult> parseListeners(Optional<String> value) {
-        return value.stream().flatMap(text -> LISTENER.matcher(text).results());
+    private static Stream<ListenerEntry> parseListeners(Optional<String> value) {
+        return value.stream()
+                .flatMap(text -> ListenerEntry.parseAll(text).stream())
+                .filter(entry -> entry.isComplete() && entry.address().port().matches("\\d+"));
     }
 
     /**
@@ -115,12 +115,8 @@ final class ListenerChecks {
         for (Broker broker : state.brokers().orElse(List.of())) {
             int node = broker.nodeId();
             parseListeners(currentValue(node, ADVERTISED).or(() -> currentValue(node, LISTENERS)))
-                    .filter(listener -> listener.group(3)
-                            .equals(String.valueOf(broker.endpoint().port())))
-                    .filter(listener -> listener.group(2).isEmpty()
-                            || listener.group(2)
-                                    .equalsIgnoreCase(broker.endpoint().host()))
-                    .map(listener -> listener.group(1))
+                    .filter(listener -> listener.address().mayBe(broker.endpoint()))
+                    .map(ListenerEntry::nameAsWritten)
                     .filter(name -> willLackListener(node, name))
                     .forEach(name -> brokersByLostListener
                             .computeIfAbsent(name, any -> new TreeSet<>())
@@ -159,6 +155,6 @@ final class ListenerChecks {
     /** Whether a list certainly lacks the listener. That is not certain if the list is unset or blank, or refers to a config provider. */
     private static boolean lacksListener(Optional<String> value, String name) {
         return value.filter(text -> !text.isBlank() && !text.contains("${")).isPresent()
-                && parseListeners(value).noneMatch(listener -> listener.group(1).equalsIgnoreCase(name));
+                && parseListeners(value).noneMatch(listener -> listener.name().equalsIgnoreCase(name));
     }
 }

@@ -5,6 +5,7 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.ConfigValue.Source;
 import io.quorate.internal.config.BrokerKeys;
 import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.NodeListeners;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.plan.internal.BrokerListeners;
 import io.quorate.upgrade.version.Era;
@@ -51,9 +52,9 @@ record ListenerValues(
 
     void check() {
         BrokerListeners listeners = new BrokerListeners(broker.after());
-        Set<String> listenerNames =
-                new TreeSet<>(listeners.entries(BrokerListeners.LISTENERS).keySet());
-        listenerNames.addAll(listeners.entries(BrokerListeners.CONTROLLERS).keySet());
+        Set<String> listenerNames = new TreeSet<>(
+                listeners.parsed().addresses(NodeListeners.LISTENERS).keySet());
+        listenerNames.addAll(listeners.parsed().controllerNames());
         for (String listener : listenerNames) {
             changedKeys.stream()
                     .filter(OVERRIDABLE_KEYS.asMatchPredicate())

@@ -4,6 +4,7 @@ package io.quorate.upgrade.internal.phase;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.NodeListeners;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
@@ -29,7 +30,7 @@ import java.util.function.BiConsumer;
 record UnverifiedListeners(RunContext context, Roll roll) {
     /** The settings whose value is a list with an entry for each listener. */
     private static final Set<String> LISTENER_LIST_KEYS =
-            Set.of(BrokerListeners.LISTENERS, BrokerListeners.ADVERTISED, BrokerListeners.PROTOCOLS);
+            Set.of(NodeListeners.LISTENERS, NodeListeners.ADVERTISED, NodeListeners.PROTOCOL_MAP);
 
     /** Passes each unverified listener to the consumer, as the broker's id and the text for a warning. */
     void reportTo(BiConsumer<Integer, String> noteUnverified) {
@@ -54,7 +55,7 @@ record UnverifiedListeners(RunContext context, Roll roll) {
                 continue;
             }
             BrokerListeners listeners = new BrokerListeners(settings);
-            listeners.entries(BrokerListeners.LISTENERS).keySet().stream()
+            listeners.parsed().addresses(NodeListeners.LISTENERS).keySet().stream()
                     .filter(listenerName -> listeners.usesTls(listenerName) && isChanged(node, listeners, listenerName))
                     .filter(listenerName -> state.filter(
                                     observed -> wasConnectionObserved(observed, node, listeners, listenerName))
@@ -76,9 +77,13 @@ record UnverifiedListeners(RunContext context, Roll roll) {
             if (LISTENER_LIST_KEYS.contains(key)) {
                 String previousList =
                         context.plan().previousSettings().getOrDefault(Changes.scopePrefix(node) + key, "");
-                return !Objects.equals(
-                        BrokerListeners.parse(previousList).get(listenerName),
-                        listeners.entries(key).get(listenerName));
+                NodeListeners previous = NodeListeners.of(Map.of(key, previousList));
+                return key.equals(NodeListeners.PROTOCOL_MAP)
+                        ? !previous.protocol(listenerName)
+                                .equals(listeners.parsed().protocol(listenerName))
+                        : !Objects.equals(
+                                previous.addresses(key).get(listenerName),
+                                listeners.parsed().addresses(key).get(listenerName));
             }
             return key.startsWith("ssl.") || key.startsWith(BrokerListeners.listenerKey(listenerName, "ssl."));
         });

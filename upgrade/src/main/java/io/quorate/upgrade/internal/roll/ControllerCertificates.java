@@ -3,13 +3,13 @@ package io.quorate.upgrade.internal.roll;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.MetadataQuorum;
+import io.quorate.internal.config.NodeListeners;
 import io.quorate.upgrade.internal.run.ListenerCertificate;
 import io.quorate.upgrade.internal.run.NodeUpdate;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
-import io.quorate.upgrade.plan.internal.BrokerListeners;
 import io.quorate.upgrade.plan.internal.Changes;
 import java.util.Collections;
 import java.util.List;
@@ -42,8 +42,6 @@ import java.util.regex.Pattern;
  * <p>The run's own truststore plays no part.
  */
 final class ControllerCertificates {
-    private static final String CONTROLLER_LISTENER_NAMES = "controller.listener.names";
-    private static final String PROTOCOL_MAP = "listener.security.protocol.map";
 
     /** With one of these settings, the nodes may not verify a certificate as Kafka does by default. */
     private static final List<String> CUSTOM_VERIFICATION_KEYS =
@@ -137,11 +135,11 @@ final class ControllerCertificates {
 
     /** The name of the first controller listener, if it uses TLS. A plaintext listener would take a handshake for a huge request. */
     private Optional<String> controllerListenerIfTls(int broker) {
-        Map<String, String> file = readNormalizedSettings(broker, Set.of(CONTROLLER_LISTENER_NAMES, PROTOCOL_MAP));
-        String listener = file.getOrDefault(CONTROLLER_LISTENER_NAMES, "").split(",", -1)[0];
-        return BrokerListeners.protocolOfFirst(file.getOrDefault(PROTOCOL_MAP, ""), listener)
+        NodeListeners file = NodeListeners.of(
+                readNormalizedSettings(broker, Set.of(NodeListeners.CONTROLLER_NAMES, NodeListeners.PROTOCOL_MAP)));
+        return file.controllerProtocol()
                 .filter(protocol -> protocol.endsWith("SSL"))
-                .map(any -> listener);
+                .map(any -> file.controllerNames().get(0));
     }
 
     private boolean usesDefaultVerification(int broker, String listener) {

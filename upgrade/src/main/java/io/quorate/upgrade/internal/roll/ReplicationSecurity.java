@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
-import static io.quorate.upgrade.plan.internal.BrokerListeners.PROTOCOLS;
-
 import io.quorate.cluster.Observed;
+import io.quorate.internal.config.NodeListeners;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.plan.Roll;
-import io.quorate.upgrade.plan.internal.BrokerListeners;
 import io.quorate.upgrade.plan.internal.Changes;
 import java.time.Duration;
 import java.util.List;
@@ -60,7 +58,7 @@ record ReplicationSecurity(RunContext context, Roll roll, int leader, Map<String
                         Set.of(
                                 INTER_BROKER_LISTENER,
                                 INTER_BROKER_PROTOCOL,
-                                PROTOCOLS,
+                                NodeListeners.PROTOCOL_MAP,
                                 INTER_BROKER_MECHANISM,
                                 AUTHORIZER,
                                 MAX_LAG)));
@@ -74,12 +72,8 @@ record ReplicationSecurity(RunContext context, Roll roll, int leader, Map<String
     }
 
     private String interBrokerProtocol() {
-        String listener = normalizedValue(INTER_BROKER_LISTENER)
-                .or(() -> normalizedValue(INTER_BROKER_PROTOCOL))
-                .orElse("PLAINTEXT");
-        return BrokerListeners.parse(normalizedValue(PROTOCOLS).orElse(""))
-                .getOrDefault(listener, listener)
-                .replace(":", "");
+        NodeListeners listeners = new NodeListeners(this::normalizedValue);
+        return listeners.protocol(listeners.interBrokerName()).orElse(listeners.interBrokerName());
     }
 
     boolean isSecured() {

@@ -4,6 +4,7 @@ package io.quorate.upgrade.internal.roll;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.NodeListeners;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
@@ -14,7 +15,6 @@ import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.internal.Changes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -200,11 +200,11 @@ record SavedAccessSettings(RunContext context, int node) {
         String protocolMap = current.getOrDefault(AccessKeys.PROTOCOL_MAP, Secrets.HIDDEN);
         if (!protocolMap.isEmpty()) {
             return protocolMap.equals(Secrets.HIDDEN)
-                    || protocolMap.toUpperCase(Locale.ROOT).matches("(?s).*:\\s*(SSL|SASL).*");
+                    || NodeListeners.parseProtocolMap(protocolMap).values().stream()
+                            .anyMatch(protocol -> protocol.contains("SSL") || protocol.contains("SASL"));
         }
-        return !Stream.of(current.getOrDefault(AccessKeys.LISTENERS, Secrets.HIDDEN)
-                        .split(","))
-                .allMatch(listener -> listener.strip().matches("(?i)((PLAINTEXT|CONTROLLER)://.*)?"));
+        return !Set.of("PLAINTEXT", "CONTROLLER")
+                .containsAll(NodeListeners.names(current.getOrDefault(AccessKeys.LISTENERS, Secrets.HIDDEN)));
     }
 
     /** A hidden value is only known to be set, so it differs from nothing but an unset one. */

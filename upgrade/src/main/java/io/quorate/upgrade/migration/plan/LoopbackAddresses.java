@@ -3,9 +3,10 @@ package io.quorate.upgrade.migration.plan;
 
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.Endpoint;
+import io.quorate.internal.config.NodeListeners;
+import io.quorate.internal.config.WrittenAddress;
 import io.quorate.internal.text.Hosts;
 import io.quorate.upgrade.migration.state.BrokerMode;
-import io.quorate.upgrade.plan.internal.BrokerListeners;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -51,9 +52,9 @@ final class LoopbackAddresses {
                 .orElse(List.of())
                 .forEach(broker -> hosts.remove(hostOf(broker.endpoint().toString())));
         for (NodeSettings broker : survey.settings().values()) {
-            Stream.of(BrokerListeners.ADVERTISED, BrokerListeners.LISTENERS)
-                    .flatMap(key -> BrokerListeners.parse(broker.value(key).orElse("")).values().stream())
-                    .forEach(address -> hosts.remove(hostOf(address)));
+            Stream.of(NodeListeners.ADVERTISED, NodeListeners.LISTENERS)
+                    .flatMap(key -> new NodeListeners(broker::value).addresses(key).values().stream())
+                    .forEach(address -> hosts.remove(hostOf(address.toString())));
         }
         return hosts;
     }
@@ -77,7 +78,7 @@ final class LoopbackAddresses {
         for (int node : new TreeSet<>(survey.settings().keySet())) {
             advertisedAddress(node, listener)
                     .filter(address -> Hosts.isLoopback(hostOf(address)))
-                    .ifPresent(address -> problems.add("broker " + node + " advertises " + listener + address
+                    .ifPresent(address -> problems.add("broker " + node + " advertises " + listener + "://" + address
                             + ", so a controller on another host would take over and not reach it, which is an outage:"
                             + " first restart the broker with an address that the controllers can reach in"
                             + " advertised.listeners, and in listeners if that binds to loopback"));
@@ -85,23 +86,25 @@ final class LoopbackAddresses {
         return problems;
     }
 
-    /** The address, as {@code ://host:port}, that the broker advertises for the listener once it is in migration mode. */
+    /** The address, as {@code host:port}, that the broker advertises for the listener once it is in migration mode. */
     private Optional<String> advertisedAddress(int node, String listener) {
-        return valueInMigrationMode(node, BrokerListeners.ADVERTISED)
-                .or(() -> valueInMigrationMode(node, BrokerListeners.LISTENERS))
-                .map(list -> BrokerListeners.parse(list).get(listener))
+        return valueInMigrationMode(node, NodeListeners.ADVERTISED)
+                .or(() -> valueInMigrationMode(node, NodeListeners.LISTENERS))
+                .map(list -> NodeListeners.of(Map.of(NodeListeners.ADVERTISED, list))
+                        .advertised()
+                        .get(listener))
                 .map(address -> withReportedHost(node, address));
     }
 
     /** Without a host, Kafka advertises the machine's name. The metadata shows that name if it is for the same port. */
-    private String withReportedHost(int node, String address) {
+    private String withReportedHost(int node, WrittenAddress address) {
         return survey.cluster()
                 .state()
                 .broker(node)
                 .map(Broker::endpoint)
-                .filter(endpoint -> address.equals("://:" + endpoint.port()))
-                .map(endpoint -> "://" + endpoint)
-                .orElse(address);
+                .filter(endpoint -> address.host().isEmpty() && address.mayBe(endpoint))
+                .map(Endpoint::toString)
+                .orElse(address.toString());
     }
 
     private Optional<String> valueInMigrationMode(int node, String key) {
@@ -114,8 +117,8 @@ final class LoopbackAddresses {
         return request.controllers().values().stream().map(Endpoint::toString).map(LoopbackAddresses::hostOf);
     }
 
-    /** The host, in lower case and without brackets, of {@code host}, {@code host:port} or {@code ://host:port}. */
+    /** The host, in lower case and without brackets, of {@code host} or {@code host:port}. */
     private static String hostOf(String address) {
-        return address.strip().replaceAll("^://|:\\d+$|[\\[\\]]", "").toLowerCase(Locale.ROOT);
+        return address.strip().replaceAll(":\\d+$|[\\[\\]]", "").toLowerCase(Locale.ROOT);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.plan;
 
+import io.quorate.internal.config.NodeListeners;
 import io.quorate.upgrade.plan.internal.BrokerListeners;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,7 @@ record MigrationListenerChecks(Map<Integer, NodeSettings> brokers, MigrationRequ
                         + String.join(" and ", keys));
             }
             settings.value("listener.security.protocol.map")
-                    .flatMap(map -> BrokerListeners.protocolOfFirst(map, request.listener()))
+                    .map(map -> NodeListeners.parseProtocolMap(map).get(NodeListeners.normalized(request.listener())))
                     .filter(protocol -> !protocol.equalsIgnoreCase(request.protocol()))
                     .ifPresent(protocol -> found.add("broker " + node + " has " + request.listener() + ":" + protocol
                             + " in listener.security.protocol.map, but the controllers are to use "

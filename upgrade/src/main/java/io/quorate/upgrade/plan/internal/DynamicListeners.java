@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan.internal;
 
-import static io.quorate.upgrade.plan.internal.BrokerListeners.ADVERTISED;
-import static io.quorate.upgrade.plan.internal.BrokerListeners.CONTROLLERS;
-import static io.quorate.upgrade.plan.internal.BrokerListeners.LISTENERS;
-import static io.quorate.upgrade.plan.internal.BrokerListeners.PROTOCOLS;
+import static io.quorate.internal.config.NodeListeners.ADVERTISED;
+import static io.quorate.internal.config.NodeListeners.LISTENERS;
+import static io.quorate.internal.config.NodeListeners.PROTOCOL_MAP;
 
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.ConfigValue.Source;
 import io.quorate.internal.bugs.StartSettings;
 import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.NodeListeners;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -32,21 +32,20 @@ record DynamicListeners(BrokerSettings broker) {
      * same addresses, and no dynamic protocol map lacks a controller listener.
      */
     List<String> listenerLinesForFile() {
-        BrokerListeners current = new BrokerListeners(broker);
-        BrokerListeners file = new BrokerListeners(settingsInFile());
+        NodeListeners current = new BrokerListeners(broker).parsed();
+        NodeListeners file = new BrokerListeners(settingsInFile()).parsed();
         boolean keepsAddresses = current.advertised().equals(file.advertised())
                 && current.advertised().keySet().stream()
                         .allMatch(name -> Objects.equals(
-                                current.entries(LISTENERS).get(name),
-                                file.entries(LISTENERS).get(name)));
+                                current.addresses(LISTENERS).get(name),
+                                file.addresses(LISTENERS).get(name)));
         // A dynamic map hides the entry for the controllers that the migration adds to the file.
-        boolean findsControllers = !broker.isDynamic(PROTOCOLS)
-                || current.entries(PROTOCOLS)
-                        .keySet()
-                        .containsAll(current.entries(CONTROLLERS).keySet());
+        boolean findsControllers = !broker.isDynamic(PROTOCOL_MAP)
+                || current.controllerNames().stream()
+                        .allMatch(name -> current.protocol(name).isPresent());
         return keepsAddresses && findsControllers
                 ? List.of()
-                : Stream.of(LISTENERS, ADVERTISED, PROTOCOLS)
+                : Stream.of(LISTENERS, ADVERTISED, PROTOCOL_MAP)
                         .flatMap(key -> broker
                                 .valueFrom(Source.DYNAMIC_BROKER, key)
                                 .map(dynamicValue -> key + "=" + dynamicValue.value())

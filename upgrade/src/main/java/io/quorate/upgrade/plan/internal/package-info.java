@@ -10,7 +10,7 @@
  *   <li>Dynamic retention and roll times that must change with the files: {@code PinRules} and {@code PinChange}.
  *   <li>What an approver sees and approves: {@code SafetyFacts} and {@code TopicRiskFindings}.
  *   <li>The changes that a lifecycle would refuse: {@code ChangeObstacles}.
- *   <li>Parsing listener settings: {@code BrokerListeners}.
+ *   <li>What a broker's listeners are used for: {@code BrokerListeners}.
  * </ul>
  */
 @NullMarked

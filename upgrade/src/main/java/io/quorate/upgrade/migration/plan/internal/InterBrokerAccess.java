@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.plan.internal;
 
+import io.quorate.internal.config.NodeListeners;
 import io.quorate.upgrade.migration.plan.NodeSettings;
 import io.quorate.upgrade.plan.internal.BrokerListeners;
 import java.util.ArrayList;
@@ -35,9 +36,8 @@ public final class InterBrokerAccess {
                 .getOrDefault("inter.broker.listener.name", "")
                 .strip();
         this.prefix = "listener.name." + listener.toLowerCase(Locale.ROOT) + ".";
-        String protocol = BrokerListeners.protocolOfFirst(
-                        controllerSettings.getOrDefault(BrokerListeners.PROTOCOLS, ""), listener)
-                .orElse(listener.toUpperCase(Locale.ROOT));
+        String protocol =
+                NodeListeners.of(controllerSettings).protocol(listener).orElse(listener.toUpperCase(Locale.ROOT));
         if (protocol.startsWith("SASL")) {
             addMissingSaslSettings();
         }
