@@ -16,6 +16,10 @@ import org.junit.jupiter.api.Test;
 /** Fails if a class that reads listeners, the protocol map or the voters takes them apart itself. The testkit shares no code. */
 class ListenerParsersTest {
     private static final Set<String> HOME = Set.of("NodeListeners.java", "ListenerEntry.java", "VoterEntry.java");
+
+    /** The first splits Compose's ports and network modes. The second searches the raw text, as an image's start script does. */
+    private static final Set<String> OTHER_SYNTAX = Set.of("PublishedPorts.java", "ImageRules.java");
+
     private static final Pattern KEY = Pattern.compile(
             "\"(advertised\\.)?listeners\"|\"listener\\.security\\.protocol\\.map\"|\"controller\\.quorum\\.voters\""
                     + "|\\b(LISTENERS|ADVERTISED|ADVERTISED_LISTENERS|PROTOCOL_MAP)\\b|NodeListeners\\.VOTERS");
@@ -40,7 +44,7 @@ class ListenerParsersTest {
         }
 
         assertThat(parsers)
-                .filteredOn(file -> !file.startsWith("../core/src/main/java/io/quorate/deploy/lint"))
+                .filteredOn(file -> !OTHER_SYNTAX.contains(file.getFileName().toString()))
                 .as("use NodeListeners, ListenerEntry or VoterEntry")
                 .isNotEmpty()
                 .allMatch(file -> HOME.contains(file.getFileName().toString()));
