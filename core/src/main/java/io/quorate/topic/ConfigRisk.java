@@ -5,6 +5,8 @@ import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.ConfigType;
+import io.quorate.internal.config.EffectiveConfigs;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

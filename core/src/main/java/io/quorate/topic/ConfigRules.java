@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
-import static io.quorate.topic.EffectiveConfigs.CLEANUP_POLICY;
-import static io.quorate.topic.EffectiveConfigs.REMOTE_STORAGE;
-import static io.quorate.topic.EffectiveConfigs.SEGMENT_BYTES;
-import static io.quorate.topic.EffectiveConfigs.SEGMENT_MS;
-import static io.quorate.topic.EffectiveConfigs.TIMESTAMP_TYPE;
+import static io.quorate.internal.config.EffectiveConfigs.CLEANUP_POLICY;
+import static io.quorate.internal.config.EffectiveConfigs.REMOTE_STORAGE;
+import static io.quorate.internal.config.EffectiveConfigs.SEGMENT_BYTES;
+import static io.quorate.internal.config.EffectiveConfigs.SEGMENT_MS;
+import static io.quorate.internal.config.EffectiveConfigs.TIMESTAMP_TYPE;
 
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.ConfigType;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
+import io.quorate.internal.config.ConfigType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

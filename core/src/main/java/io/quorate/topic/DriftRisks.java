@@ -3,6 +3,7 @@ package io.quorate.topic;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.planning.DriftText;
 import io.quorate.internal.planning.PlannedSteps;

@@ -5,6 +5,8 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.ConfigType;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.text.Reasons;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@
 package io.quorate.topic;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.internal.config.ConfigType;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;

@@ -6,6 +6,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.ConfigType;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.text.Reasons;

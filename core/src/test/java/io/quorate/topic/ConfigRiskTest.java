@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.ConfigType;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

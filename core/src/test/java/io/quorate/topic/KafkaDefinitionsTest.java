@@ -7,6 +7,7 @@ import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.config.ConfigType;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import java.lang.reflect.InvocationTargetException;

@@ -63,7 +63,7 @@ final class ReleaseTables {
         tables.put(upgrade.resolve("internal/settings.csv"), settings.settings());
         tables.put(core.resolve("internal/config/broker-keys.txt"), settings.brokerKeys());
         tables.put(core.resolve("client/streams-keys.properties"), streamsKeys(Collections.max(releases.values())));
-        tables.put(core.resolve("topic/topic-keys.properties"), settings.topicKeys());
+        tables.put(core.resolve("internal/config/topic-keys.properties"), settings.topicKeys());
         tables.put(core.resolve("topology/release-lines.properties"), releaseLines(levels.releases()));
         return tables;
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.topic;
+package io.quorate.internal.config;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.internal.file.DataFile;
@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * on 4.3.1: {@code 0604800000} comes back as {@code 604800000}, {@code delete,compact} is kept), so text cannot be
  * compared with text.
  */
-enum ConfigType {
+public enum ConfigType {
     INTEGER,
     DECIMAL,
     BOOLEAN,
@@ -48,17 +48,17 @@ enum ConfigType {
     }
 
     /** The configs that topics have in any supported release. */
-    static Set<String> knownKeys() {
+    public static Set<String> knownKeys() {
         return BY_KEY.keySet();
     }
 
     /** The type of a config; one that we do not know is text. */
-    static ConfigType of(String key) {
+    public static ConfigType of(String key) {
         return BY_KEY.getOrDefault(key, TEXT);
     }
 
     /** Tells whether two values mean the same to Kafka. */
-    static boolean same(String key, String one, String other) {
+    public static boolean same(String key, String one, String other) {
         ConfigType type = of(key);
         try {
             return type.normalised(one).equals(type.normalised(other));
@@ -69,7 +69,7 @@ enum ConfigType {
     }
 
     /** Says what is wrong with a declared value; empty if Kafka can read it. */
-    static Optional<String> problem(String key, String value) {
+    public static Optional<String> problem(String key, String value) {
         try {
             of(key).normalised(value);
             return Optional.empty();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.topic;
+package io.quorate.internal.config;
 
 import java.util.Map;
 import java.util.Optional;
@@ -9,51 +9,51 @@ import java.util.OptionalLong;
  * What Kafka does with a topic that has these configs. A key that is missing is unknown, so some questions have a "may" and a
  * "certainly" form.
  */
-record EffectiveConfigs(Map<String, String> values) {
-    static final String CLEANUP_POLICY = "cleanup.policy";
-    static final String REMOTE_STORAGE = "remote.storage.enable";
-    static final String TIMESTAMP_TYPE = "message.timestamp.type";
-    static final String MAX_MESSAGE_BYTES = "max.message.bytes";
-    static final String SEGMENT_BYTES = "segment.bytes";
-    static final String SEGMENT_MS = "segment.ms";
-    static final long UNLIMITED = Long.MAX_VALUE;
+public record EffectiveConfigs(Map<String, String> values) {
+    public static final String CLEANUP_POLICY = "cleanup.policy";
+    public static final String REMOTE_STORAGE = "remote.storage.enable";
+    public static final String TIMESTAMP_TYPE = "message.timestamp.type";
+    public static final String MAX_MESSAGE_BYTES = "max.message.bytes";
+    public static final String SEGMENT_BYTES = "segment.bytes";
+    public static final String SEGMENT_MS = "segment.ms";
+    public static final long UNLIMITED = Long.MAX_VALUE;
 
     private static final String LOCAL = "local.";
 
-    Optional<String> value(String key) {
+    public Optional<String> value(String key) {
         return Optional.ofNullable(values.get(key)).map(String::trim);
     }
 
-    boolean mayBe(String key, String value) {
+    public boolean mayBe(String key, String value) {
         return value(key).map(found -> ConfigType.same(key, found, value)).orElse(true);
     }
 
-    boolean is(String key, String value) {
+    public boolean is(String key, String value) {
         return values.containsKey(key) && mayBe(key, value);
     }
 
-    boolean compacts() {
+    public boolean compacts() {
         return value(CLEANUP_POLICY)
                 .filter(policy -> policy.contains("compact"))
                 .isPresent();
     }
 
-    boolean mayCompact() {
+    public boolean mayCompact() {
         return compacts() || !values.containsKey(CLEANUP_POLICY);
     }
 
     /** Whether retention applies. With an empty policy, the remote tier still enforces it. */
-    boolean expires() {
+    public boolean expires() {
         return value(CLEANUP_POLICY).filter(policy -> policy.contains("delete")).isPresent()
                 || (is(CLEANUP_POLICY, "") && is(REMOTE_STORAGE, "true"));
     }
 
-    boolean mayExpire() {
+    public boolean mayExpire() {
         return expires() || !values.containsKey(CLEANUP_POLICY) || (is(CLEANUP_POLICY, "") && mayBeTiered());
     }
 
     /** Whether the cleanup policy certainly leaves this config unused. */
-    boolean ignores(String key) {
+    public boolean ignores(String key) {
         return switch (key) {
             case "retention.ms", "retention.bytes" -> !mayExpire();
             case "delete.retention.ms", "min.compaction.lag.ms", "max.compaction.lag.ms", "min.cleanable.dirty.ratio" ->
@@ -62,32 +62,32 @@ record EffectiveConfigs(Map<String, String> values) {
         };
     }
 
-    boolean mayBeTiered() {
+    public boolean mayBeTiered() {
         return mayBe(REMOTE_STORAGE, "true");
     }
 
     /** Whether {@code retention.bytes} certainly applies, and is a limit. */
-    boolean expiresBySize() {
+    public boolean expiresBySize() {
         return expires() && limit("retention.bytes").orElse(UNLIMITED) != UNLIMITED;
     }
 
-    boolean mayExpireBySize() {
+    public boolean mayExpireBySize() {
         return mayExpire() && limit("retention.bytes").orElse(0) != UNLIMITED;
     }
 
-    boolean retainsForever() {
+    public boolean retainsForever() {
         return limit("retention.ms").orElse(0) == UNLIMITED
                 && limit("retention.bytes").orElse(0) == UNLIMITED;
     }
 
-    Optional<Double> ratio(String key) {
+    public Optional<Double> ratio(String key) {
         return value(key)
                 .filter(text -> ConfigType.problem(key, text).isEmpty())
                 .map(Double::valueOf);
     }
 
     /** A negative value means no limit, except that -2 in {@code local.retention.*} means the limit of the whole log. */
-    OptionalLong limit(String key) {
+    public OptionalLong limit(String key) {
         try {
             long number = Long.parseLong(value(key).orElse(""));
             if (number == -2 && key.startsWith(LOCAL)) {
