@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.text.Text;
 import java.util.EnumMap;
 import java.util.List;
@@ -148,7 +149,7 @@ final class ClientTopicRules {
         if (replication > 0 && minIsr.orElse(0) > 1 && minIsr.getAsInt() >= replication) {
             add(flaws, Flaw.ALL_NEEDED, name);
         }
-        if (configs.value("unclean.leader.election.enable").orElse("").equalsIgnoreCase("true")) {
+        if (EffectiveConfigs.of(configs).allowsUncleanElection()) {
             add(flaws, Flaw.UNCLEAN, name);
         }
         OptionalInt largest = configs.intValue("max.message.bytes");

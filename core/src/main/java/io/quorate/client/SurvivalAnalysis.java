@@ -3,6 +3,7 @@ package io.quorate.client;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,10 +144,7 @@ final class SurvivalAnalysis {
         }
         return replicas(topic) == 1
                 || cluster.minInSyncReplicas(name).orElse(2) < 2
-                || ServerRules.configs(cluster, name)
-                        .value("unclean.leader.election.enable")
-                        .orElse("")
-                        .equalsIgnoreCase("true");
+                || EffectiveConfigs.of(cluster, name).allowsUncleanElection();
     }
 
     private static int replicas(Topic topic) {

@@ -3,6 +3,7 @@ package io.quorate.election;
 
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.config.EffectiveConfigs;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -27,11 +28,11 @@ record Recency(Observed<Map<Integer, List<ProducerState>>> producers, Map<Intege
 
     /** Whether neither retention, compaction, tiering nor Kafka Streams, which purges its repartition topics, removes records. */
     static boolean keepsEverything(String topic, ConfigSet configs) {
+        EffectiveConfigs effective = EffectiveConfigs.of(configs);
         return !topic.matches("(?i).*-(repartition|subscription-(registration|response)(-\\d+)?-topic)")
-                && configs.value("cleanup.policy").orElse("").equals("delete")
-                && configs.value("retention.ms").orElse("").startsWith("-")
-                && configs.value("retention.bytes").orElse("").startsWith("-")
-                && !configs.value("remote.storage.enable").orElse("").equalsIgnoreCase("true");
+                && !effective.mayCompact()
+                && !effective.isTiered()
+                && (!effective.mayExpire() || effective.retainsForever());
     }
 
     /** Returns the first candidate, which is Kafka's choice, unless the evidence shows that a later one is ahead. */

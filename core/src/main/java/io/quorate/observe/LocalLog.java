@@ -3,6 +3,7 @@ package io.quorate.observe;
 
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.TieredPartition;
+import io.quorate.internal.config.EffectiveConfigs;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -14,8 +15,6 @@ import java.util.Set;
 record LocalLog(TieredPartition.Offsets offsets, long bytes, ConfigSet configs) {
     static final Set<String> KEYS =
             Set.of("segment.bytes", "retention.ms", "retention.bytes", "local.retention.ms", "local.retention.bytes");
-
-    private static final long SAME_AS_TOTAL_RETENTION = -2;
 
     /**
      * Derives the first pending offset as brokers do for {@code OffsetSpec.earliestPendingUpload}, which needs 4.2 on both sides ({@code
@@ -46,9 +45,7 @@ record LocalLog(TieredPartition.Offsets offsets, long bytes, ConfigSet configs) 
     }
 
     private Optional<Long> limit(String key) {
-        long local = number("local." + key);
-        return Optional.of(local == SAME_AS_TOTAL_RETENTION ? number(key) : local)
-                .filter(limit -> limit >= 0);
+        return EffectiveConfigs.of(configs).finiteLimit("local." + key);
     }
 
     private long number(String key) {

@@ -13,6 +13,7 @@ import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.internal.admin.LogDirReader;
 import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.topic.ByPartition;
 import io.quorate.internal.topic.RecordTime;
 import io.quorate.internal.unit.Durations;
@@ -115,8 +116,8 @@ public final class TieredStorage {
             return Observed.unavailable(gaps.get(0));
         }
         List<Topic> topics = cluster.topicConfigs().orElse(Map.of()).entrySet().stream()
-                .filter(topic -> isSet(topic.getValue(), "remote.storage.enable")
-                        && !isSet(topic.getValue(), "remote.log.copy.disable"))
+                .filter(topic -> EffectiveConfigs.of(topic.getValue()).isTiered()
+                        && !EffectiveConfigs.of(topic.getValue()).is("remote.log.copy.disable", "true"))
                 .flatMap(topic -> cluster.topic(topic.getKey()).stream())
                 .toList();
         LeaderCalls leaders = calls.leaders(topics);
@@ -134,10 +135,6 @@ public final class TieredStorage {
                 Optional.ofNullable(logs.get(partition))
                         .map(log -> log.backlog(retained.getOrDefault(partition, 0L))))));
         return Observed.of(List.copyOf(found), gaps);
-    }
-
-    private static boolean isSet(ConfigSet configs, String key) {
-        return configs.value(key).map(Boolean::parseBoolean).orElse(false);
     }
 
     /** Reads the four offsets of each partition in an order in which concurrent writes, uploads and deletions never enlarge the backlog. */

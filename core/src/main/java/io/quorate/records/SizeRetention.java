@@ -52,13 +52,10 @@ final class SizeRetention {
             warning.accept("could not read the retention.bytes of topic " + topic
                     + ", which needs DESCRIBE_CONFIGS. Check that the copies fit before you delete the source.");
         }
-        long limit = WriteSizes.numberOrZero(config("retention.bytes"));
-        // Nothing is deleted by size if the limit is -1 or the policy does not delete. An unknown limit cannot be
-        // judged.
-        if ((limit == 0 && !config("retention.bytes").equals("0"))
-                || !config("cleanup.policy").contains("delete")) {
+        if (!targets.configsOf(topic).expiresBySize()) {
             return;
         }
+        long limit = targets.configsOf(topic).limit("retention.bytes").orElseThrow();
         long extraSends = sent.records()
                 - copies.values().stream().mapToLong(Copies::count).sum();
         // The producer's byte count shows the stored size only if it covers all copies and the broker does not
@@ -82,7 +79,7 @@ final class SizeRetention {
         String excess = "retention.bytes=" + limit + ", which applies to each partition";
         String remedy = " Keep the source. To retain all records, copy them to an empty topic with a higher limit.";
         // Compaction may make room in time.
-        if (!config("cleanup.policy").contains("compact")
+        if (!targets.configsOf(topic).compacts()
                 && (minStoredBytes > maxRetainedBytes || overflowsAlone(sizes, limit, limitPlusSegment))) {
             failure.accept(new Gap(
                     "the copies in topic " + topic,
@@ -104,7 +101,7 @@ final class SizeRetention {
     /** Empty without DESCRIBE on the cluster, and for a tiered topic, of which the log dirs hold only a part. */
     private Map<TopicPartition, Long> logSizes(List<TopicPartition> partitions) {
         Map<TopicPartition, Long> sizes = new HashMap<>();
-        if (!config("remote.storage.enable").equals("true")) {
+        if (!targets.configsOf(topic).isTiered()) {
             cluster.calls()
                     .replicas()
                     .describeLogDirs(targets.leaders(topic), dirs -> dirs.values().stream()

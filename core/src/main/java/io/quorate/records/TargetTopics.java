@@ -7,6 +7,7 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.MissingTopics;
 import io.quorate.internal.admin.Reply;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.topic.InternalTopics;
 import java.util.HashMap;
@@ -111,7 +112,11 @@ final class TargetTopics {
 
     /** Empty if that cannot be read, as without DESCRIBE_CONFIGS. */
     Optional<Boolean> isCompacted(String name) {
-        return config(name, "cleanup.policy").map(policy -> policy.contains("compact"));
+        return config(name, "cleanup.policy").map(policy -> configsOf(name).compacts());
+    }
+
+    EffectiveConfigs configsOf(String name) {
+        return new EffectiveConfigs(key -> config(name, key));
     }
 
     /**

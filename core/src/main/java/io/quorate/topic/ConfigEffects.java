@@ -173,8 +173,8 @@ final class ConfigEffects {
                 apply(edit, defaults, after); // two patterns may declare different values
                 ConfigRisk.between(topic, edit.key(), before, after)
                         .forEach(risk -> risks.merge(risk.risk(), risk, ConfigEffects::preferWarning));
-                EffectiveConfigs result = new EffectiveConfigs(after);
-                boolean unused = new EffectiveConfigs(before).ignores(edit.key()) && result.ignores(edit.key());
+                EffectiveConfigs result = EffectiveConfigs.of(after);
+                boolean unused = EffectiveConfigs.of(before).ignores(edit.key()) && result.ignores(edit.key());
                 changesUsedValue |= !unused && !result.is(edit.key(), value(edit.key()));
             }
         }

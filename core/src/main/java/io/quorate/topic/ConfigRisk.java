@@ -63,7 +63,7 @@ public record ConfigRisk(Risk risk, String reason) {
      */
     public static List<ConfigRisk> between(
             Topic topic, String key, Map<String, String> before, Map<String, String> after) {
-        return List.copyOf(new ConfigRules(topic, new EffectiveConfigs(before), new EffectiveConfigs(after)).of(key));
+        return List.copyOf(new ConfigRules(topic, EffectiveConfigs.of(before), EffectiveConfigs.of(after)).of(key));
     }
 
     /**

@@ -163,7 +163,7 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
                         ? warning("new segments stay on the brokers' disks for the whole retention")
                         : safe("no currently retained record is deleted");
             case "remote.log.delete.on.disable" ->
-                after.mayBe(key, "true") && before.mayBeTiered() && !after.is(REMOTE_STORAGE, "true")
+                after.mayBe(key, "true") && before.mayBeTiered() && !after.isTiered()
                         ? risk(Risk.DATA_LOSS, "the remote tier's data is deleted when tiered storage is turned off")
                         : safe("it deletes nothing unless it is true when tiered storage is turned off");
             default -> risk(Risk.DATA_LOSS, UNKNOWN);
@@ -308,8 +308,8 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
         alter.removed()
                 .forEach(key -> values.compute(
                         key, (removed, override) -> alter.before().get(InheritedConfigs.recordedDefaultName(removed))));
-        EffectiveConfigs before = new EffectiveConfigs(alter.before());
-        EffectiveConfigs after = new EffectiveConfigs(values);
+        EffectiveConfigs before = EffectiveConfigs.of(alter.before());
+        EffectiveConfigs after = EffectiveConfigs.of(values);
         if (before.is(CLEANUP_POLICY, "compact") && !after.mayBe(CLEANUP_POLICY, "compact")) {
             return Optional.of(LEAVES_COMPACT);
         }
@@ -327,7 +327,7 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
     }
 
     private List<ConfigRisk> remoteStorage() {
-        if (!after.is(REMOTE_STORAGE, "true")) {
+        if (!after.isTiered()) {
             return risk(Risk.DATA_LOSS, "data that exists only in the remote tier becomes unreadable or is deleted");
         }
         return after.is(CLEANUP_POLICY, "") && beginsToExpire()

@@ -64,14 +64,12 @@ final class KafkaLimits {
                     .ifPresent(problems::add);
         } else if (step instanceof TopicStep.AlterConfigs alteration) {
             Map<String, String> overrides = overrides(step.topic());
-            boolean wasTiered = new EffectiveConfigs(overrides).is(EffectiveConfigs.REMOTE_STORAGE, "true");
+            boolean wasTiered = EffectiveConfigs.of(overrides).isTiered();
             overrides.keySet().removeAll(alteration.removed());
             overrides.putAll(alteration.set());
             problems.addAll(configProblems(alteration.set(), overrides));
-            EffectiveConfigs after = new EffectiveConfigs(overrides);
-            if (wasTiered
-                    && !after.is(EffectiveConfigs.REMOTE_STORAGE, "true")
-                    && !after.is("remote.log.delete.on.disable", "true")) {
+            EffectiveConfigs after = EffectiveConfigs.of(overrides);
+            if (wasTiered && !after.isTiered() && !after.is("remote.log.delete.on.disable", "true")) {
                 problems.add("disabling tiered storage needs remote.log.delete.on.disable=true");
             }
         }
@@ -113,10 +111,10 @@ final class KafkaLimits {
                 .or(() -> allowedValueProblem(key, value.trim()))
                 .or(() -> rangeProblem(key, value.trim()))
                 .ifPresent(problems::add));
-        EffectiveConfigs all = new EffectiveConfigs(overrides);
+        EffectiveConfigs all = EffectiveConfigs.of(overrides);
         exceedsBoundProblem(all, "min.compaction.lag.ms", "max.compaction.lag.ms")
                 .ifPresent(problems::add);
-        if (all.is(EffectiveConfigs.REMOTE_STORAGE, "true")) {
+        if (all.isTiered()) {
             if (all.compacts()) {
                 problems.add("a topic with tiered storage cannot be compacted");
             }

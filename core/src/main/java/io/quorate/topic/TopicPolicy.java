@@ -3,6 +3,7 @@ package io.quorate.topic;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.internal.config.ConfigType;
+import io.quorate.internal.config.EffectiveConfigs;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
@@ -126,8 +127,7 @@ public final class TopicPolicy {
 
     /** {@return whether the policy declares a keyed or compacted topic} Adding partitions to such a topic breaks per-key ordering. */
     public boolean isKeyed() {
-        return traits.contains(Trait.KEYED)
-                || configs.getOrDefault("cleanup.policy", "").contains("compact");
+        return traits.contains(Trait.KEYED) || EffectiveConfigs.of(configs).compacts();
     }
 
     /**

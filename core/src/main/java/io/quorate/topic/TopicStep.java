@@ -57,7 +57,7 @@ public sealed interface TopicStep {
                     };
             return "create topic " + topic + " with " + Text.count(partitions, "partition") + ", " + factor
                     + (configs.isEmpty() ? "" : ", " + new TreeMap<>(configs))
-                    + ("".equals(configs.get(EffectiveConfigs.CLEANUP_POLICY))
+                    + (EffectiveConfigs.of(configs).is(EffectiveConfigs.CLEANUP_POLICY, "")
                             ? "; warning: " + ConfigRules.NO_CLEANUP
                             : "");
         }

@@ -10,6 +10,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.QuorumReplica;
+import io.quorate.internal.config.EffectiveConfigs;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -150,9 +151,7 @@ final class LiveTopology {
                 configs.intValue("min.insync.replicas").orElse(1),
                 configs.intValue("offsets.topic.replication.factor").orElse(3),
                 configs.intValue("transaction.state.log.min.isr").orElse(2),
-                configs.value("unclean.leader.election.enable")
-                                .filter("true"::equals)
-                                .isPresent()
+                EffectiveConfigs.of(configs).allowsUncleanElection()
                         ? Durability.UncleanElection.ALLOWED
                         : Durability.UncleanElection.REFUSED,
                 configs.value("auto.create.topics.enable")

@@ -180,6 +180,14 @@ class UncleanPlanningTest {
     }
 
     @Test
+    void aTopicWithAnEmptyCleanupPolicyKeepsEverything() {
+        ConfigSet uncleaned = Objects.requireNonNull(
+                configs("cleanup.policy", "").orElse(Map.of()).get("orders"));
+
+        assertThat(Recency.keepsEverything("orders", uncleaned)).isTrue();
+    }
+
+    @Test
     void streamsPurgesItsRepartitionTopics() {
         ConfigSet forever = Objects.requireNonNull(
                 configs("cleanup.policy", "delete").orElse(Map.of()).get("orders"));

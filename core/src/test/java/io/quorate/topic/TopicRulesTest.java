@@ -2,6 +2,7 @@
 package io.quorate.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
@@ -72,6 +73,23 @@ class TopicRulesTest {
                 new Seen().topic("a", 1, Map.of("unclean.leader.election.enable", Seen.inherited("true"))));
 
         assertThat(report.describe()).contains("unclean.leader.election.enable=false, found true");
+    }
+
+    @Test
+    void aDeclarationOfUncleanElectionsIsRefusedInEverySpelling() {
+        for (String value : List.of("true", "True", "TRUE")) {
+            assertThatThrownBy(() -> declareUncleanElection(value)).hasMessageContaining("which the rules forbid");
+        }
+        assertThat(declareUncleanElection("False")).isNotNull();
+    }
+
+    private static TopicPolicies declareUncleanElection(String value) {
+        return TopicPolicies.builder()
+                .rules(TopicRules.builder().noUncleanLeaderElection().build())
+                .topic(TopicPolicy.named("a")
+                        .config("unclean.leader.election.enable", value)
+                        .build())
+                .build();
     }
 
     @Test

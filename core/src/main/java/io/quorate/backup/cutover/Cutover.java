@@ -2,12 +2,11 @@
 package io.quorate.backup.cutover;
 
 import io.quorate.cluster.Broker;
-import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupPartition;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.topic.ByPartition;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -166,30 +165,18 @@ final class Cutover {
      */
     boolean offsetsCountRecords(TopicPartition partition) {
         return !settings.transactional().contains(partition.topic())
-                && isKnownUncompacted(source, partition.topic())
-                && isKnownUncompacted(target, targetName(partition.topic()))
+                && !sourceConfigs(partition.topic()).mayCompact()
+                && !targetConfigs(partition.topic()).mayCompact()
                 && sourceLog(partition).filter(SeenLog::endsWithRecord).isPresent()
                 && targetLog(partition).filter(SeenLog::endsWithRecord).isPresent();
     }
 
-    private static boolean isKnownUncompacted(SeenCluster cluster, String topic) {
-        return config(cluster, topic, "cleanup.policy")
-                .filter(policy -> !Arrays.asList(policy.split(",", -1)).contains("compact"))
-                .isPresent();
+    EffectiveConfigs sourceConfigs(String topic) {
+        return EffectiveConfigs.of(source.state(), topic);
     }
 
-    Optional<String> sourceConfig(String topic, String key) {
-        return config(source, topic, key);
-    }
-
-    Optional<String> targetConfig(String topic, String key) {
-        return config(target, targetName(topic), key);
-    }
-
-    private static Optional<String> config(SeenCluster cluster, String topic, String key) {
-        @Nullable
-        ConfigSet configs = cluster.state().topicConfigs().orElse(Map.of()).get(topic);
-        return Optional.ofNullable(configs).flatMap(found -> found.value(key));
+    EffectiveConfigs targetConfigs(String topic) {
+        return EffectiveConfigs.of(target.state(), targetName(topic));
     }
 
     /** Adds findings if the source's topics could not be read completely, or if none is selected. Returns whether any topic is selected. */

@@ -147,10 +147,7 @@ final class DrainedPartition {
      */
     private void checkDeletedKeys() {
         // With any other policy, retention may have removed the key from the source, and the copy may keep it longer.
-        boolean onlyCompacted = cutover.sourceConfig(partition.topic(), "cleanup.policy")
-                .filter(policy -> Stream.of(policy.split(",", -1)).allMatch("compact"::equals))
-                .isPresent();
-        if (!onlyCompacted || !bothLogsFullyRead()) {
+        if (!cutover.sourceConfigs(partition.topic()).onlyCompacts() || !bothLogsFullyRead()) {
             return;
         }
         boolean sourceHasRemovedRecords = log.source.all().size() < source.end();
@@ -253,20 +250,19 @@ final class DrainedPartition {
         String seen = "the copy lacks " + (bothLogsFullyRead() ? "" : "at least ") + Text.count(lost.size(), "record")
                 + ", from " + lost.get(0).describe() + " at the source; " + describeStarts();
         String topic = partition.topic();
-        long limit =
-                Long.parseLong(cutover.sourceConfig(topic, "retention.bytes").orElse("-1"));
         long copiedFrom = log.target
                 .next(0)
                 .flatMap(log::originalOf)
                 .map(RecordStamp::offset)
                 .orElse(source.end());
         // Kafka deletes whole segments, so with equal limits either log may keep more than the other.
-        if (limit >= 0
+        if (cutover.sourceConfigs(topic).finiteLimit("retention.bytes").isPresent()
                 && target.start() > 0
                 && !target.isEmpty()
                 && lost.get(lost.size() - 1).offset() < copiedFrom
-                && Stream.of("retention.bytes", "retention.ms")
-                        .allMatch(key -> cutover.sourceConfig(topic, key).equals(cutover.targetConfig(topic, key)))) {
+                && Stream.of("retention.bytes", "retention.ms").allMatch(key -> cutover.sourceConfigs(topic)
+                        .value(key)
+                        .equals(cutover.targetConfigs(topic).value(key)))) {
             reportUndecided(
                     seen + "; either they exceed retention.bytes at the source too, or the copy takes more space",
                     "If you can do without them, set requiredHistory or use acceptUnknown; otherwise raise retention.bytes at the source,"

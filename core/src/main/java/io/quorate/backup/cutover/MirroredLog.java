@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
+import io.quorate.internal.config.EffectiveConfigs;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -54,11 +55,9 @@ final class MirroredLog {
         this.source = source;
         this.target = target;
         topic = partition.topic();
-        restamped = !cutover.targetConfig(topic, "message.timestamp.type")
-                .orElse("")
-                .equals("CreateTime");
+        restamped = !cutover.targetConfigs(topic).is(EffectiveConfigs.TIMESTAMP_TYPE, "CreateTime");
         countable = cutover.offsetsCountRecords(partition) && !source.skipsOffsets() && !target.skipsOffsets();
-        compacted = cutover.targetConfig(topic, "cleanup.policy").orElse("").contains("compact");
+        compacted = cutover.targetConfigs(topic).compacts();
         // The target may have deleted what expired between the two observations.
         Instant now = Collections.max(List.of(
                 cutover.source().state().observedAt(),
@@ -67,17 +66,17 @@ final class MirroredLog {
                         .observedAt()
                         .plus(cutover.target().logs().between())));
         // The source's retention excuses missing records only if the copy has been trimmed at all.
-        boolean expires = target.log().start() > 0
-                && cutover.sourceConfig(topic, "cleanup.policy").orElse("").contains("delete");
+        boolean expires =
+                target.log().start() > 0 && cutover.sourceConfigs(topic).expires();
         requiredSince = Collections.max(List.of(
-                expires ? since(now, cutover.sourceConfig(topic, "retention.ms")) : Instant.MIN,
+                expires ? since(now, cutover.sourceConfigs(topic), "retention.ms") : Instant.MIN,
                 cutover.settings()
                         .history()
                         .apply(topic)
                         .filter(age -> age.toSeconds() < now.getEpochSecond())
                         .map(now::minus)
                         .orElse(Instant.MIN)));
-        tombstonesSince = since(now, cutover.sourceConfig(topic, "delete.retention.ms"));
+        tombstonesSince = since(now, cutover.sourceConfigs(topic), "delete.retention.ms");
         skew = Collections.max(List.of(source.disorder(), target.disorder()));
         originals = source.all().stream().collect(Collectors.groupingBy(this::identity));
         copies = target.all().stream().collect(Collectors.groupingBy(this::identity));
@@ -87,11 +86,8 @@ final class MirroredLog {
         }
     }
 
-    private static Instant since(Instant now, Optional<String> millis) {
-        return millis.map(Long::parseLong)
-                .filter(age -> age >= 0)
-                .map(now::minusMillis)
-                .orElse(Instant.MIN);
+    private static Instant since(Instant now, EffectiveConfigs configs, String ageKey) {
+        return configs.finiteLimit(ageKey).map(now::minusMillis).orElse(Instant.MIN);
     }
 
     private Identity identity(RecordStamp record) {

@@ -5,10 +5,10 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.ConfigType;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.InternalTopics;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -172,7 +172,9 @@ final class TopicCutoverRules {
                 // Neither cluster reports the key, so there is nothing to compare.
                 continue;
             }
-            if (sourceValue.isEmpty() || targetValue.isEmpty() || !same(key, sourceValue.get(), targetValue.get())) {
+            if (sourceValue.isEmpty()
+                    || targetValue.isEmpty()
+                    || !ConfigType.same(key, sourceValue.get(), targetValue.get())) {
                 findings.addViolation(
                         "topic " + topic,
                         key + " is " + sourceValue.orElse("not set") + " at the source and "
@@ -207,13 +209,6 @@ final class TopicCutoverRules {
             }
         });
         return keys;
-    }
-
-    /** Compares {@code cleanup.policy} as a set, because brokers report a list in the order in which it was written. */
-    private static boolean same(String key, String mine, String other) {
-        return key.equals("cleanup.policy")
-                ? Set.copyOf(Arrays.asList(mine.split(",", -1))).equals(Set.copyOf(Arrays.asList(other.split(",", -1))))
-                : mine.equals(other);
     }
 
     CutoverItem minIsrMet() {

@@ -13,7 +13,7 @@ import io.quorate.cluster.TopicVisibility;
 import io.quorate.group.ConsumerGroups;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LeaderCalls;
-import io.quorate.internal.config.Tiering;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.poll.BackgroundRead;
 import io.quorate.internal.unit.Durations;
 import io.quorate.observe.ClusterObserver;
@@ -127,7 +127,11 @@ public final class ClusterExport {
         return recordTimes.isZero()
                 ? groups
                 : new CommitEnricher(
-                                leaders, windows, recordTimes, topic -> Tiering.isTiered(state, topic), mayHaveMarkers)
+                                leaders,
+                                windows,
+                                recordTimes,
+                                topic -> EffectiveConfigs.of(state, topic).isTiered(),
+                                mayHaveMarkers)
                         .addRangesAndTimes(groups, ids -> new OfflineShareOffsets(calls, state)
                                 .recheck(observeGroupsIntoBackup(state, ids::contains)
                                         .groups())

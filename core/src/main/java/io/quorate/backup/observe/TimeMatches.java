@@ -11,6 +11,7 @@ import io.quorate.backup.plan.PartitionTime;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.topic.RecordTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
             }
             if (first.timestamp() != RecordTime.clampedMillis(at.time())) {
                 unmatched.put(at, new Window(at.partition(), first.offset() - 1, first.offset() + REACH));
-            } else if (!isCompacted(topic)
+            } else if (!EffectiveConfigs.of(target, topic).compacts()
                     && saved.getOrDefault(at, List.of()).stream()
                             .anyMatch(one -> countsIndicateSkip(first.offset(), log, one))) {
                 signs.put(topic, "has more records before a saved time than the original had, and fewer after it");
@@ -93,7 +94,7 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
             Observed<Long> answer = Objects.requireNonNull(answers.get(at));
             if (times.containsValue(RecordTime.clampedMillis(at.time()))) {
                 unexplained.remove(at);
-            } else if (isCompacted(at.partition().topic())
+            } else if (EffectiveConfigs.of(target, at.partition().topic()).compacts()
                     && !times.isEmpty()
                     // The window starts one offset before the found record, so this means a hole right before that
                     // record.
@@ -131,16 +132,7 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
     /** A record that follows a marker gets a later time from the brokers of either cluster. */
     private boolean hasBrokerTimes(String topic) {
         ConfigBackup saved = backup.configs(ConfigScope.TOPIC).orElse(Map.of()).get(topic);
-        return config(topic, TIMESTAMP_TYPE).equals("LogAppendTime")
+        return EffectiveConfigs.of(target, topic).is(TIMESTAMP_TYPE, "LogAppendTime")
                 || (saved != null && "LogAppendTime".equals(saved.values().get(TIMESTAMP_TYPE)));
-    }
-
-    private boolean isCompacted(String topic) {
-        return config(topic, "cleanup.policy").contains("compact");
-    }
-
-    private String config(String topic, String key) {
-        var configs = target.topicConfigs().orElse(Map.of()).get(topic);
-        return configs == null ? "" : configs.value(key).orElse("");
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.internal.bugs;
 
 import io.quorate.internal.config.BrokerRelease;
 import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.text.Text;
 import java.time.Duration;
@@ -96,15 +97,15 @@ public final class RetentionReset {
 
     /** Returns whether the {@linkplain #lostTimes lost times} include a retention below seven days, so that returning to it deletes records. */
     public static boolean hasRetentionBelowSevenDays(Map<String, Long> times) {
-        long retention = times.getOrDefault(RETENTION_KEY, SEVEN_DAYS);
-        return retention >= 0 && retention < SEVEN_DAYS;
+        return EffectiveConfigs.asLimit(times.getOrDefault(RETENTION_KEY, SEVEN_DAYS)) < SEVEN_DAYS;
     }
 
     /** Returns whether the configured retention of {@code one} is shorter than that of {@code other}; false if either is not a number. */
     public static boolean retainsShorterThan(BrokerSettings one, BrokerSettings other) {
         return configuredMillis(one, RETENTION_KEY)
-                .filter(time -> time >= 0)
-                .flatMap(time -> configuredMillis(other, RETENTION_KEY).filter(longer -> longer < 0 || longer > time))
+                .map(EffectiveConfigs::asLimit)
+                .flatMap(time -> configuredMillis(other, RETENTION_KEY)
+                        .filter(longer -> EffectiveConfigs.asLimit(longer) > time))
                 .isPresent();
     }
 

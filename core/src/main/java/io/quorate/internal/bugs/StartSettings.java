@@ -4,6 +4,7 @@ package io.quorate.internal.bugs;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.ConfigValue.Source;
 import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.EffectiveConfigs;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -102,18 +103,13 @@ public final class StartSettings {
 
     /** Returns {@code log.retention.bytes}, or {@code Long.MAX_VALUE} if it is unlimited or unknown. */
     private static long sizeLimit(BrokerSettings broker) {
-        return broker.strongestValue(RETENTION_BYTES)
-                .map(limit -> limit.value().strip())
-                .filter(text -> text.matches("\\d{1,18}"))
-                .map(Long::valueOf)
-                .orElse(Long.MAX_VALUE);
+        return new EffectiveConfigs(key -> broker.strongestValue(key).map(ConfigValue::value))
+                .limit(RETENTION_BYTES)
+                .orElse(EffectiveConfigs.UNLIMITED);
     }
 
     private static List<String> cleanupPolicies(BrokerSettings broker) {
-        return List.of(broker.strongestValue(CLEANUP_POLICY)
-                .map(ConfigValue::value)
-                .orElse("delete")
-                .strip()
-                .split("\\s*,\\s*", -1));
+        return EffectiveConfigs.cleanupPolicies(
+                broker.strongestValue(CLEANUP_POLICY).map(ConfigValue::value).orElse("delete"));
     }
 }

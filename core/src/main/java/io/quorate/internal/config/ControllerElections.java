@@ -59,7 +59,7 @@ public final class ControllerElections {
      * @param after the same after the write
      */
     public static boolean mayTurnOnAtNode(Optional<String> roles, Optional<String> before, Optional<String> after) {
-        return !is(roles, "broker") && mayTurnOn(before, after);
+        return !roles.orElse("").strip().equalsIgnoreCase("broker") && mayTurnOn(before, after);
     }
 
     /** Returns the observed topics that have no override, or whose configs were not read, in the order of their names. */
@@ -75,11 +75,8 @@ public final class ControllerElections {
     }
 
     private static boolean mayTurnOn(Optional<String> before, Optional<String> after) {
-        return !is(before, "true") && !is(after, "false");
-    }
-
-    private static boolean is(Optional<String> value, String expected) {
-        return value.filter(text -> text.strip().equalsIgnoreCase(expected)).isPresent();
+        return !new EffectiveConfigs(key -> before).allowsUncleanElection()
+                && !new EffectiveConfigs(key -> after).is(CONFIG, "false");
     }
 
     /** Only KRaft has a metadata version, and brokers that cannot describe features are older than KRaft. */

@@ -57,17 +57,19 @@ public final class InheritedConfigs {
 
     private final List<Map<String, String>> distinctDefaults;
 
-    /** Whether a broker has described a topic that inherits compaction from it. */
-    private final boolean hasDescribedCompaction;
+    /** Whether a broker's default is compaction, as its own configs or a topic that it described show. */
+    private final boolean hasCompactingDefault;
 
     public InheritedConfigs(ClusterState state) {
         state.brokerConfigs()
                 .orElse(Map.of())
                 .forEach((broker, configs) -> defaultsByBroker.put(broker, topicDefaults(configs)));
         this.distinctDefaults = defaultsByBroker.values().stream().distinct().toList();
-        this.hasDescribedCompaction = state.describedTopicDefaults().values().stream()
-                .map(defaults -> defaults.values().get("cleanup.policy"))
-                .anyMatch(policy -> policy != null && policy.value().contains("compact"));
+        this.hasCompactingDefault =
+                distinctDefaults.stream().map(EffectiveConfigs::of).anyMatch(EffectiveConfigs::compacts)
+                        || state.describedTopicDefaults().values().stream()
+                                .anyMatch(defaults ->
+                                        EffectiveConfigs.of(defaults).compacts());
     }
 
     private static Map<String, List<String>> buildSynonymTable() {
@@ -267,14 +269,10 @@ public final class InheritedConfigs {
      * broker, so without an override the defaults of the other brokers count too.
      */
     public boolean isCompactedOnAnyBroker(ConfigSet topicConfigs) {
-        String key = "cleanup.policy";
-        ConfigValue policy = topicConfigs.values().get(key);
+        ConfigValue policy = topicConfigs.values().get(EffectiveConfigs.CLEANUP_POLICY);
         return policy != null
-                && (policy.value().contains("compact")
-                        || (policy.source() != ConfigValue.Source.DYNAMIC_TOPIC
-                                && (hasDescribedCompaction
-                                        || brokersByDefaultValue(key).keySet().stream()
-                                                .anyMatch(value -> value.contains("compact")))));
+                && (EffectiveConfigs.of(topicConfigs).compacts()
+                        || (policy.source() != ConfigValue.Source.DYNAMIC_TOPIC && hasCompactingDefault));
     }
 
     /** Returns the value that a topic config has without an override, given one of the {@link #possibleDefaults}; empty if it is unknown. */

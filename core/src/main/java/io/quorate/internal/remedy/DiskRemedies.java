@@ -2,7 +2,7 @@
 package io.quorate.internal.remedy;
 
 import io.quorate.cluster.ClusterState;
-import io.quorate.internal.config.Tiering;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.text.Text;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +40,8 @@ public final class DiskRemedies {
      * retention. Empty if none of the topics is tiered.
      */
     public static Optional<String> adviceForTieredTopics(ClusterState state, Stream<String> topics) {
-        List<String> tiered = topics.filter(topic -> Tiering.isTiered(state, topic))
+        List<String> tiered = topics.filter(
+                        topic -> EffectiveConfigs.of(state, topic).isTiered())
                 .distinct()
                 .sorted()
                 .toList();

@@ -9,6 +9,7 @@ import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupPartition;
 import io.quorate.group.PartitionLag;
 import io.quorate.internal.admin.ListingVisibility;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
@@ -60,9 +61,9 @@ final class DeletionRules {
 
     /** Why no records may be deleted from a topic. Configs that cannot be read are left to the brokers, which check them too. */
     static Optional<String> compactionObjection(ClusterState state, String topic) {
-        return Optional.ofNullable(state.topicConfigs().orElse(Map.of()).get(topic))
-                .flatMap(configs -> configs.value("cleanup.policy"))
-                .filter(policy -> policy.contains("compact") && !policy.contains("delete"))
+        EffectiveConfigs configs = EffectiveConfigs.of(state, topic);
+        return configs.value(EffectiveConfigs.CLEANUP_POLICY)
+                .filter(policy -> configs.onlyCompacts())
                 .map(policy -> Reasons.typed(
                         "topic " + topic + " has cleanup.policy=" + policy
                                 + ", so Kafka deletes no records from it; write tombstones instead",

@@ -11,6 +11,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.TopicDefaultsReader;
 import io.quorate.internal.config.ControllerElections;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.internal.poll.Poller;
@@ -158,7 +159,7 @@ final class TopicReads {
                 .filter(topic -> Optional.ofNullable(configs.get(topic))
                         .map(described -> described.values().get("cleanup.policy"))
                         .filter(policy -> policy.source() != ConfigValue.Source.DYNAMIC_TOPIC
-                                && !policy.value().contains("compact"))
+                                && !EffectiveConfigs.of(report.state(), topic).compacts())
                         .isPresent())
                 .flatMap(topic -> report.state().topic(topic).stream())
                 .toList();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.yaml;
 
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.topic.PartitionRange;
 import io.quorate.topic.TopicPolicies;
@@ -166,8 +167,7 @@ final class PolicyWriter {
             configs.forEach((key, text) -> rest.put(key, value(text)));
             words.put("configs", rest);
         }
-        if (policy.isKeyed()
-                && !policy.configs().getOrDefault("cleanup.policy", "").contains("compact")) {
+        if (policy.isKeyed() && !EffectiveConfigs.of(policy.configs()).compacts()) {
             words.put("keyed", true);
         }
         if (policy.isExact()) {

@@ -49,6 +49,16 @@ class SampledRecordsTest {
                 .contains("retention.bytes");
     }
 
+    @Test
+    void anEmptyPolicyExpiresRecordsOnlyIfTheTopicIsTiered() {
+        Map<String, String> local = Map.of("cleanup.policy", "", "retention.ms", "" + 50 * DAY);
+        Map<String, String> tiered =
+                Map.of("cleanup.policy", "", "retention.ms", "" + 50 * DAY, "remote.storage.enable", "true");
+
+        assertThat(drained(cut(local, 50, 600))).startsWith("FAIL");
+        assertThat(drained(cut(tiered, 50, 600))).startsWith("PASS");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {20, 600})
     void aCopyWithALongerHistoryIsDrained(int run) {

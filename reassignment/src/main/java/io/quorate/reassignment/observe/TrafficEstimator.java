@@ -6,6 +6,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.topic.InternalTopics;
 import io.quorate.reassignment.observe.Limitations.Kind;
 import io.quorate.reassignment.observe.LogHistory.OffsetSize;
@@ -24,12 +25,12 @@ import org.apache.kafka.common.Uuid;
 
 /** Turns the polls of one sample into rates. Reads neither a cluster nor a clock. Not thread-safe. Used by {@link TrafficSampler}. */
 final class TrafficEstimator {
-    private static final String CLEANUP_POLICY = "cleanup.policy";
+
     private static final String COMPRESSION = "compression.type";
-    private static final String TIERED = "remote.storage.enable";
     private static final String TOPICS_MISSING = "Topics may be missing";
 
-    static final Set<String> CONFIG_KEYS = Set.of(CLEANUP_POLICY, COMPRESSION, TIERED);
+    static final Set<String> CONFIG_KEYS =
+            Set.of(EffectiveConfigs.CLEANUP_POLICY, COMPRESSION, EffectiveConfigs.REMOTE_STORAGE);
 
     private final Map<String, TopicHistory> topics = new HashMap<>();
     private final Limitations limitations = new Limitations();
@@ -150,8 +151,8 @@ final class TrafficEstimator {
      * Whether the log shrinks only when its start offset moves: it is neither compacted nor tiered. An unknown policy counts as compacted.
      */
     private static boolean isPlain(ConfigSet config) {
-        return !config.value(CLEANUP_POLICY).orElse("compact").contains("compact")
-                && !Boolean.parseBoolean(config.value(TIERED).orElse("false"));
+        EffectiveConfigs effective = EffectiveConfigs.of(config);
+        return !effective.mayCompact() && !effective.isTiered();
     }
 
     /** To hundredths, but never down to idle. */

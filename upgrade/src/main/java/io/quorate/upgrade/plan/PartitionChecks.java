@@ -2,11 +2,11 @@
 package io.quorate.upgrade.plan;
 
 import io.quorate.cluster.ClusterState;
-import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
@@ -192,11 +192,7 @@ final class PartitionChecks {
                     isProtected ? Math.min(minProtectedReplicationFactor, replicas) : minProtectedReplicationFactor;
         }
         addRedundancyProblem(topic, minProtectedReplicationFactor, minIsr.orElse(1));
-        ConfigSet configs = state.topicConfigs().orElse(Map.of()).get(topic.name());
-        if (configs != null
-                && configs.value("unclean.leader.election.enable")
-                        .orElse("false")
-                        .equals("true")) {
+        if (EffectiveConfigs.of(state, topic.name()).allowsUncleanElection()) {
             uncleanElectionWarnings.add(topic.name() + " has unclean.leader.election.enable=true");
         }
     }

@@ -9,6 +9,7 @@ import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.BrokerKeys;
 import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.config.Tiering;
 import io.quorate.internal.config.change.InheritedChange;
@@ -183,7 +184,7 @@ final class SettingRisks {
     /** Whether the topic uses tiered storage. If its configs were not read, it may do so if any broker does. */
     private boolean mayBeTiered(Topic topic) {
         return state.topicConfigs().orElse(Map.of()).containsKey(topic.name())
-                ? Tiering.isTiered(state, topic.name())
+                ? EffectiveConfigs.of(state, topic.name()).isTiered()
                 : anyBrokerUsesTiering();
     }
 

@@ -6,8 +6,8 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.InheritedConfigs;
-import io.quorate.internal.config.Tiering;
 import io.quorate.topic.ConfigRisk;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -129,7 +129,10 @@ public record InheritedChange(
         return Optional.of(new InheritedChange(
                 topic,
                 overrides.isPresent(),
-                overrides.filter(Tiering::isTiered).isPresent(),
+                overrides
+                        .filter(values ->
+                                EffectiveConfigs.of(disclosedTexts(values)).isTiered())
+                        .isPresent(),
                 key,
                 Optional.ofNullable(from),
                 Optional.ofNullable(to),
@@ -156,12 +159,12 @@ public record InheritedChange(
      *     part, so a tiered log may exceed any limit.
      */
     public boolean losesRecords(Instant oldestRecordTime, Instant now, LongPredicate localSizeExceeds) {
-        // A negative limit means unlimited retention.
-        Optional<Long> limit = numberAfter();
+        Optional<Long> limit = numberAfter().map(EffectiveConfigs::asLimit);
         if (key.equals("retention.ms") && limit.isPresent()) {
-            return limit.get() >= 0 && oldestRecordTime.toEpochMilli() < now.toEpochMilli() - limit.get();
+            return limit.get() != EffectiveConfigs.UNLIMITED
+                    && oldestRecordTime.toEpochMilli() < now.toEpochMilli() - limit.get();
         } else if (key.equals("retention.bytes") && limit.isPresent()) {
-            return limit.get() >= 0 && (isTiered || localSizeExceeds.test(limit.get()));
+            return limit.get() != EffectiveConfigs.UNLIMITED && (isTiered || localSizeExceeds.test(limit.get()));
         }
         return before.isPresent();
     }

@@ -4,7 +4,7 @@ package io.quorate.reassignment.internal.run;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.internal.config.BrokerSettings;
-import io.quorate.internal.config.Tiering;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.admission.StepCheck;
 import io.quorate.reassignment.internal.moves.ObservedMove;
@@ -223,7 +223,7 @@ public final class ReceiverGuard implements StepCheck.Receivers {
         Stream<Handover> copies = inFlight.stream().flatMap(move -> move.reassignment().adding().stream()
                 .map(node -> new Handover(move.name(), move.partition().leader(), node, -1)));
         Predicate<String> isTiered = topic -> readCached(topics, Set.of(topic), gateway::topicConfigs).values().stream()
-                .anyMatch(configs -> Tiering.isTiered(configs.values()));
+                .anyMatch(configs -> EffectiveConfigs.of(configs).isTiered());
         return ReceiverTiering.findReceiversWithoutTiering(known, () -> copies, isTiered).stream()
                 .map(ReceiverRetention.Difference::describe)
                 .toList();

@@ -7,6 +7,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.BrokerKeys;
 import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.config.Tiering;
 import io.quorate.internal.config.change.InheritedChange;
@@ -220,7 +221,7 @@ record KeptRetention(RunContext context, Roll undoRoll) {
     private void keepTieringIfNeeded(List<Broker> brokers, Optional<ClusterState> state) {
         List<Broker> tiered = brokers.stream().filter(Broker::losesTiering).toList();
         boolean isUsed = state.stream().anyMatch(observed -> observed.topics().orElse(Map.of()).keySet().stream()
-                .anyMatch(topic -> Tiering.isTiered(observed, topic)));
+                .anyMatch(topic -> EffectiveConfigs.of(observed, topic).isTiered()));
         boolean areTopicsKnown = state.filter(observed -> observed.topicConfigs()
                                 .isComplete()
                         && InheritedConfigs.gapThatMayHideTopics(observed).isEmpty())

@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -175,18 +176,11 @@ record LostFollowers(RunContext context, int leader) {
             return Optional.empty();
         }
         Map<String, Topic> topics = new HashMap<>(state.topics().orElse(Map.of()));
-        topics.replaceAll(
-                (name, topic) -> allowsUncleanElection(state, name) ? topic : withLostFollowersInIsr(topic, lost));
+        topics.replaceAll((name, topic) ->
+                EffectiveConfigs.of(state, name).allowsUncleanElection() ? topic : withLostFollowersInIsr(topic, lost));
         return Optional.of(state.toBuilder()
                 .topics(Observed.of(topics, state.topics().gaps()))
                 .build());
-    }
-
-    private static boolean allowsUncleanElection(ClusterState state, String topic) {
-        return Optional.ofNullable(state.topicConfigs().orElse(Map.of()).get(topic))
-                .flatMap(configs -> configs.value("unclean.leader.election.enable"))
-                .filter(Boolean::parseBoolean)
-                .isPresent();
     }
 
     private Topic withLostFollowersInIsr(Topic topic, Set<Integer> lost) {

@@ -11,8 +11,8 @@ import io.quorate.internal.bugs.IgnoredDefaults;
 import io.quorate.internal.bugs.RetentionReset;
 import io.quorate.internal.config.BrokerRelease;
 import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.InheritedConfigs;
-import io.quorate.internal.config.Tiering;
 import io.quorate.internal.config.change.InheritedChange;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
@@ -163,7 +163,8 @@ public final class ReceiverRetention {
             Function<Set<TopicPartition>, Map<TopicPartition, Instant>> oldestRecords) {
         var retention = new ReceiverRetention(BrokerSettings.byBroker(state), dataLossAllowedOn);
         List<Difference> found = new ArrayList<>(ReceiverTiering.findReceiversWithoutTiering(
-                retention.brokers, handovers, topic -> Tiering.isTiered(state, topic)));
+                retention.brokers, handovers, topic -> EffectiveConfigs.of(state, topic)
+                        .isTiered()));
         if (!retention.isUniform()) {
             found.addAll(retention.judge(
                     state,
@@ -179,7 +180,8 @@ public final class ReceiverRetention {
             ClusterState state, Set<TopicPartition> partitions, Map<TopicPartition, Instant> oldest) {
         Map<TopicPartition, Instant> all = new HashMap<>(oldest);
         partitions.stream()
-                .filter(name -> state.sizeOf(name).orElse(-1) == 0 && !Tiering.isTiered(state, name.topic()))
+                .filter(name -> state.sizeOf(name).orElse(-1) == 0
+                        && !EffectiveConfigs.of(state, name.topic()).isTiered())
                 .forEach(name -> all.putIfAbsent(name, OldestRecords.EMPTY));
         return all;
     }
@@ -299,10 +301,9 @@ public final class ReceiverRetention {
 
     /** The retention time that the broker reports; {@code Long.MAX_VALUE} if it is unlimited. */
     private long retentionMillis(int node) {
-        long millis = Long.parseLong(Objects.requireNonNull(comparedValuesByNode.get(node))
+        return EffectiveConfigs.asLimit(Long.parseLong(Objects.requireNonNull(comparedValuesByNode.get(node))
                 .get(COMPARED_KEYS.indexOf(RETENTION_TIME_KEY))
-                .strip());
-        return millis < 0 ? Long.MAX_VALUE : millis;
+                .strip()));
     }
 
     private Stream<Suspect> findSuspects(Handover handover, ClusterState state, Map<String, ConfigSet> configs) {
