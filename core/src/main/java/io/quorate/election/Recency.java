@@ -4,6 +4,7 @@ package io.quorate.election;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.config.EffectiveConfigs;
+import io.quorate.internal.topic.StreamsApplications;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -29,7 +30,7 @@ record Recency(Observed<Map<Integer, List<ProducerState>>> producers, Map<Intege
     /** Whether neither retention, compaction, tiering nor Kafka Streams, which purges its repartition topics, removes records. */
     static boolean keepsEverything(String topic, ConfigSet configs) {
         EffectiveConfigs effective = EffectiveConfigs.of(configs);
-        return !topic.matches("(?i).*-(repartition|subscription-(registration|response)(-\\d+)?-topic)")
+        return !StreamsApplications.isPurgedByStreams(topic)
                 && !effective.mayCompact()
                 && !effective.isTiered()
                 && (!effective.mayExpire() || effective.retainsForever());

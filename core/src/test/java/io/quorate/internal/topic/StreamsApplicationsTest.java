@@ -3,10 +3,16 @@ package io.quorate.internal.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.tools.StreamsResetter;
 import org.junit.jupiter.api.Test;
 
@@ -67,6 +73,23 @@ class StreamsApplicationsTest {
                     .as(topic)
                     .isEqualTo(StreamsResetter.matchesInternalTopicFormat(topic));
         }
+    }
+
+    @Test
+    void noOtherClassRecognizesTheseNames() throws IOException {
+        Pattern recognition = Pattern.compile(
+                "[\"(|]-?(changelog|repartition)[\")|]|FK-JOIN|subscription-\\(?(registration|response)");
+        List<String> recognizers = new ArrayList<>();
+        for (String module : List.of("core", "reassignment", "upgrade")) {
+            try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    if (recognition.matcher(Files.readString(file)).find()) {
+                        recognizers.add(file.getFileName().toString());
+                    }
+                }
+            }
+        }
+        assertThat(recognizers).containsExactly("StreamsApplications.java");
     }
 
     @Test
