@@ -57,7 +57,8 @@ class HostsTest {
             }
         }
         // ComposeRules has Docker's rule for published ports that overlap, which depends on the address family.
-        assertThat(definers).containsExactlyInAnyOrder("Hosts.java", "ComposeRules.java");
+        // GeneratedDefaults asks Hosts, and only writes the address.
+        assertThat(definers).containsExactlyInAnyOrder("Hosts.java", "ComposeRules.java", "GeneratedDefaults.java");
     }
 
     private static String parts(Random random, int count, String separator, String... choices) {
