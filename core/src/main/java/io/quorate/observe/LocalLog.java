@@ -28,27 +28,25 @@ record LocalLog(TieredPartition.Offsets offsets, long bytes, ConfigSet configs) 
 
     /** Returns the local retention time; empty if it is unlimited. */
     Optional<Duration> retention() {
-        return limit("retention.ms").map(Duration::ofMillis);
+        return EffectiveConfigs.of(configs).finiteLimit("local.retention.ms").map(Duration::ofMillis);
     }
 
     /** Estimates the backlog. The records before {@code firstRetained} are older than {@link #retention}. */
     TieredPartition.Backlog backlog(long firstRetained) {
         long pending = pendingBytesBefore(offsets.end());
-        long bySize = limit("retention.bytes").map(most -> pending - most).orElse(0L);
+        EffectiveConfigs effective = EffectiveConfigs.of(configs);
+        long bySize = effective
+                .finiteLimit("local.retention.bytes")
+                .map(most -> pending - most)
+                .orElse(0L);
         return new TieredPartition.Backlog(
-                pending, Math.max(bySize, pendingBytesBefore(firstRetained)), number("segment.bytes"));
+                pending,
+                Math.max(bySize, pendingBytesBefore(firstRetained)),
+                effective.limit("segment.bytes").orElseThrow());
     }
 
     private long pendingBytesBefore(long offset) {
         long count = Math.min(offset, offsets.end()) - Math.max(offsets.firstPending(), offsets.localStart());
         return count <= 0 ? 0 : Math.round((double) bytes * count / (offsets.end() - offsets.localStart()));
-    }
-
-    private Optional<Long> limit(String key) {
-        return EffectiveConfigs.of(configs).finiteLimit("local." + key);
-    }
-
-    private long number(String key) {
-        return Long.parseLong(configs.value(key).orElseThrow());
     }
 }

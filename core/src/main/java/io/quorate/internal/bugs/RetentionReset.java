@@ -103,9 +103,8 @@ public final class RetentionReset {
     /** Returns whether the configured retention of {@code one} is shorter than that of {@code other}; false if either is not a number. */
     public static boolean retainsShorterThan(BrokerSettings one, BrokerSettings other) {
         return configuredMillis(one, RETENTION_KEY)
-                .map(EffectiveConfigs::asLimit)
                 .flatMap(time -> configuredMillis(other, RETENTION_KEY)
-                        .filter(longer -> EffectiveConfigs.asLimit(longer) > time))
+                        .filter(longer -> EffectiveConfigs.asLimit(longer) > EffectiveConfigs.asLimit(time)))
                 .isPresent();
     }
 

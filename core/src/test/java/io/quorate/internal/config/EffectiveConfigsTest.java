@@ -37,8 +37,8 @@ class EffectiveConfigsTest {
             "parse(Boolean|Long)|\\.split\\(|startsWith\\(\"-"
                     + "|(contains|equals\\w*)\\(\"(true|false|compact|delete|-1)\"|\"(true|false|compact|delete|-1)\"(\\.|::)equals");
 
-    /** PolicyWriter uses a shorthand only for the spelling that reading gives back. GeneratedDefaults reads the file of a broker. */
-    private static final Set<String> EXEMPT = Set.of("PolicyWriter.java", "GeneratedDefaults.java");
+    /** PolicyWriter uses a shorthand only for the spelling that reading gives back. */
+    private static final Set<String> EXEMPT = Set.of("PolicyWriter.java");
 
     @Test
     void readsEverySpellingAsKafkaDoes() {

@@ -129,10 +129,7 @@ public record InheritedChange(
         return Optional.of(new InheritedChange(
                 topic,
                 overrides.isPresent(),
-                overrides
-                        .filter(values ->
-                                EffectiveConfigs.of(disclosedTexts(values)).isTiered())
-                        .isPresent(),
+                EffectiveConfigs.of(disclosedTexts(overrides.orElse(Map.of()))).isTiered(),
                 key,
                 Optional.ofNullable(from),
                 Optional.ofNullable(to),
