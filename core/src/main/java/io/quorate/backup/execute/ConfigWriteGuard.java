@@ -15,7 +15,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.bugs.BlindPin;
 import io.quorate.internal.bugs.RetentionPins;
-import io.quorate.internal.config.ControllerElections;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.topic.ConfigRisk;
@@ -45,9 +45,7 @@ record ConfigWriteGuard(RestorePlan plan, RestoreTarget target) {
                 .map(RestoreStep.SetConfigs.class::cast)
                 .filter(step -> !pinsOf(step, nodeId -> true).byResource().isEmpty()
                         || step.values().containsKey(ElrImpact.CONFIG)
-                        || Boolean.parseBoolean(step.values()
-                                .getOrDefault(ControllerElections.CONFIG, "")
-                                .strip()))
+                        || EffectiveConfigs.of(step.values()).allowsUncleanElection())
                 .toList();
         if (sets.isEmpty()) {
             return objections;

@@ -30,7 +30,6 @@ import org.apache.kafka.common.TopicPartition;
  * have a marker's timestamp by chance, so one sign puts all timestamps of its topic in doubt.
  */
 record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows windows) {
-    private static final String TIMESTAMP_TYPE = "message.timestamp.type";
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final int REACH = 4096;
 
@@ -131,8 +130,8 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
 
     /** A record that follows a marker gets a later time from the brokers of either cluster. */
     private boolean hasBrokerTimes(String topic) {
-        ConfigBackup saved = backup.configs(ConfigScope.TOPIC).orElse(Map.of()).get(topic);
-        return EffectiveConfigs.of(target, topic).is(TIMESTAMP_TYPE, "LogAppendTime")
-                || (saved != null && "LogAppendTime".equals(saved.values().get(TIMESTAMP_TYPE)));
+        ConfigBackup saved = backup.configs(ConfigScope.TOPIC).orElse(Map.of()).getOrDefault(topic, ConfigBackup.NONE);
+        return EffectiveConfigs.of(target, topic).usesLogAppendTime()
+                || EffectiveConfigs.of(saved.values()).usesLogAppendTime();
     }
 }

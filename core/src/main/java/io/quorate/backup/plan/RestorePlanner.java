@@ -3,7 +3,7 @@ package io.quorate.backup.plan;
 
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigScope;
-import io.quorate.cluster.ConfigSet;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.Tiering;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlannedSteps;
@@ -11,7 +11,6 @@ import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.StreamsApplications;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -116,9 +115,7 @@ public final class RestorePlanner {
             }
         }
         for (String name : topics) {
-            ConfigSet configs = target.state().topicConfigs().orElse(Map.of()).get(name);
-            if (configs != null
-                    && configs.value("message.timestamp.type").equals(Optional.of("LogAppendTime"))
+            if (EffectiveConfigs.of(target.state(), name).usesLogAppendTime()
                     && target.state()
                             .topic(name)
                             .filter(topic -> !ClusterIdentityRules.isSameTopic(backup, target, topic))

@@ -5,6 +5,7 @@ import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigBackup;
 import io.quorate.backup.ConfigScope;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.gap.GapSubjects;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,9 +16,6 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Tells {@link OffsetRules} which saved times the backup has not checked for transaction markers. */
 final class UncheckedTimes {
-    private static final String TIMESTAMP_TYPE = "message.timestamp.type";
-    private static final String BROKER_TIME = "LogAppendTime";
-
     private final ClusterBackup backup;
     private final RestoreTarget target;
     private final Map<String, Gap> gapsBySubject = new HashMap<>();
@@ -45,10 +43,7 @@ final class UncheckedTimes {
     /** A record that follows a marker gets a later time from the brokers of either cluster. */
     private boolean hasBrokerTimes(String topic) {
         ConfigBackup saved = backup.configs(ConfigScope.TOPIC).orElse(Map.of()).getOrDefault(topic, ConfigBackup.NONE);
-        return BROKER_TIME.equals(saved.values().get(TIMESTAMP_TYPE))
-                || Optional.ofNullable(
-                                target.state().topicConfigs().orElse(Map.of()).get(topic))
-                        .flatMap(configs -> configs.value(TIMESTAMP_TYPE))
-                        .equals(Optional.of(BROKER_TIME));
+        return EffectiveConfigs.of(saved.values()).usesLogAppendTime()
+                || EffectiveConfigs.of(target.state(), topic).usesLogAppendTime();
     }
 }

@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * is not read, and is assumed not to contradict a cluster default.
  */
 public final class ControllerElections {
-    public static final String CONFIG = "unclean.leader.election.enable";
+    public static final String CONFIG = EffectiveConfigs.UNCLEAN_ELECTION;
 
     public static final String RISK_TO_UNOBSERVED_TOPICS =
             "the controller may begin unclean elections, and a hidden or unreadable topic may have a partition without a leader";

@@ -100,6 +100,10 @@ public record EffectiveConfigs(Function<String, Optional<String>> valueByKey) {
         return is(UNCLEAN_ELECTION, "true");
     }
 
+    public boolean usesLogAppendTime() {
+        return is(TIMESTAMP_TYPE, "LogAppendTime");
+    }
+
     /** A tiered topic can have records in remote storage, which the sizes of log dirs do not include. */
     public boolean isTiered() {
         return is(REMOTE_STORAGE, "true");

@@ -30,15 +30,18 @@ class EffectiveConfigsTest {
             "local.retention.ms", List.of("-2", "-1", "0", "3"),
             "local.retention.bytes", List.of("-2", "-1", "0", "3")));
 
-    private static final Pattern KEY = Pattern.compile(
-            "\"(cleanup\\.policy|(local\\.)?retention\\.(ms|bytes)"
-                    + "|remote\\.storage\\.enable|unclean\\.leader\\.election\\.enable)\"|\\b(CLEANUP_POLICY|REMOTE_STORAGE|UNCLEAN)\\b");
+    private static final Pattern KEY = Pattern.compile("\"(cleanup\\.policy|(local\\.)?retention\\.(ms|bytes)"
+            + "|remote\\.storage\\.enable|unclean\\.leader\\.election\\.enable|message\\.timestamp\\.type)\""
+            + "|\\b(CLEANUP_POLICY|REMOTE_STORAGE|TIMESTAMP_TYPE|UNCLEAN(_ELECTION)?|ControllerElections\\.CONFIG)\\b");
     private static final Pattern PARSING = Pattern.compile(
-            "parse(Boolean|Long)|\\.split\\(|startsWith\\(\"-"
+            "parse(Boolean|Long)|\\.split\\(|startsWith\\(\"-|\"LogAppendTime\"\\.equals|equals\\(Optional\\.of\\("
                     + "|(contains|equals\\w*)\\(\"(true|false|compact|delete|-1)\"|\"(true|false|compact|delete|-1)\"(\\.|::)equals");
 
-    /** PolicyWriter uses a shorthand only for the spelling that reading gives back. */
-    private static final Set<String> EXEMPT = Set.of("PolicyWriter.java");
+    /**
+     * PolicyWriter uses a shorthand only for the spelling that reading gives back. CompactedTopic checks Quorate's own topics, in the
+     * normalised spelling that brokers report.
+     */
+    private static final Set<String> EXEMPT = Set.of("PolicyWriter.java", "CompactedTopic.java");
 
     @Test
     void readsEverySpellingAsKafkaDoes() {

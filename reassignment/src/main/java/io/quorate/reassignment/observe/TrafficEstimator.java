@@ -25,7 +25,6 @@ import org.apache.kafka.common.Uuid;
 
 /** Turns the polls of one sample into rates. Reads neither a cluster nor a clock. Not thread-safe. Used by {@link TrafficSampler}. */
 final class TrafficEstimator {
-
     private static final String COMPRESSION = "compression.type";
     private static final String TOPICS_MISSING = "Topics may be missing";
 
