@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 final class AddressSyntaxRules implements Rules {
     private static final List<String> LISTENERS = List.of(NodeListeners.LISTENERS, NodeListeners.ADVERTISED);
     private static final List<String> OTHERS = List.of(Voter.KEY, VoterListRules.BOOTSTRAP, "node.id", "broker.id");
-    private static final Pattern QUOTED_OR_UNKNOWN = Pattern.compile("^\".*\"$|^'.*'$|[${]|<%|@[\\w.]{1,80}@");
+    private static final Pattern QUOTED_OR_UNKNOWN = Pattern.compile("^\".*\"$|^'.*'$|[${]|<%|(@|%|__)[\\w.]{1,80}\\1");
 
     @Override
     public void check(LintedCluster cluster, LintFindingCollector findings) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.config.NodeListeners;
 import io.quorate.internal.config.OpenControllerListeners;
 import java.util.HashMap;
 import java.util.List;
@@ -42,6 +43,9 @@ final class ControllerAccessRules implements Rules {
         Map<String, String> values = new HashMap<>();
         node.settings.forEach(
                 (key, setting) -> values.put(key, setting.value().orElse(OpenControllerListeners.UNKNOWN_VALUE)));
+        if (node.isController() && !node.isComplete) {
+            values.putIfAbsent(NodeListeners.PROTOCOL_MAP, OpenControllerListeners.UNKNOWN_VALUE);
+        }
         return values;
     }
 }

@@ -128,14 +128,13 @@ final class KafkaNode {
     Optional<String> finalValue(String key) {
         boolean isPassedOn = stockEntryPoint
                 && image.facts.isTrue("verbatim")
-                && isComplete
                 && hasAllVariables
                 && !isEditedByScript
                 && variables.keySet().stream().noneMatch(variable -> variable.endsWith("_COMMAND"))
                 && variables.values().stream()
                         .anyMatch(variable -> variable.named(key).equals(settings.get(key))
                                 && !Commands.mayAssign(command, variable.key()));
-        return origin == Origin.FILE || isPassedOn ? value(key) : Optional.empty();
+        return isComplete && (origin == Origin.FILE || isPassedOn) ? value(key) : Optional.empty();
     }
 
     private boolean isWrittenOut(String key) {
@@ -168,11 +167,7 @@ final class KafkaNode {
     }
 
     List<String> list(String key) {
-        return value(key).stream()
-                .flatMap(text -> Arrays.stream(text.split(",", -1)))
-                .map(String::strip)
-                .filter(text -> !text.isEmpty())
-                .toList();
+        return NodeListeners.split(value(key).orElse(""));
     }
 
     /** Where a property is set, or else where the node is. */

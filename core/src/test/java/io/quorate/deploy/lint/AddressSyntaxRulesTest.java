@@ -120,13 +120,23 @@ class AddressSyntaxRulesTest {
                 "kafka-2:$PORT",
                 "kafka-2:${env:PORT}",
                 "{{ host }}:9092",
-                "kafka-2:@PORT@"
+                "kafka-2:@PORT@",
+                "kafka-2:%PORT%",
+                "kafka-2:__PORT__"
             })
     void aFileMayHaveAnyHostOrBeATemplate(String address) {
         assertThat(ListenerNamesTest.COMBINED
                         .with("//kafka-2:9092", "//" + address)
                         .rules())
                 .doesNotContain(LintRule.K02, LintRule.K34);
+    }
+
+    @Test
+    void theImageOfAnEnvFileMayReplaceTheValue() {
+        EditedFile file = new EditedFile("kafka.env", "KAFKA_NODE_ID=1\nKAFKA_LISTENERS=PLAINTEXT://:PORT\n");
+
+        assertThat(file.notRead()).isEmpty();
+        assertThat(file.rules()).doesNotContain(LintRule.K34);
     }
 
     @Test

@@ -64,6 +64,33 @@ class ListenerReachTest {
     }
 
     @Test
+    void anEnvFileWithoutAProtocolMapDoesNotShowThatItsControllerIsOpen() {
+        ManifestFile broker = new ManifestFile("broker.properties", """
+                process.roles=broker
+                node.id=2
+                controller.quorum.voters=1@a:9093
+                controller.listener.names=CONTROLLER
+                listeners=CLIENT://:9092
+                listener.security.protocol.map=CLIENT:SASL_SSL,CONTROLLER:SASL_SSL
+                """);
+        String controller = """
+                KAFKA_PROCESS_ROLES=controller
+                KAFKA_NODE_ID=1
+                KAFKA_CONTROLLER_QUORUM_VOTERS=1@a:9093
+                KAFKA_CONTROLLER_LISTENER_NAMES=CONTROLLER
+                KAFKA_LISTENERS=CONTROLLER://:9093
+                """;
+        String open = controller + "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=CONTROLLER:PLAINTEXT\n";
+
+        assertThat(ManifestLint.lint(List.of(broker, new ManifestFile("controller.env", controller)))
+                        .findings())
+                .noneMatch(finding -> finding.rule() == LintRule.K27);
+        assertThat(ManifestLint.lint(List.of(broker, new ManifestFile("controller.env", open)))
+                        .findings())
+                .anyMatch(finding -> finding.rule() == LintRule.K27);
+    }
+
+    @Test
     void onlyTheFileOfTheOpenControllerIsNamed() {
         String text = """
                 process.roles=broker,controller
