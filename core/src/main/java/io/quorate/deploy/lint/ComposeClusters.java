@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.text.Hosts;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -63,7 +64,12 @@ final class ComposeClusters {
         }
         Set<String> hosts = new HashSet<>(node.hosts);
         hosts.addAll(Voter.hosts(node));
-        hosts.remove("localhost");
+        // A loopback address links only containers that share a network: the host's, or that of a service.
+        boolean hadLoopback = hosts.removeIf(Hosts::isLoopback);
+        String mode = node.service.at("network_mode").textOr("");
+        if (hadLoopback && (mode.equals("host") || mode.contains(":"))) {
+            hosts.add(mode.substring(mode.indexOf(':') + 1));
+        }
         return hosts;
     }
 

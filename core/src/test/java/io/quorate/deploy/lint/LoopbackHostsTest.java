@@ -28,8 +28,24 @@ class LoopbackHostsTest {
         assertThat(brokenRules("host", host)).doesNotContain(LintRule.K09).isEqualTo(brokenRules("host", "localhost"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"localhost", "127.0.0.1", "127.0.1.1"})
+    void aLoopbackVoterJoinsContainersToOneClusterOnlyOnASharedNetwork(String host) {
+        String alone = BROKER.replace("KAFKA_NODE_ID: %1$d", "KAFKA_NODE_ID: 1")
+                        .replace("1@%3$s:19093,2@%3$s:29093", "1@%3$s:%1$d9093")
+                + "      KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1\n";
+
+        assertThat(brokenRules(alone, "bridge", host)).doesNotContain(LintRule.K31);
+        assertThat(brokenRules(alone, "host", host)).contains(LintRule.K31);
+        assertThat(brokenRules(alone, "service:pod", host)).contains(LintRule.K31);
+    }
+
     private static List<LintRule> brokenRules(String network, String host) {
-        String compose = "services:\n" + BROKER.formatted(1, network, host) + BROKER.formatted(2, network, host);
+        return brokenRules(BROKER, network, host);
+    }
+
+    private static List<LintRule> brokenRules(String service, String network, String host) {
+        String compose = "services:\n" + service.formatted(1, network, host) + service.formatted(2, network, host);
         return ManifestLint.lint(List.of(new ManifestFile("compose.yaml", compose))).findings().stream()
                 .map(finding -> finding.rule())
                 .toList();
