@@ -54,13 +54,9 @@ final class VoterListRules implements Rules {
         for (String text : node.list(Voter.KEY)) {
             VoterEntry entry = VoterEntry.parse(text);
             // The host is left out, because older releases skip the characters in it that newer ones refuse.
+            WrittenAddress portOnly = new WrittenAddress("", entry.address().port());
             boolean isRefused = AddressSyntaxRules.literalValue(node, Voter.KEY).isPresent()
-                    && new VoterEntry(
-                                    text,
-                                    entry.id(),
-                                    new WrittenAddress("", entry.address().port()))
-                            .refusal()
-                            .isPresent();
+                    && new VoterEntry(text, entry.id(), portOnly).refusal().isPresent();
             if (!text.contains("$") && (isRefused || !Voter.hasAllParts(entry))) {
                 findings.error(
                         LintRule.K05,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import io.quorate.internal.config.NodeListeners;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -9,9 +10,6 @@ import java.util.stream.Stream;
 /** The broker settings that decide who gets in, which {@link SavedAccessSettings} compares. */
 final class AccessKeys {
     static final String AUTHORIZER_CLASS = "authorizer.class.name";
-    static final String LISTENERS = "listeners";
-    static final String ADVERTISED_LISTENERS = "advertised.listeners";
-    static final String PROTOCOL_MAP = "listener.security.protocol.map";
 
     static final Set<String> OF_AUTHORIZER = Set.of(AUTHORIZER_CLASS, "super.users", "allow.everyone.if.no.acl.found");
 
@@ -19,9 +17,9 @@ final class AccessKeys {
     static final Set<String> JOURNALED = Stream.concat(
                     OF_AUTHORIZER.stream(),
                     Stream.of(
-                            LISTENERS,
-                            ADVERTISED_LISTENERS,
-                            PROTOCOL_MAP,
+                            NodeListeners.LISTENERS,
+                            NodeListeners.ADVERTISED,
+                            NodeListeners.PROTOCOL_MAP,
                             "inter.broker.listener.name",
                             "security.inter.broker.protocol",
                             "principal.builder.class",

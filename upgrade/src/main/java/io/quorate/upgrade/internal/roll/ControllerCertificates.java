@@ -42,7 +42,6 @@ import java.util.regex.Pattern;
  * <p>The run's own truststore plays no part.
  */
 final class ControllerCertificates {
-
     /** With one of these settings, the nodes may not verify a certificate as Kafka does by default. */
     private static final List<String> CUSTOM_VERIFICATION_KEYS =
             List.of("ssl.endpoint.identification.algorithm", "ssl.engine.factory.class");

@@ -197,14 +197,14 @@ record SavedAccessSettings(RunContext context, int node) {
 
     /** A listener's protocol is in the protocol map, or else it is the listener's name. */
     private static boolean mayHaveLogins(Map<String, String> current) {
-        String protocolMap = current.getOrDefault(AccessKeys.PROTOCOL_MAP, Secrets.HIDDEN);
+        String protocolMap = current.getOrDefault(NodeListeners.PROTOCOL_MAP, Secrets.HIDDEN);
         if (!protocolMap.isEmpty()) {
             return protocolMap.equals(Secrets.HIDDEN)
                     || NodeListeners.parseProtocolMap(protocolMap).values().stream()
                             .anyMatch(protocol -> protocol.contains("SSL") || protocol.contains("SASL"));
         }
         return !Set.of("PLAINTEXT", "CONTROLLER")
-                .containsAll(NodeListeners.names(current.getOrDefault(AccessKeys.LISTENERS, Secrets.HIDDEN)));
+                .containsAll(NodeListeners.names(current.getOrDefault(NodeListeners.LISTENERS, Secrets.HIDDEN)));
     }
 
     /** A hidden value is only known to be set, so it differs from nothing but an unset one. */
@@ -232,8 +232,8 @@ record SavedAccessSettings(RunContext context, int node) {
                     NextStartCheck.readLoadedSettings(context, node, AccessKeys.JOURNALED);
             if (!loaded.isEmpty()) {
                 // A pod's advertised address can change at each start without any edit.
-                loaded.getOrDefault(AccessKeys.ADVERTISED_LISTENERS, Optional.empty())
-                        .ifPresent(address -> values.putIfAbsent(AccessKeys.ADVERTISED_LISTENERS, Secrets.HIDDEN));
+                loaded.getOrDefault(NodeListeners.ADVERTISED, Optional.empty())
+                        .ifPresent(address -> values.putIfAbsent(NodeListeners.ADVERTISED, Secrets.HIDDEN));
                 AccessKeys.JOURNALED.forEach(key -> values.putIfAbsent(
                         key,
                         loaded.getOrDefault(key, Optional.of(Secrets.HIDDEN)).orElse("")));

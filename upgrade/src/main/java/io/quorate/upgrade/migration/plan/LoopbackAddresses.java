@@ -88,11 +88,8 @@ final class LoopbackAddresses {
 
     /** The address, as {@code host:port}, that the broker advertises for the listener once it is in migration mode. */
     private Optional<String> advertisedAddress(int node, String listener) {
-        return valueInMigrationMode(node, NodeListeners.ADVERTISED)
-                .or(() -> valueInMigrationMode(node, NodeListeners.LISTENERS))
-                .map(list -> NodeListeners.of(Map.of(NodeListeners.ADVERTISED, list))
-                        .advertised()
-                        .get(listener))
+        NodeListeners listeners = new NodeListeners(key -> valueInMigrationMode(node, key));
+        return Optional.ofNullable(listeners.advertised().get(listener))
                 .map(address -> withReportedHost(node, address));
     }
 
