@@ -16,6 +16,9 @@ import java.util.stream.Collectors;
  * the same ZooKeeper ensemble, in whichever file. Each such fact is a string key, and nodes that share a key are merged.
  */
 final class Clusters {
+    /** Unrelated files often share this host, as Kafka's samples do, so it links none. Other loopback hosts do link files. */
+    static final String HOST_OF_SAMPLES = "localhost";
+
     private Clusters() {}
 
     private record Group(Set<String> keys, Set<KafkaNode> nodes) {}
@@ -73,7 +76,7 @@ final class Clusters {
         }
         Set<String> hosts = Voter.of(node).stream()
                 .map(Voter::host)
-                .filter(host -> !host.equals("localhost"))
+                .filter(host -> !host.equals(HOST_OF_SAMPLES))
                 .collect(Collectors.toSet());
         // Compose projects that each start all the voters are environments, not parts of one cluster.
         boolean isCopy = projectHosts.values().stream()
@@ -87,7 +90,7 @@ final class Clusters {
         }
         if (node.usesZooKeeper()
                 && !ZooKeepers.areAllInProject(node, found)
-                && !node.value("zookeeper.connect").orElse("localhost").contains("localhost")) {
+                && !node.value("zookeeper.connect").orElse(HOST_OF_SAMPLES).contains(HOST_OF_SAMPLES)) {
             keys.add("ZooKeeper " + node.value("zookeeper.connect").orElse(""));
         }
         return keys;

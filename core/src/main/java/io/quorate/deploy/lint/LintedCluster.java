@@ -65,7 +65,7 @@ record LintedCluster(
         String key = "controller.quorum.bootstrap.servers";
         Set<String> quorums = members.stream()
                 .flatMap(node -> node.value(key).stream())
-                .filter(servers -> !servers.contains("localhost"))
+                .filter(servers -> !servers.contains(Clusters.HOST_OF_SAMPLES))
                 .collect(Collectors.toSet());
         Stream<KafkaNode> peers = found.nodes.stream()
                 .filter(node -> node.value(key).filter(quorums::contains).isPresent());
