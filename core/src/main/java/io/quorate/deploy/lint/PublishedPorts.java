@@ -90,11 +90,11 @@ final class PublishedPorts implements Rules {
         });
     }
 
-    /** With one listener that works from outside, another at localhost is for tools inside the container. */
     private static boolean isDockerHost(String host) {
         return Hosts.isLoopback(host) || host.equals("host.docker.internal");
     }
 
+    /** With one listener that works from outside, another at localhost is for tools inside the container. */
     private static boolean isReachable(KafkaNode node, Map<String, WrittenAddress> advertised, List<Port> ports) {
         return advertised.values().stream()
                 .filter(address -> !node.hosts.contains(address.host())
