@@ -168,16 +168,16 @@ class DeliveryEvidenceIT {
 
     @Test
     void anExistingClusterGetsIdsThatNoBuildOfAnEarlierReleaseHasUsed() throws Exception {
-        createTopic("staging");
+        createTopic("second-build");
         List<Integer> ids = new CopyOnWriteArrayList<>();
 
         try (TestCluster connected = TestCluster.connect(cluster.clientConfig())) {
             DeliveryCheck.on(connected)
-                    .inputTopic("staging", item -> {
+                    .inputTopic("second-build", item -> {
                         ids.add(item.id());
                         return "" + item.id();
                     })
-                    .outputTopic("staging", ConsumerRecord::value)
+                    .outputTopic("second-build", ConsumerRecord::value)
                     .faults()
                     .fault("none", faults -> {})
                     .faultDuration(Duration.ofSeconds(2))
