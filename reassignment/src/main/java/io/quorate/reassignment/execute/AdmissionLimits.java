@@ -159,7 +159,8 @@ public final class AdmissionLimits {
         /**
          * Adds all new replicas of a partition at once. They then all fetch from the leader at the same time. If not set, a partition
          * larger than 1 MiB gets one new replica at a time. Replicas on unusable brokers, such as offline brokers, are always replaced all
-         * at once.
+         * at once. Up to Kafka 4.2, a step stalls while it keeps a replica that is out of sync, so set this if a partition has several such
+         * replicas that are to leave, and their brokers are online.
          *
          * @return this builder
          */

@@ -120,6 +120,41 @@ class ReplicaOrderTest {
         assertThat(orders.replicas).containsExactly(3, 4);
     }
 
+    @Test
+    void twoLaggingReplicasAreReplacedOneAtATime() {
+        ControllerModel recent = withTwoLaggingReplicas(Rules.FROM_4_3).allowingAtOnce(1);
+
+        rig.run(recent, replaceBothLaggingReplicas(recent)).requireSuccess();
+
+        assertThat(recent.partition("orders", 0).replicas).containsExactly(1, 4, 5);
+    }
+
+    @Test
+    void twoLaggingReplicasStallUpTo42UnlessAllAreReplacedAtOnce() {
+        ControllerModel old = withTwoLaggingReplicas(Rules.UP_TO_4_2).allowingAtOnce(2);
+        assertThat(rig.run(old, replaceBothLaggingReplicas(old)).outcome()).isEqualTo(Outcome.INCOMPLETE);
+
+        new Rig()
+                .with(builder -> builder.limits(
+                        AdmissionLimits.builder().allReplicasAtOnce().build()))
+                .run(old, replaceBothLaggingReplicas(old))
+                .requireSuccess();
+
+        assertThat(old.partition("orders", 0).replicas).containsExactly(1, 4, 5);
+    }
+
+    private static ControllerModel withTwoLaggingReplicas(Rules rules) {
+        ControllerModel model = new ControllerModel(rules, 1, 2, 3, 4, 5).topic("orders", 1, List.of(List.of(1, 2, 3)));
+        PartitionModel partition = model.partition("orders", 0);
+        partition.lagging.addAll(List.of(2, 3));
+        partition.isr.removeAll(partition.lagging);
+        return model;
+    }
+
+    private static ReassignmentPlan replaceBothLaggingReplicas(ControllerModel model) {
+        return Plans.of(model, Map.of(new TopicPartition("orders", 0), List.of(1, 4, 5)));
+    }
+
     private void killBetweenCancellationAndRestoration() {
         ReassignmentPlan plan = slowMove();
         rig.atFirstFlight(() -> cluster.kill(3));

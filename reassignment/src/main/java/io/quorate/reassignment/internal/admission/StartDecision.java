@@ -151,10 +151,9 @@ public record StartDecision(
         Route route = reroute(observed, Math.max(0, bytes), view, ledger, found);
         List<Integer> failed = brokers.failedDisks().lostReplicas(name, partition);
         Set<Integer> usable = failed.isEmpty() ? brokers.usable() : Set.copyOf(Route.without(brokers.usable(), failed));
-        List<Integer> lagging = route.leavingOutOfSync(partition);
         List<Integer> target = route.nextStep(
                 partition.replicas(),
-                lagging.isEmpty() ? usable : Set.copyOf(Route.without(usable, lagging)),
+                route.withoutLaggingLeaver(usable, partition),
                 isSmall(bytes) ? Pace.ALL_AT_ONCE : pace,
                 replacements::countRacks,
                 step -> receivers.acceptsAll(

@@ -166,11 +166,16 @@ public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
     }
 
     /**
-     * Returns the replicas that are to leave and are out of sync. For {@link #nextStep} they are not usable, like those on offline brokers.
-     * Without a leader, the ISR does not tell which replicas lag.
+     * Returns the brokers that {@link #nextStep} may keep: the usable ones, without one replica that is to leave and is out of sync, so that
+     * it leaves first. That never adds a copy to the step, so none is left out if an unusable replica leaves anyway. Without a leader, the
+     * ISR does not tell which replicas lag.
      */
-    public List<Integer> leavingOutOfSync(Partition seen) {
-        return seen.isOffline() ? List.of() : without(without(seen.replicas(), to), seen.isr());
+    public Set<Integer> withoutLaggingLeaver(Set<Integer> usable, Partition seen) {
+        List<Integer> leaving = without(seen.replicas(), to);
+        List<Integer> lagging = without(leaving, seen.isr());
+        return lagging.isEmpty() || seen.isOffline() || !usable.containsAll(leaving)
+                ? usable
+                : Set.copyOf(without(usable, List.of(lagging.get(lagging.size() - 1))));
     }
 
     public static List<Integer> without(Collection<Integer> some, Collection<Integer> others) {
