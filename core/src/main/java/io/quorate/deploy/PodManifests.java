@@ -53,8 +53,9 @@ final class PodManifests {
     YamlMap configMap() {
         YamlMap data = new YamlMap();
         set.pods()
-                .forEach((ordinal, node) ->
-                        data.put(name + "-" + ordinal + ".properties", ServerProperties.file(topology, node.nodeId(), header())));
+                .forEach((ordinal, node) -> data.put(
+                        name + "-" + ordinal + ".properties",
+                        ServerProperties.file(topology, node.nodeId(), header())));
         return new YamlMap()
                 .put("apiVersion", "v1")
                 .put("kind", "ConfigMap")
@@ -178,7 +179,8 @@ final class PodManifests {
         String tool = "/opt/kafka/bin/kafka-storage.sh";
         String script = gate.filter(any -> first.isController())
                 .map(present -> present.script(first, config, tool))
-                .orElseGet(() -> "exec " + StorageFormat.of(topology, first.nodeId(), config).shell(tool))
+                .orElseGet(() -> "exec "
+                        + StorageFormat.of(topology, first.nodeId(), config).shell(tool))
                 // Kubernetes reduces $$ to $ and expands $(NAME).
                 .replaceAll("\\$(?=\\$|\\(\\w+\\))", "\\$\\$");
         return baseContainer(FormatGate.CONTAINER)

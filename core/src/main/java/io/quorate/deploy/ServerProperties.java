@@ -70,8 +70,8 @@ public final class ServerProperties {
     }
 
     static String file(ClusterTopology topology, int nodeId, String header) {
-        StringBuilder text = new StringBuilder("# Node " + nodeId + " of " + topology.name() + ", Kafka "
-                + topology.release() + ".\n" + header);
+        StringBuilder text = new StringBuilder(
+                "# Node " + nodeId + " of " + topology.name() + ", Kafka " + topology.release() + ".\n" + header);
         properties(topology, nodeId).forEach((key, value) -> {
             String why = WHY.get(key);
             if (why != null) {

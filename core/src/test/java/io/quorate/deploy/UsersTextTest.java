@@ -125,7 +125,8 @@ class UsersTextTest {
         PodManifests pods = new PodManifests(
                 topology,
                 new PodSettings("n", "apache/kafka", "1Gi", Optional.empty(), 1, 1, OptionalInt.empty()),
-                StatefulSet.of(topology).get(0), Optional.empty());
+                StatefulSet.of(topology).get(0),
+                Optional.empty());
         Object set =
                 yaml(YamlEmitter.write(List.of(pods.statefulSet()))).iterator().next();
         String script = (String) at(set, "spec", "template", "spec", "initContainers", 0, "command", 2);
