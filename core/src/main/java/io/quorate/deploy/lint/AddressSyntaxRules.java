@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /** Checks for listeners that Kafka's parser refuses (K34), and for shell syntax in the addresses and the id of a pod (K02). */
 final class AddressSyntaxRules implements Rules {
     private static final List<String> LISTENERS = List.of(NodeListeners.LISTENERS, NodeListeners.ADVERTISED);
-    private static final List<String> OTHERS = List.of(Voter.KEY, VoterListRules.BOOTSTRAP, "node.id", "broker.id");
+    private static final List<String> OTHERS = List.of(Voters.KEY, VoterListRules.BOOTSTRAP, "node.id", "broker.id");
     private static final Pattern QUOTED_OR_UNKNOWN = Pattern.compile("^\".*\"$|^'.*'$|[${]|<%|(@|%|__)[\\w.]{1,80}\\1");
 
     @Override

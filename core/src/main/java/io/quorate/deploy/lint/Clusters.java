@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.config.VoterEntry;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -74,8 +75,8 @@ final class Clusters {
         if (node.origin == KafkaNode.Origin.KUBERNETES || node.origin == KafkaNode.Origin.STRIMZI) {
             return keys; // names of pods mean something inside one Kubernetes only
         }
-        Set<String> hosts = Voter.of(node).stream()
-                .map(Voter::host)
+        Set<String> hosts = Voters.of(node).stream()
+                .map(VoterEntry::host)
                 .filter(host -> !host.equals(HOST_OF_SAMPLES))
                 .collect(Collectors.toSet());
         // Compose projects that each start all the voters are environments, not parts of one cluster.
@@ -85,7 +86,8 @@ final class Clusters {
                 > 1;
         // A single voter host links only properties files. Compose nodes with one stay within their project.
         if ((hosts.size() > 1 && !isCopy) || (hosts.size() == 1 && node.origin == KafkaNode.Origin.FILE)) {
-            keys.add("voters " + Voter.of(node).stream().map(Voter::id).sorted().toList() + " "
+            keys.add("voters "
+                    + Voters.of(node).stream().map(VoterEntry::id).sorted().toList() + " "
                     + hosts.stream().sorted().toList());
         }
         if (node.usesZooKeeper()

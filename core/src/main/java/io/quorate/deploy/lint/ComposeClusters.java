@@ -47,7 +47,7 @@ final class ComposeClusters {
     }
 
     private static boolean namesItsQuorum(KafkaNode node) {
-        return node.usesZooKeeper() || !Voter.hosts(node).isEmpty();
+        return node.usesZooKeeper() || !Voters.hosts(node).isEmpty();
     }
 
     /**
@@ -63,7 +63,7 @@ final class ComposeClusters {
             return ZooKeepers.ensembleKeys(node, found);
         }
         Set<String> hosts = new HashSet<>(node.hosts);
-        hosts.addAll(Voter.hosts(node));
+        hosts.addAll(Voters.hosts(node));
         // A loopback address links only containers that share a network: the host's, or that of a service.
         boolean hadLoopback = hosts.removeIf(Hosts::isLoopback);
         String mode = node.service.at("network_mode").textOr("");

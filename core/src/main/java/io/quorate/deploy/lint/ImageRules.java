@@ -85,7 +85,7 @@ final class ImageRules implements Rules {
                         + " no longer supports ZooKeeper mode: it exits because KAFKA_PROCESS_ROLES is not set",
                 "If the cluster has data, pin the image that it last ran with, and then migrate (docs/zookeeper-to-kraft.md),"
                         + " because KRaft settings alone erase its topics. Only for a new cluster, set node.id, process.roles,"
-                        + " controller.listener.names and " + Voter.KEY + " instead of ZooKeeper"
+                        + " controller.listener.names and " + Voters.KEY + " instead of ZooKeeper"
                         + (node.image.name.isOf("confluentinc/cp-kafka")
                                 ? ", or use release 7.9, the last with ZooKeeper mode"
                                 : ""));

@@ -132,7 +132,7 @@ final class InternalTopicRules implements Rules {
         return Stream.concat(
                         Stream.of("default.replication.factor"), TOPICS.stream().map(InternalTopic::replicas))
                 .mapToInt(key -> node.number(key).orElse(1))
-                .reduce(node.isController() ? Voter.hosts(node).size() : 1, Math::max);
+                .reduce(node.isController() ? Voters.hosts(node).size() : 1, Math::max);
     }
 
     /** Returns the key by which findings are grouped: one for Kafka's defaults, one for the image's, and one for each explicit setting. */

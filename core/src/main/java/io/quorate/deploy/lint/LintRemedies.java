@@ -20,7 +20,7 @@ final class LintRemedies {
 
     /** Empty nodes that are listed as static voters can form a majority, and elect a second leader. */
     static String ofQuorum(String fix) {
-        return "For a new cluster, " + fix + "; in an existing one, never add or remove voters in " + Voter.KEY
+        return "For a new cluster, " + fix + "; in an existing one, never add or remove voters in " + Voters.KEY
                 + ", which can stop every node, but follow docs/one-to-three.md";
     }
 

@@ -96,7 +96,7 @@ record LintedCluster(
         if (node.usesZooKeeper()) {
             return !ZooKeepers.areAllInProject(node, found) || ZooKeepers.mayHaveOtherMembers(node, found);
         }
-        return Voter.of(node).stream()
+        return Voters.of(node).stream()
                 .filter(voter -> !ids.contains(voter.id()) && !here.contains(voter.host()))
                 .anyMatch(voter -> mayBeOtherMachine(node, voter.host()));
     }

@@ -41,7 +41,7 @@ final class VoterListRules implements Rules {
     public void check(LintedCluster cluster, LintFindingCollector findings) {
         Optional<Controllers> controllers = Controllers.of(cluster);
         for (KafkaNode node : cluster.nodes()) {
-            if (node.isSet(Voter.KEY)) {
+            if (node.isSet(Voters.KEY)) {
                 checkVoterList(node, cluster, controllers, findings);
             }
             checkBootstrapServers(node, findings);
@@ -51,18 +51,19 @@ final class VoterListRules implements Rules {
     /** Reports malformed voters, and returns whether all entries are well-formed and free of variables. */
     private static boolean checkVoterSyntax(KafkaNode node, LintFindingCollector findings) {
         boolean all = true;
-        for (String text : node.list(Voter.KEY)) {
+        for (String text : node.list(Voters.KEY)) {
             VoterEntry entry = VoterEntry.parse(text);
             // The host is left out, because older releases skip the characters in it that newer ones refuse.
             WrittenAddress portOnly = new WrittenAddress("", entry.address().port());
-            boolean isRefused = AddressSyntaxRules.literalValue(node, Voter.KEY).isPresent()
+            boolean isRefused = AddressSyntaxRules.literalValue(node, Voters.KEY)
+                            .isPresent()
                     && new VoterEntry(text, entry.id(), portOnly).refusal().isPresent();
-            if (!text.contains("$") && (isRefused || !Voter.hasAllParts(entry))) {
+            if (!text.contains("$") && (isRefused || !Voters.hasAllParts(entry))) {
                 findings.error(
                         LintRule.K05,
                         node,
-                        Voter.KEY,
-                        "\"" + text + "\" in " + Voter.KEY + " is not id@host:port: Kafka does not start",
+                        Voters.KEY,
+                        "\"" + text + "\" in " + Voters.KEY + " is not id@host:port: Kafka does not start",
                         "Use id@host:port for each controller");
                 all = false;
             }
@@ -74,8 +75,8 @@ final class VoterListRules implements Rules {
     private static void checkVoterList(
             KafkaNode node, LintedCluster cluster, Optional<Controllers> known, LintFindingCollector findings) {
         boolean complete = checkVoterSyntax(node, findings);
-        List<Voter> voters = Voter.of(node);
-        Set<String> ids = voters.stream().map(Voter::id).collect(Collectors.toCollection(TreeSet::new));
+        List<VoterEntry> voters = Voters.of(node);
+        Set<String> ids = voters.stream().map(VoterEntry::id).collect(Collectors.toCollection(TreeSet::new));
         // Kafka takes broker.id if there is no node.id.
         String idKey = !node.isSet("node.id") && node.getsAsWritten("broker.id") ? "broker.id" : "node.id";
         Optional<String> own = node.value(idKey).filter(VoterListRules::isNumber);
@@ -85,7 +86,7 @@ final class VoterListRules implements Rules {
         if (node.isController() && own.isPresent() && !ids.contains(own.get())) {
             findings.error(
                     LintRule.K05,
-                    node.placeOf(Voter.KEY),
+                    node.placeOf(Voters.KEY),
                     "controller " + own.get() + " is not among the voters " + ids + ": it does not start",
                     "For a new cluster, list all controllers, with their node.id" + LintRemedies.KEEP_VOTERS);
         }
@@ -101,8 +102,8 @@ final class VoterListRules implements Rules {
             findings.error(
                     LintRule.K05,
                     node,
-                    Voter.KEY,
-                    Voter.KEY + " lists " + ids + ", but the controllers are " + controllers.keySet()
+                    Voters.KEY,
+                    Voters.KEY + " lists " + ids + ", but the controllers are " + controllers.keySet()
                             + ": unlisted controllers never vote, or no majority can form",
                     "For a new cluster, list exactly the controllers, the same on every node"
                             + LintRemedies.KEEP_VOTERS);
@@ -115,7 +116,7 @@ final class VoterListRules implements Rules {
 
     /** Whether the controller is in its own voter list. One that is missing from its list does not start, which is reported separately. */
     private static boolean listsItselfAsVoter(KafkaNode controller, String id) {
-        return Voter.of(controller).stream().anyMatch(voter -> voter.id().equals(id));
+        return Voters.of(controller).stream().anyMatch(voter -> voter.id().equals(id));
     }
 
     /**
@@ -136,7 +137,7 @@ final class VoterListRules implements Rules {
 
     private static void checkVoterAddress(
             KafkaNode node,
-            Voter voter,
+            VoterEntry voter,
             LintedCluster cluster,
             Map<String, KafkaNode> controllers,
             LintFindingCollector findings) {
@@ -149,12 +150,13 @@ final class VoterListRules implements Rules {
                 .flatMap(address -> Optional.ofNullable(address).stream())
                 .map(WrittenAddress::port)
                 .toList();
-        if (!ports.isEmpty() && !ports.contains(voter.port())) {
+        String port = voter.address().port();
+        if (!ports.isEmpty() && !ports.contains(port)) {
             findings.error(
                     LintRule.K05,
                     node,
-                    Voter.KEY,
-                    "voter " + voter.id() + " is listed with port " + voter.port() + ", but " + controller.name
+                    Voters.KEY,
+                    "voter " + voter.id() + " is listed with port " + port + ", but " + controller.name
                             + " has its controller listener on " + String.join(" and ", ports),
                     "Use the port of the controller listener");
         }
@@ -173,7 +175,7 @@ final class VoterListRules implements Rules {
         findings.error(
                 compose ? LintRule.K28 : LintRule.K05,
                 node,
-                Voter.KEY,
+                Voters.KEY,
                 "voter " + voter.id() + " is listed with host " + voter.host() + ", but " + controller.name
                         + " is known as " + String.join(", ", controller.hosts) + ": other nodes cannot reach it",
                 compose ? "Use the name of the service" : "Use <pod>.<headless service>");
@@ -183,14 +185,14 @@ final class VoterListRules implements Rules {
         if (!node.isSet(BOOTSTRAP)) {
             return;
         }
-        if (node.isSet(Voter.KEY)) {
+        if (node.isSet(Voters.KEY)) {
             findings.warning(
                     LintRule.K07,
                     node,
                     BOOTSTRAP,
-                    Voter.KEY + " and " + BOOTSTRAP
+                    Voters.KEY + " and " + BOOTSTRAP
                             + " are both set: the quorum is static, so no controller can be added later",
-                    "For a new cluster, set only one of them; an existing one needs " + Voter.KEY
+                    "For a new cluster, set only one of them; an existing one needs " + Voters.KEY
                             + " until kraft.version is 1 (docs/one-to-three.md#if-your-quorum-is-static)");
         } else if (node.isController() && node.stockEntryPoint && node.image.facts.isTrue("static")) {
             findings.error(
@@ -199,7 +201,7 @@ final class VoterListRules implements Rules {
                     BOOTSTRAP,
                     "the image formats without --standalone or --initial-controllers, which a controller with "
                             + BOOTSTRAP + " needs: it does not start",
-                    "Set " + Voter.KEY + ", or format the storage in a separate step");
+                    "Set " + Voters.KEY + ", or format the storage in a separate step");
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.config.VoterEntry;
 import io.quorate.internal.text.Hosts;
 import java.util.Locale;
 import java.util.Map;
@@ -18,7 +19,7 @@ final class VoterMachines implements Rules {
         for (KafkaNode node : cluster.nodes()) {
             if (node.origin == KafkaNode.Origin.FILE) {
                 Map<String, Set<String>> idsByMachine = new TreeMap<>();
-                Voter.of(node).forEach(voter -> idsByMachine
+                Voters.of(node).forEach(voter -> idsByMachine
                         .computeIfAbsent(machine(voter), any -> new TreeSet<>())
                         .add(voter.id()));
                 idsByMachine.forEach((machine, ids) -> {
@@ -30,18 +31,18 @@ final class VoterMachines implements Rules {
         }
     }
 
-    private static String machine(Voter voter) {
+    private static String machine(VoterEntry voter) {
         String host = voter.host().toLowerCase(Locale.ROOT);
         return Hosts.isLoopback(host) ? "localhost" : host;
     }
 
     private static void reportSharedMachine(
             KafkaNode node, String machine, Set<String> ids, LintFindingCollector findings) {
-        int voters = node.list(Voter.KEY).size();
+        int voters = node.list(Voters.KEY).size();
         findings.warning(
                 LintRule.K08,
                 node,
-                Voter.KEY,
+                Voters.KEY,
                 "voters " + String.join(", ", ids) + " are on one machine, " + machine + ": "
                         + (2 * ids.size() >= voters ? "losing it loses the quorum" : "they fail together")
                         + (voters == 2 ? ", and two controllers tolerate no failure" : ""),

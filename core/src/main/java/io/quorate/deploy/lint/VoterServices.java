@@ -2,6 +2,7 @@
 package io.quorate.deploy.lint;
 
 import io.quorate.deploy.lint.Manifests.Resource;
+import io.quorate.internal.config.VoterEntry;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,23 +11,25 @@ final class VoterServices implements Rules {
     @Override
     public void check(LintedCluster cluster, LintFindingCollector findings) {
         for (KafkaNode node : cluster.nodes()) {
-            node.workload.ifPresent(workload -> Voter.of(node).stream()
+            node.workload.ifPresent(workload -> Voters.of(node).stream()
                     .filter(voter -> !isResolvedInPod(voter.host(), node, workload))
                     .forEach(voter -> check(node, voter, servicesForHost(voter.host(), workload, cluster), findings)));
         }
     }
 
     /** Several Services of one name are a base and its patches, or environments: one that may have the port is enough. */
-    private static void check(KafkaNode node, Voter voter, List<Resource> services, LintFindingCollector findings) {
-        if (!services.isEmpty() && services.stream().allMatch(service -> lacksPort(service, voter.port()))) {
+    private static void check(
+            KafkaNode node, VoterEntry voter, List<Resource> services, LintFindingCollector findings) {
+        String port = voter.address().port();
+        if (!services.isEmpty() && services.stream().allMatch(service -> lacksPort(service, port))) {
             String service = services.get(0).name();
             findings.error(
                     LintRule.K05,
                     node,
-                    Voter.KEY,
-                    "voter " + voter.id() + " is at " + voter.host() + ":" + voter.port() + ", but Service " + service
-                            + " has no port " + voter.port() + ": no broker can register with the controller",
-                    "Add port " + voter.port() + " to Service " + service + ", or use a headless Service");
+                    Voters.KEY,
+                    "voter " + voter.id() + " is at " + voter.address() + ", but Service " + service + " has no port "
+                            + port + ": no broker can register with the controller",
+                    "Add port " + port + " to Service " + service + ", or use a headless Service");
         }
     }
 

@@ -37,6 +37,10 @@ public record VoterEntry(String text, String id, WrittenAddress address) {
                 ListenerEntry.parse(text.substring(at + 1)).address());
     }
 
+    public String host() {
+        return address.host();
+    }
+
     /** Returns why Kafka's parser refuses the entry, as a clause. */
     public Optional<String> refusal() {
         if (!id.matches("[+-]?\\d{1,10}") || Long.parseLong(id) != (int) Long.parseLong(id)) {

@@ -6,25 +6,23 @@ import io.quorate.internal.config.VoterEntry;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** An entry of {@code controller.quorum.voters} that has all its parts, and no variable. */
-record Voter(String id, String host, String port) {
+/** Reads the controllers that a node names. */
+final class Voters {
     static final String KEY = NodeListeners.VOTERS;
 
+    private Voters() {}
+
     /** Returns the node's voters, without entries that are malformed or contain a variable. {@link VoterListRules} reports malformed ones. */
-    static List<Voter> of(KafkaNode node) {
-        return entriesWithoutVariables(node, KEY)
-                .filter(Voter::hasAllParts)
-                .map(entry -> new Voter(
-                        entry.id(), entry.address().host(), entry.address().port()))
-                .toList();
+    static List<VoterEntry> of(KafkaNode node) {
+        return entriesWithoutVariables(node, KEY).filter(Voters::hasAllParts).toList();
     }
 
     /** The host of each controller that a node names, as a static voter or else as a bootstrap server. */
     static List<String> hosts(KafkaNode node) {
         return node.isSet(KEY)
-                ? of(node).stream().map(Voter::host).toList()
+                ? of(node).stream().map(VoterEntry::host).toList()
                 : entriesWithoutVariables(node, VoterListRules.BOOTSTRAP)
-                        .map(entry -> entry.address().host())
+                        .map(VoterEntry::host)
                         .toList();
     }
 
