@@ -127,10 +127,7 @@ final class ClientTopicRules {
             add(flaws, flawOfUnlistedTopic(cluster, name), name);
             return;
         }
-        int replication = IntStream.range(0, topic.partitionCount())
-                .map(topic::replicationFactor)
-                .min()
-                .orElse(0);
+        int replication = smallestReplicationFactor(topic);
         if (topic.replicaGap().isPresent()) {
             add(flaws, Flaw.UNREPORTED, name);
         } else if (replication < 3) {
@@ -189,6 +186,13 @@ final class ClientTopicRules {
             return Flaw.HIDDEN;
         }
         return cluster.topics().isComplete() ? Flaw.MISSING : Flaw.UNREAD;
+    }
+
+    static int smallestReplicationFactor(Topic topic) {
+        return IntStream.range(0, topic.partitionCount())
+                .map(topic::replicationFactor)
+                .min()
+                .orElse(0);
     }
 
     /** Returns why the listing may hide topics. A visibility check that was not requested ({@code NOT_ASKED}) does not count. */

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.stream.IntStream;
 
 /**
  * Builds the {@link Survival} of an audit report: the failures that the client tolerates, and those that it does not. It runs after the
@@ -142,16 +141,9 @@ final class SurvivalAnalysis {
         if (topic == null || topic.replicaGap().isPresent()) {
             return false;
         }
-        return replicas(topic) == 1
+        return ClientTopicRules.smallestReplicationFactor(topic) == 1
                 || cluster.minInSyncReplicas(name).orElse(2) < 2
                 || EffectiveConfigs.of(cluster, name).allowsUncleanElection();
-    }
-
-    private static int replicas(Topic topic) {
-        return IntStream.range(0, topic.partitionCount())
-                .map(topic::replicationFactor)
-                .min()
-                .orElse(0);
     }
 
     /** Returns how many brokers the topic can lose and still accept writes with {@code acks=all}; -1 if that is unknown. */
@@ -161,7 +153,7 @@ final class SurvivalAnalysis {
         if (minIsr.isEmpty() || topic.isEmpty() || topic.get().replicaGap().isPresent()) {
             return -1;
         }
-        int replicas = replicas(topic.get());
+        int replicas = ClientTopicRules.smallestReplicationFactor(topic.get());
         return Math.max(0, replicas - Math.min(minIsr.getAsInt(), replicas));
     }
 

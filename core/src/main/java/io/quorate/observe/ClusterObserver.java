@@ -137,10 +137,7 @@ public final class ClusterObserver {
          * @throws IllegalArgumentException if it is negative
          */
         public Builder timeout(Duration limit) {
-            if (limit.isNegative()) {
-                throw new IllegalArgumentException("timeout must not be negative, but is " + limit);
-            }
-            this.timeout = limit;
+            this.timeout = Durations.requireNotNegative("timeout", limit);
             return this;
         }
 

@@ -166,6 +166,10 @@ public final class KafkaVersionProbe {
         if (metadata.finalizedFeaturesEpoch().isEmpty()) {
             throw new KafkaException(UNKNOWN_YET);
         }
+        return levels(metadata);
+    }
+
+    static Map<String, Integer> levels(FeatureMetadata metadata) {
         Map<String, Integer> levels = new TreeMap<>();
         metadata.finalizedFeatures().forEach((name, range) -> levels.put(name, (int) range.maxVersionLevel()));
         return levels;
@@ -181,7 +185,7 @@ public final class KafkaVersionProbe {
                 .observedLater("features of node " + node);
     }
 
-    private static Map<String, VersionRange> supported(FeatureMetadata metadata) {
+    static Map<String, VersionRange> supported(FeatureMetadata metadata) {
         Map<String, VersionRange> ranges = new HashMap<>();
         metadata.supportedFeatures()
                 .forEach((name, range) -> ranges.put(name, new VersionRange(range.minVersion(), range.maxVersion())));
