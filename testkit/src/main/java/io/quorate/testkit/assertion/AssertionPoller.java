@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.assertion;
 
+import io.quorate.testkit.internal.Texts;
 import io.quorate.testkit.time.Time;
 import java.time.Duration;
 import java.util.Locale;
@@ -58,7 +59,7 @@ record AssertionPoller(Time time, Duration atMost) {
                         Locale.ROOT,
                         "%nbut after %.1f s (%s) found%n  %s",
                         waited / 1e9,
-                        Observations.count(polls, "poll"),
+                        Texts.count(polls, "poll"),
                         last));
             }
             try {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.assertion;
 
+import io.quorate.testkit.internal.Texts;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +67,7 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
                 "every partition to have a leader and all of its replicas in sync",
                 () -> partitionsThatAreNot(Observations::isFullyInSync),
                 List::isEmpty,
-                behind -> Observations.count(behind.size(), "offline or under-replicated partition") + ":\n  "
+                behind -> Texts.count(behind.size(), "offline or under-replicated partition") + ":\n  "
                         + Observations.joinAbbreviated(behind, "\n  "));
     }
 
@@ -80,7 +81,7 @@ public final class ClusterAssert extends AwaitingAssert<ClusterAssert> {
                 "every partition to have a leader",
                 () -> partitionsThatAreNot(Observations::isLed),
                 List::isEmpty,
-                offline -> Observations.count(offline.size(), "offline partition") + ":\n  "
+                offline -> Texts.count(offline.size(), "offline partition") + ":\n  "
                         + Observations.joinAbbreviated(offline, "\n  "));
     }
 

@@ -3,6 +3,7 @@ package io.quorate.testkit.assertion;
 
 import io.quorate.testkit.internal.ClientFeature;
 import io.quorate.testkit.internal.Consumers;
+import io.quorate.testkit.internal.Texts;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +58,7 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
      */
     public GroupAssert hasMembers(int count) {
         return awaitGroup(
-                "to have " + Observations.count(count, "member"),
+                "to have " + Texts.count(count, "member"),
                 group -> group.members().size() == count);
     }
 
@@ -127,7 +128,7 @@ public final class GroupAssert extends AwaitingAssert<GroupAssert> {
         // Kept across polls, so that the assertion does not pass because a member that is stuck leaves the group.
         Set<TopicPartition> assigned = new HashSet<>();
         return await(
-                "group %s to have a lag of at most %s".formatted(groupId, Observations.count(records, "record")),
+                "group %s to have a lag of at most %s".formatted(groupId, Texts.count(records, "record")),
                 () -> lags(assigned),
                 lags -> !lags.isEmpty()
                         && lags.values().stream()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.assertion;
 
+import io.quorate.testkit.internal.Texts;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -71,7 +72,8 @@ final class Observations {
                 .map(one -> "partition %s, offset %s: key %s, value %s"
                         .formatted(one.partition(), one.offset(), content(one.key()), content(one.value())))
                 .toList();
-        return count(records.size(), "record") + (lines.isEmpty() ? "" : ":\n  " + joinAbbreviated(lines, "\n  "));
+        return Texts.count(records.size(), "record")
+                + (lines.isEmpty() ? "" : ":\n  " + joinAbbreviated(lines, "\n  "));
     }
 
     static String content(@Nullable Object content) {
@@ -84,9 +86,5 @@ final class Observations {
     static String joinAbbreviated(List<String> items, String separator) {
         String shown = items.stream().limit(MAX_ITEMS).collect(Collectors.joining(separator));
         return items.size() <= MAX_ITEMS ? shown : shown + separator + "and " + (items.size() - MAX_ITEMS) + " more";
-    }
-
-    static String count(long count, String noun) {
-        return count + " " + noun + (count == 1 ? "" : "s");
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.assertion;
 
+import io.quorate.testkit.internal.Texts;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -70,8 +71,7 @@ public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
      */
     public QuorumAssert hasVoterLagAtMost(long records) {
         return awaitQuorum(
-                "to have a voter lag of at most " + Observations.count(records, "record"),
-                seen -> seen.voters().stream()
+                "to have a voter lag of at most " + Texts.count(records, "record"), seen -> seen.voters().stream()
                         .allMatch(voter -> leaderEndOffset(seen) - voter.logEndOffset() <= records));
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.assertion;
 
+import io.quorate.testkit.internal.Texts;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -59,7 +60,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
      */
     public TopicAssert hasPartitions(int count) {
         return awaitTopic(
-                "to have " + Observations.count(count, "partition"),
+                "to have " + Texts.count(count, "partition"),
                 topic -> topic.partitions().size() == count);
     }
 
@@ -167,7 +168,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
         if (count < 0) {
             throw new IllegalArgumentException("The number of records must not be negative, found " + count);
         }
-        awaitStrings("to have exactly " + Observations.count(count, "record"), records -> records.size() == count);
+        awaitStrings("to have exactly " + Texts.count(count, "record"), records -> records.size() == count);
         return this;
     }
 
@@ -201,7 +202,7 @@ public final class TopicAssert extends AwaitingAssert<TopicAssert> {
                     + ". For an empty topic, use hasRecordCount(0).");
         }
         return awaitMatchingRecords(
-                "to have at least " + Observations.count(atLeast, "record"),
+                "to have at least " + Texts.count(atLeast, "record"),
                 keys,
                 values,
                 records -> records.size() >= atLeast);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.testkit.assertion;
 
+import io.quorate.testkit.internal.Texts;
 import io.quorate.testkit.load.WorkloadReport;
 import java.time.Duration;
 import org.assertj.core.api.AbstractAssert;
@@ -178,7 +179,7 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
         isNotNull();
         if (actual.acknowledged() < records) {
             fail("Expected at least %s, but found %s"
-                    .formatted(Observations.count(records, "acknowledged record"), actual.acknowledged()));
+                    .formatted(Texts.count(records, "acknowledged record"), actual.acknowledged()));
         }
         return this;
     }
