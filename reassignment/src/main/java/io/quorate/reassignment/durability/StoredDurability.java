@@ -9,6 +9,7 @@ import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.reassignment.plan.PartitionMove;
+import io.quorate.reassignment.plan.internal.stored.StoredMoves;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -67,12 +68,8 @@ record StoredDurability(
                                         "dataLossAllowedOn",
                                         Optional.of(policy.dataLossAllowedOn()).filter(all -> !all.isEmpty()))
                                 .put("inScope", scope))
-                .put("moves", JsonParts.array(moves, StoredDurability::write))
-                .put("reorders", JsonParts.array(reorders, StoredDurability::write));
-    }
-
-    private static JsonObject write(PartitionMove move) {
-        return JsonParts.partition(move.partition()).put("from", move.from()).put("to", move.to());
+                .put("moves", JsonParts.array(moves, StoredMoves::write))
+                .put("reorders", JsonParts.array(reorders, StoredMoves::write));
     }
 
     static StoredDurability read(StoredPlanJson stored) {
@@ -96,22 +93,12 @@ record StoredDurability(
                                 new Endpoint(
                                         one.get("host").text(), one.get("port").integer()))));
         Map<TopicPartition, List<Integer>> targets = new HashMap<>();
-        moves(stored, "moves").forEach(move -> targets.put(move.partition(), move.to()));
+        StoredMoves.read(stored, "moves").forEach(move -> targets.put(move.partition(), move.to()));
         return new StoredDurability(
                 (json.get("exact").valueAs(Boolean.class) ? policy.exactly() : policy).build(),
                 targets,
-                moves(stored, "reorders"),
+                StoredMoves.read(stored, "reorders"),
                 stored.facts().keySet());
-    }
-
-    private static List<PartitionMove> moves(StoredPlanJson stored, String name) {
-        return stored.list(
-                name,
-                PartitionMove.class,
-                move -> new PartitionMove(
-                        StoredPlanJson.toPartition(move),
-                        move.get("from").list(JsonTree::integer),
-                        move.get("to").list(JsonTree::integer)));
     }
 
     /** Waits and elections follow from the state of the moment, so they are left out. */

@@ -4,7 +4,6 @@ package io.quorate.reassignment.execute;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
-import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.text.Reasons;
 import io.quorate.reassignment.durability.DurabilityPlan;
@@ -14,6 +13,7 @@ import io.quorate.reassignment.internal.run.ReceiverGuard;
 import io.quorate.reassignment.internal.run.RunClaims;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.plan.PartitionMove;
+import io.quorate.reassignment.plan.internal.stored.StoredMoves;
 import io.quorate.reassignment.progress.DurabilityListener;
 import io.quorate.reassignment.throttle.DataRate;
 import io.quorate.reassignment.throttle.ThrottleGateway;
@@ -178,8 +178,7 @@ public final class DurabilityExecutor {
     /** The facts of approved moves whose receiver is offline. The run would have chosen another one if it had not been interrupted. */
     private static Set<String> rerouted(String approved, DurabilityPlan rest, Set<Integer> online) {
         Map<TopicPartition, List<Integer>> origins = new HashMap<>();
-        for (PartitionMove move : StoredPlanJson.read(
-                approved, json -> json.list("moves", PartitionMove.class, DurabilityExecutor::readMove))) {
+        for (PartitionMove move : StoredPlanJson.read(approved, json -> StoredMoves.read(json, "moves"))) {
             if (!online.containsAll(move.adding())) {
                 origins.put(move.partition(), move.from());
             }
@@ -188,13 +187,6 @@ public final class DurabilityExecutor {
                 .filter(move -> move.from().equals(origins.get(move.partition())))
                 .map(move -> "replicas of " + move.partition())
                 .collect(Collectors.toSet());
-    }
-
-    private static PartitionMove readMove(JsonTree move) {
-        return new PartitionMove(
-                StoredPlanJson.toPartition(move),
-                move.get("from").list(JsonTree::integer),
-                move.get("to").list(JsonTree::integer));
     }
 
     private ClusterState requireStartable(DurabilityPlan plan) {

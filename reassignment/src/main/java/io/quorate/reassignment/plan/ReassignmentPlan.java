@@ -6,6 +6,7 @@ import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.text.Text;
+import io.quorate.reassignment.plan.internal.stored.StoredMoves;
 import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
@@ -220,9 +221,7 @@ public final class ReassignmentPlan implements Plan {
     public String toJson() {
         return approval()
                 .writeTicket(StoredPlan.addHeader(this, PlanFacts.beginJson(isExecutable(), facts()))
-                        .put("moves", JsonParts.array(moves(), move -> JsonParts.partition(move.partition())
-                                .put("from", move.from())
-                                .put("to", move.to())))
+                        .put("moves", JsonParts.array(moves(), StoredMoves::write))
                         .put("warnings", JsonParts.array(warnings(), warning -> JsonObject.of(
                                         "kind", warning.kind().name())
                                 .put("text", warning.text())))

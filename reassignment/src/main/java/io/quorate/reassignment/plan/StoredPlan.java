@@ -8,6 +8,7 @@ import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.reassignment.plan.internal.retention.ReceiverRetention;
+import io.quorate.reassignment.plan.internal.stored.StoredMoves;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
@@ -98,13 +99,7 @@ public final class StoredPlan {
             if (!ClusterReading.findMissingObservations(state, request).isEmpty()) {
                 return ReassignmentPlanner.plan(state, request);
             }
-            List<PartitionMove> moves = stored.list(
-                    "moves",
-                    PartitionMove.class,
-                    move -> new PartitionMove(
-                            StoredPlanJson.toPartition(move),
-                            move.get("from").list(JsonTree::integer),
-                            move.get("to").list(JsonTree::integer)));
+            List<PartitionMove> moves = StoredMoves.read(stored, "moves");
             ReplicaMap cluster = ReplicaMap.of(state);
             ReassignmentPlan plan = plan(stored, request, state.clusterId(), cluster, moves);
             boolean mayMissTopics = request.hasTopicFilter() && request.goal().requiresAllTopicsVisible();
