@@ -24,16 +24,28 @@ public final class ZooKeeperMode {
      * broker's configs were read, and during a migration, when KRaft controllers may already be in charge.
      */
     public static boolean isKnownZooKeeperCluster(ClusterState state) {
+        return hasOnlyZooKeeperBrokers(state)
+                && state.brokerConfigs().orElse(Map.of()).values().stream().noneMatch(ZooKeeperMode::isMigrating);
+    }
+
+    /**
+     * Like {@link #isKnownZooKeeperCluster}, but also true during a migration. Such a cluster has no quorum to grow. A service that only
+     * withholds its quorum has no {@code zookeeper.connect}.
+     */
+    public static boolean hasOnlyZooKeeperBrokers(ClusterState state) {
         var brokers = state.brokerConfigs().orElse(Map.of()).values();
         return state.quorum().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)
                 && !brokers.isEmpty()
-                && brokers.stream().allMatch(ZooKeeperMode::usesOnlyZooKeeper);
+                && brokers.stream().allMatch(ZooKeeperMode::usesZooKeeper);
     }
 
-    private static boolean usesOnlyZooKeeper(ConfigSet broker) {
+    private static boolean usesZooKeeper(ConfigSet broker) {
         return !broker.value("zookeeper.connect").orElse("").isBlank()
-                && broker.value("process.roles").orElse("").isBlank()
-                && !Boolean.parseBoolean(
-                        broker.value("zookeeper.metadata.migration.enable").orElse("false"));
+                && broker.value("process.roles").orElse("").isBlank();
+    }
+
+    private static boolean isMigrating(ConfigSet broker) {
+        return Boolean.parseBoolean(
+                broker.value("zookeeper.metadata.migration.enable").orElse("false"));
     }
 }

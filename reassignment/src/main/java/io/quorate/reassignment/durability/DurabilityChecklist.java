@@ -8,6 +8,7 @@ import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.gap.ZooKeeperMode;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.durability.internal.VoterStatus;
 import java.util.ArrayList;
@@ -81,7 +82,7 @@ public record DurabilityChecklist(List<Line> lines) {
         lines.add(minIsr(policy, state));
         lines.add(partitions(policy, state, "all replicas in sync", p -> !p.isOffline() && p.isFullyInSync()));
         lines.add(partitions(policy, state, "leaders are preferred replicas", p -> p.leader() == p.preferredLeader()));
-        if (!Preconditions.usesZooKeeper(state)) {
+        if (!ZooKeeperMode.hasOnlyZooKeeperBrokers(state)) {
             lines.add(quorum(policy, state));
         }
         if (!policy.retired().isEmpty()) {
@@ -206,7 +207,7 @@ public record DurabilityChecklist(List<Line> lines) {
                     .flatMap(node -> QuorumRemedies.whyRetiredVoterMustRun(policy, state, node).stream())
                     .toList();
             // Without the quorum, nothing shows whether it needs one of these nodes.
-            String remedy = state.quorum().value().isEmpty() && !Preconditions.usesZooKeeper(state)
+            String remedy = state.quorum().value().isEmpty() && !ZooKeeperMode.hasOnlyZooKeeperBrokers(state)
                     ? "; plan again when the quorum can be read"
                     : mustRun.isEmpty() ? "; stop each, and plan again" : ". " + String.join(". ", mustRun);
             return new Line(question, false, "still running or voting: " + Text.named("node", left) + remedy);

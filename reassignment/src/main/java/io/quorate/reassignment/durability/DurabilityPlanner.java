@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.gap.ZooKeeperMode;
 import io.quorate.internal.planning.ClaimWarning;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.remedy.DiskRemedies;
@@ -174,7 +175,7 @@ public final class DurabilityPlanner {
             Preconditions.omittedTopics(policy, state)
                     .ifPresent(gap -> advice.add(new DurabilityAdvice.NotChecked(gap)));
         }
-        if (Preconditions.usesZooKeeper(state)
+        if (ZooKeeperMode.hasOnlyZooKeeperBrokers(state)
                 && problems.removeIf(
                         problem -> problem instanceof DurabilityProblem.NotEnoughDisk disk && disk.usable() < 0)) {
             advice.add(new DurabilityAdvice.NotChecked(

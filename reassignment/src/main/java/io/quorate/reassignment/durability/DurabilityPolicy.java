@@ -4,6 +4,7 @@ package io.quorate.reassignment.durability;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ControllerEndpoint;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.gap.ZooKeeperMode;
 import io.quorate.internal.text.Text;
 import java.util.Collections;
 import java.util.HashMap;
@@ -121,7 +122,7 @@ public final class DurabilityPolicy {
 
     /** Describes the part of the policy that applies to a cluster. One that uses ZooKeeper has no controllers to count. */
     String describeFor(ClusterState state) {
-        return Preconditions.usesZooKeeper(state) ? describeReplication() : describe();
+        return ZooKeeperMode.hasOnlyZooKeeperBrokers(state) ? describeReplication() : describe();
     }
 
     private String describeReplication() {

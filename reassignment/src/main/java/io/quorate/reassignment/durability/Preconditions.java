@@ -6,6 +6,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.gap.ZooKeeperMode;
 import io.quorate.internal.topic.Partitions;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,8 +34,8 @@ final class Preconditions {
                 state.brokerConfigs(),
                 state.clusterDefaults(),
                 state.reassignments(),
-                usesZooKeeper(state) ? Observed.present(List.of()) : state.quorum(),
-                usesZooKeeper(state) ? Observed.present(List.of()) : state.features(),
+                ZooKeeperMode.hasOnlyZooKeeperBrokers(state) ? Observed.present(List.of()) : state.quorum(),
+                ZooKeeperMode.hasOnlyZooKeeperBrokers(state) ? Observed.present(List.of()) : state.features(),
                 state.logDirs());
         needed.forEach(section -> section.gaps().forEach(gap -> problems.add(new DurabilityProblem.NotObserved(gap))));
         Set<Integer> online = state.onlineBrokers();
@@ -91,18 +92,6 @@ final class Preconditions {
     private static List<Integer> candidates(Partition partition) {
         List<Integer> eligible = Partitions.electableReplicas(partition);
         return eligible.isEmpty() ? partition.replicas() : eligible;
-    }
-
-    /** Such a cluster has no quorum to grow. A service that only withholds its quorum has no {@code zookeeper.connect}. */
-    static boolean usesZooKeeper(ClusterState state) {
-        var brokers = state.brokerConfigs().orElse(Map.of()).values();
-        return state.quorum().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)
-                && !brokers.isEmpty()
-                && brokers.stream()
-                        .allMatch(configs -> !configs.value("zookeeper.connect")
-                                        .orElse("")
-                                        .isEmpty()
-                                && configs.value("process.roles").orElse("").isEmpty());
     }
 
     /** Why the state may lack topics that the policy covers. */
