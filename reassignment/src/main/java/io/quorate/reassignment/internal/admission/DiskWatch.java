@@ -4,6 +4,7 @@ package io.quorate.reassignment.internal.admission;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
+import io.quorate.internal.topic.Partitions;
 import io.quorate.reassignment.internal.admission.Admission.Candidate;
 import io.quorate.reassignment.internal.admission.DiskLedger.Copy;
 import io.quorate.reassignment.internal.admission.DiskLedger.Place;
@@ -94,7 +95,7 @@ public final class DiskWatch {
         uncancelled.clear();
         DiskLedger empty = ledger();
         for (OngoingReassignment found : view.ongoing().all()) {
-            int leader = Ongoing.partition(view.state(), found.partition())
+            int leader = Partitions.find(view.state(), found.partition())
                     .map(Partition::leader)
                     .or(() -> Route.without(found.replicas(), found.adding()).stream()
                             .findFirst())

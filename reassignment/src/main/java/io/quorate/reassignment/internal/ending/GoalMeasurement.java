@@ -5,9 +5,9 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Partition;
 import io.quorate.internal.text.Text;
+import io.quorate.internal.topic.Partitions;
 import io.quorate.reassignment.internal.admission.Slots;
 import io.quorate.reassignment.internal.disk.DiskSpace;
-import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.plan.BrokerLoad;
 import io.quorate.reassignment.plan.MoveReason;
@@ -91,7 +91,7 @@ record GoalMeasurement(ReassignmentRequest request, ClusterState state) {
 
     private String describeFailedReplica(TopicPartition name) {
         return name + " still has a replica in a failed log dir"
-                + (Ongoing.partition(state, name).filter(Partition::isOffline).isPresent()
+                + (Partitions.find(state, name).filter(Partition::isOffline).isPresent()
                         ? ", and is impossible to repair without a leader: restore the disk, hold an unclean election if it has another replica, or delete the topic"
                         : "");
     }

@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.topic.Partitions;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.Ongoing;
@@ -181,7 +182,7 @@ public final class InFlightCancellation {
         int minIsr = state.minInSyncReplicas(name).orElse(Integer.MAX_VALUE);
         return state.topic(name)
                 .filter(topic -> topic.id().equals(topicId))
-                .flatMap(topic -> Ongoing.partition(state, ongoing.partition()))
+                .flatMap(topic -> Partitions.find(state, ongoing.partition()))
                 .filter(found -> Ongoing.mayBeCancelled(found, ongoing, minIsr))
                 .isPresent();
     }

@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.text.Text;
+import io.quorate.internal.topic.ByPartition;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.Ongoing;
@@ -32,7 +33,6 @@ import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -169,11 +169,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
 
     /** Lists partitions for a message; of many, the first. */
     public static String names(Collection<TopicPartition> partitions) {
-        return Text.list(
-                partitions.stream()
-                        .sorted(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition))
-                        .toList(),
-                MAX_NAMES);
+        return Text.list(partitions.stream().sorted(ByPartition.ORDER).toList(), MAX_NAMES);
     }
 
     /** See {@link ClusterGateway#guarded}. */

@@ -5,8 +5,8 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.LogDir;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.text.Text;
+import io.quorate.internal.topic.Partitions;
 import io.quorate.observe.Section;
-import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.run.LogDirPlacement;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.RunControl;
@@ -185,7 +185,7 @@ public record LogDirDrain(
     }
 
     private boolean isAssigned(TopicPartition name, ClusterState state) {
-        return Ongoing.partition(state, name)
+        return Partitions.find(state, name)
                 .filter(partition -> partition.replicas().contains(goal.broker()))
                 .isPresent();
     }

@@ -2,6 +2,7 @@
 package io.quorate.reassignment.internal.moves;
 
 import io.quorate.cluster.OngoingReassignment;
+import io.quorate.internal.topic.ByPartition;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReassignmentPlan;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -89,8 +89,7 @@ public final class MoveTable {
         }
         Map<String, Uuid> ids = topicIds();
         routes.keySet().forEach(name -> ids.put(name.topic(), Objects.requireNonNull(topicIds.get(name.topic()))));
-        Map<TopicPartition, PartitionMove> all =
-                new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition));
+        Map<TopicPartition, PartitionMove> all = new TreeMap<>(ByPartition.ORDER);
         topics().stream()
                 .filter(topic -> topic.id().equals(ids.get(topic.name())))
                 .forEach(topic ->

@@ -39,11 +39,4 @@ public final class Ongoing {
         int required = ongoing.adding().isEmpty() ? 1 : Math.min(minInSyncReplicas, originals.size());
         return inSync >= Math.max(1, required);
     }
-
-    /** Finds a partition in the state of a poll. */
-    public static Optional<Partition> partition(ClusterState state, TopicPartition name) {
-        return state.topic(name.topic())
-                .filter(topic -> name.partition() < topic.partitionCount())
-                .map(topic -> topic.partition(name.partition()));
-    }
 }

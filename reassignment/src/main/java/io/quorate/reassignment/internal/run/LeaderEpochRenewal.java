@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Partition;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.PreferredLeaders;
+import io.quorate.internal.topic.Partitions;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.plan.LogDirMove;
@@ -87,7 +88,7 @@ final class LeaderEpochRenewal {
         for (TopicPartition name : due.keySet().stream()
                 .limit(PreferredLeaders.MAX_PARTITIONS_PER_ROUND)
                 .toList()) {
-            Partition partition = Ongoing.partition(state, name)
+            Partition partition = Partitions.find(state, name)
                     .filter(found -> isAffected(name, found))
                     .orElse(null);
             if (partition == null) {

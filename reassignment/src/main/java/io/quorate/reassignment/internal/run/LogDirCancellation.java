@@ -3,6 +3,7 @@ package io.quorate.reassignment.internal.run;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.LogDir;
+import io.quorate.internal.topic.Partitions;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.moves.Ongoing;
@@ -152,7 +153,7 @@ public record LogDirCancellation(ClusterGateway gateway, RunControl control, Con
         return moves.stream()
                 .filter(move -> {
                     TopicPartition name = new TopicPartition(move.topic(), move.partition());
-                    boolean assigned = Ongoing.partition(state, name)
+                    boolean assigned = Partitions.find(state, name)
                             .map(partition -> partition.replicas().contains(move.broker()))
                             .orElse(!state.topics().isComplete());
                     boolean arriving = ongoing.of(name)

@@ -7,11 +7,11 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.LogDir;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Text;
+import io.quorate.internal.topic.Partitions;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.admission.DiskLedger;
 import io.quorate.reassignment.internal.moves.LogDirMeter;
-import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.run.RunControl.PollResult;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
 import io.quorate.reassignment.plan.LogDirMove;
@@ -364,7 +364,7 @@ public final class LogDirPlacement {
         ClusterState state = context.gateway().observe(Set.of(Section.TOPICS), topics::contains);
         return absent.stream()
                 .filter(move -> state.topics().isComplete()
-                        && Ongoing.partition(state, new TopicPartition(move.topic(), move.partition()))
+                        && Partitions.find(state, new TopicPartition(move.topic(), move.partition()))
                                 .filter(partition -> partition.replicas().contains(move.broker()))
                                 .isEmpty())
                 .collect(Collectors.toSet());

@@ -6,6 +6,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.topic.Partitions;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.durability.DurabilityStep.ReplicaChange;
@@ -97,7 +98,7 @@ public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integ
                     Ongoing ongoing = Ongoing.in(state);
                     List<PartitionMove> moves = new ArrayList<>();
                     for (PartitionMove move : step.reorders()) {
-                        Ongoing.partition(state, move.partition())
+                        Partitions.find(state, move.partition())
                                 .map(Partition::replicas)
                                 .filter(now -> ongoing.of(move.partition()).isEmpty() && Route.same(now, move.to()))
                                 .ifPresent(now -> moves.add(new PartitionMove(move.partition(), now, move.to())));
