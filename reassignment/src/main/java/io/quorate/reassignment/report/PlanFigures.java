@@ -26,7 +26,6 @@ final class PlanFigures {
     private final List<Row> rows;
     private final Map<MoveReason, Integer> reasons = new EnumMap<>(MoveReason.class);
     private final boolean sizesKnown;
-    private int reordered;
     private int leadersChanged;
     private int dropped;
 
@@ -60,7 +59,6 @@ final class PlanFigures {
         this.sizesKnown = sizesKnown(plan.before());
         plan.reasons().forEach(reason -> reasons.merge(reason, 1, Integer::sum));
         for (PartitionMove move : plan.moves()) {
-            reordered += move.isReorder() ? 1 : 0;
             leadersChanged += Objects.equals(move.from().get(0), move.to().get(0)) ? 0 : 1;
             dropped += move.removing().size();
         }
@@ -140,10 +138,6 @@ final class PlanFigures {
         return Stream.of(Measure.values())
                 .filter(measure -> measure.isRate() ? trafficKnown() : measure != Measure.DISK || sizesKnown)
                 .toList();
-    }
-
-    int reordered() {
-        return reordered;
     }
 
     int leadersChanged() {

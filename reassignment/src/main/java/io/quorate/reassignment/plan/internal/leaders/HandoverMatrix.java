@@ -73,10 +73,6 @@ final class HandoverMatrix {
         }
     }
 
-    int leaderOf(int partition) {
-        return leader[partition];
-    }
-
     /** Whether {@code from} leads a partition that it can hand over to {@code to} at exactly this cost. */
     boolean canHandOver(int from, int to, int cost) {
         return head[listIndex(from, to, cost)] != NONE;

@@ -110,11 +110,6 @@ public final class RackSpread {
         return extraReplicas;
     }
 
-    /** Returns how many replicas a rack holds now. Valid only after {@link #computeForPartition(ReplicaSlots, int)}. */
-    int replicasInRack(int rack) {
-        return replicasInRack[rack];
-    }
-
     /**
      * Returns the rack with the most replicas if the partition is spread unevenly, and otherwise -1. It is uneven if a rack is two or more
      * above the level, or more racks are above the level than there are extra replicas. Valid only after {@link #computeForPartition(ReplicaSlots, int)}.
