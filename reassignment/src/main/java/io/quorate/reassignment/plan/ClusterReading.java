@@ -16,6 +16,7 @@ import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.internal.bugs.KafkaBugWarnings;
 import io.quorate.reassignment.plan.internal.bugs.StrayReplicas;
 import io.quorate.reassignment.plan.internal.placement.Placement;
+import io.quorate.reassignment.plan.internal.placement.PlacementTask;
 import io.quorate.reassignment.plan.internal.retention.Handover;
 import io.quorate.reassignment.plan.internal.retention.ReceiverRetention;
 import io.quorate.reassignment.plan.internal.targeted.MetadataLogWarning;
@@ -99,7 +100,7 @@ final class ClusterReading {
             request.omittedTopics(state.topicVisibility())
                     .ifPresent(gap -> problems.add(new PlanProblem.NotSeen("all topics", gap.cause())));
         }
-        if (mayCopyData(request) && hasNoLogDirData(state)) {
+        if (PlacementTask.mayCopyReplicas(request) && hasNoLogDirData(state)) {
             problems.add(notObservedProblem(
                     "the log dirs (needed for cordons and free space)",
                     state.logDirs().gaps()));
@@ -145,7 +146,7 @@ final class ClusterReading {
                     .gap()
                     .ifPresent(gap -> problems.add(new PlanProblem.NotSeen("all topics", gap.cause())));
         }
-        if (mayCopyData(request) && !state.logDirs().isComplete()) {
+        if (PlacementTask.mayCopyReplicas(request) && !state.logDirs().isComplete()) {
             PlanProblem unread = notObservedProblem(
                     "the log dirs of some brokers, which therefore receive no replicas",
                     state.logDirs().gaps());
@@ -200,12 +201,6 @@ final class ClusterReading {
         problems.addAll(0, plan.problems());
         Placement failedPlacement = Placement.failed(plan.before(), List.of(), List.copyOf(problems));
         return PlanAssembly.toPlan(plan.clusterId(), plan.before(), request, failedPlacement);
-    }
-
-    /** Whether the goal can copy replicas. The two goals about leaders only reorder them. */
-    static boolean mayCopyData(ReassignmentRequest request) {
-        return !(request.goal() instanceof ReassignmentGoal.BalanceLeaders
-                || request.goal() instanceof ReassignmentGoal.EvacuateLeadership);
     }
 
     /** Whether the log dirs of no broker at all were read. */

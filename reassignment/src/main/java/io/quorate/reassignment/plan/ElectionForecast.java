@@ -4,6 +4,7 @@ package io.quorate.reassignment.plan;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.text.Text;
+import io.quorate.reassignment.plan.internal.placement.PlacementTask;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -77,7 +78,7 @@ final class ElectionForecast {
 
     private List<PlanWarning> warnings() {
         List<PlanWarning> warnings = new ArrayList<>();
-        if (outOfSyncCount > 0 && !ClusterReading.mayCopyData(plan.request())) {
+        if (outOfSyncCount > 0 && !PlacementTask.mayCopyReplicas(plan.request())) {
             warnings.add(new PlanWarning(
                     PlanWarning.Kind.OFFLINE,
                     "The preferred leader of " + Text.count(outOfSyncCount, "partition")

@@ -5,7 +5,6 @@ import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.internal.placement.Placement;
 import io.quorate.reassignment.plan.internal.placement.ReplicaHealth;
-import io.quorate.reassignment.plan.internal.placement.ReplicaSlots;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -70,7 +69,7 @@ final class LowerFactorRisks {
     }
 
     private static boolean isDropped(ReplicaMap before, ReplicaMap after, int partition, int slot) {
-        return ReplicaHealth.slotOf(after, partition, before.brokerAt(slot)) == ReplicaSlots.NONE;
+        return !ReplicaHealth.holdsReplica(after, partition, before.brokerAt(slot));
     }
 
     private static String describe(ReplicaMap cluster, int[] partitions) {

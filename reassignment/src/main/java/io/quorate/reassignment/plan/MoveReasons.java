@@ -2,6 +2,7 @@
 package io.quorate.reassignment.plan;
 
 import io.quorate.reassignment.plan.internal.placement.BrokerRoles;
+import io.quorate.reassignment.plan.internal.placement.ReplicaHealth;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.RandomAccess;
@@ -76,7 +77,7 @@ final class MoveReasons {
         }
         MoveReason reason = MoveReason.LEADERSHIP;
         for (int slot = after.firstSlot(partition); slot < after.firstSlot(partition + 1); slot++) {
-            if (!holdsReplica(before, partition, after.brokerAt(slot))) {
+            if (!ReplicaHealth.holdsReplica(before, partition, after.brokerAt(slot))) {
                 if (arriving.contains(after.brokers().get(after.brokerAt(slot)).id())) {
                     return MoveReason.NEW_BROKER;
                 }
@@ -91,16 +92,7 @@ final class MoveReasons {
         for (int slot = before.firstSlot(partition); slot < before.firstSlot(partition + 1); slot++) {
             PlacementBroker broker = before.brokers().get(before.brokerAt(slot));
             if ((broker.status() == PlacementBroker.Status.OFFLINE || leaving.contains(broker.id()))
-                    && !holdsReplica(after, partition, before.brokerAt(slot))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static boolean holdsReplica(ReplicaMap map, int partition, int broker) {
-        for (int slot = map.firstSlot(partition); slot < map.firstSlot(partition + 1); slot++) {
-            if (map.brokerAt(slot) == broker) {
+                    && !ReplicaHealth.holdsReplica(after, partition, before.brokerAt(slot))) {
                 return true;
             }
         }

@@ -3,6 +3,7 @@ package io.quorate.reassignment.plan;
 
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
+import io.quorate.reassignment.plan.internal.placement.PlacementTask;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -88,7 +89,7 @@ final class PlanDescription {
         if (!elections.isEmpty()) {
             lines.add("The run elects the preferred leader of " + Text.count(elections.size(), "partition") + ".");
         }
-        if (!ClusterReading.mayCopyData(plan.request())) {
+        if (!PlacementTask.mayCopyReplicas(plan.request())) {
             lines.addAll(Text.lines(
                     elections.entrySet().stream()
                             .map(one -> one.getKey() + ": broker " + one.getValue())

@@ -4,6 +4,7 @@ package io.quorate.reassignment.plan;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.internal.placement.IncomingBytes;
 import io.quorate.reassignment.plan.internal.placement.PlacementTask;
+import io.quorate.reassignment.plan.internal.placement.ReplicaHealth;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -229,18 +230,12 @@ final class PlanNotes {
         int outOfSync = 0;
         int unknownSizes = 0;
         for (int partition : changed) {
-            boolean copies = false;
-            for (int slot = after.firstSlot(partition); slot < after.firstSlot(partition + 1); slot++) {
-                copies |= !heldReplicaBefore(partition, after.brokerAt(slot));
-            }
-            if (copies) {
+            if (ReplicaHealth.hasNewReplica(before, after, partition)) {
                 singleReplicaPartitions +=
                         before.replicationFactor(partition) == 1 && after.replicationFactor(partition) == 1 ? 1 : 0;
                 unknownSizes += before.size(partition) == ReplicaMap.UNKNOWN_SIZE ? 1 : 0;
                 for (int slot = before.firstSlot(partition); slot < before.firstSlot(partition + 1); slot++) {
-                    boolean canCatchUp =
-                            before.brokers().get(before.brokerAt(slot)).status() != PlacementBroker.Status.OFFLINE
-                                    && !before.isInFailedLogDir(slot);
+                    boolean canCatchUp = !ReplicaHealth.isOffline(before, slot);
                     outOfSync += canCatchUp && !before.isInSync(slot) ? 1 : 0;
                 }
             }
@@ -280,15 +275,6 @@ final class PlanNotes {
                     "These brokers remain the preferred leader of " + Text.count(staying, "partition")
                             + ": no other replica can lead, or the partition is pinned or out of scope. Add or move replicas.");
         }
-    }
-
-    private boolean heldReplicaBefore(int partition, int broker) {
-        for (int slot = before.firstSlot(partition); slot < before.firstSlot(partition + 1); slot++) {
-            if (before.brokerAt(slot) == broker) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private void warn(PlanWarning.Kind kind, String text) {

@@ -3,6 +3,7 @@ package io.quorate.reassignment.plan;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.reassignment.plan.internal.placement.BrokerRoles;
+import io.quorate.reassignment.plan.internal.placement.ReplicaHealth;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -41,7 +42,8 @@ final class StuckMoves {
         for (int partition : before.changed(plan.after())) {
             List<Integer> to = plan.after().replicas(partition);
             long inSync = IntStream.range(before.firstSlot(partition), before.firstSlot(partition + 1))
-                    .filter(slot -> before.isInSync(slot) && !isOffline(before, before.brokerAt(slot)))
+                    .filter(slot ->
+                            before.isInSync(slot) && !ReplicaHealth.isBrokerOffline(before, before.brokerAt(slot)))
                     .count();
             int minIsr = state.minInSyncReplicas(before.name(partition).topic()).orElse(to.size());
             // A move gets stuck only if it starts, which needs an in-sync replica to copy from, if the partition is
@@ -51,14 +53,10 @@ final class StuckMoves {
                         + " min.insync.replicas. Before Kafka 4.3, its move could neither complete nor be cancelled. Start"
                         + " the broker, or name all lost brokers in one Decommission.";
                 to.stream()
-                        .filter(node -> isOffline(before, before.brokerIndex(node)))
+                        .filter(node -> ReplicaHealth.isBrokerOffline(before, before.brokerIndex(node)))
                         .forEach(node -> problems.putIfAbsent(node, new PlanProblem.UnusableBroker(node, reason)));
             }
         }
         return List.copyOf(problems.values());
-    }
-
-    private static boolean isOffline(ReplicaMap map, int broker) {
-        return map.brokers().get(broker).status() == PlacementBroker.Status.OFFLINE;
     }
 }

@@ -77,14 +77,10 @@ final class SurpriseNotes {
         return notes.warnings;
     }
 
-    private boolean isOffline(int broker) {
-        return before.brokers().get(broker).status() == PlacementBroker.Status.OFFLINE;
-    }
-
     /** Warns if the plan takes replicas off offline brokers that the goal does not empty. */
     private void warnOfMovesOffOfflineBrokers() {
         List<Integer> drained = IntStream.range(0, loadsBefore.size())
-                .filter(broker -> isOffline(broker)
+                .filter(broker -> ReplicaHealth.isBrokerOffline(before, broker)
                         && loadsAfter.get(broker).replicas()
                                 < loadsBefore.get(broker).replicas())
                 .mapToObj(broker -> loadsBefore.get(broker).broker())
@@ -117,7 +113,7 @@ final class SurpriseNotes {
                 .filter(partition -> !before.replicas(partition).containsAll(after.replicas(partition)))
                 .flatMap(partition -> IntStream.range(after.firstSlot(partition), after.firstSlot(partition + 1)))
                 .map(after::brokerAt)
-                .filter(this::isOffline)
+                .filter(broker -> ReplicaHealth.isBrokerOffline(before, broker))
                 .sorted()
                 .distinct()
                 .mapToObj(before.brokers()::get)

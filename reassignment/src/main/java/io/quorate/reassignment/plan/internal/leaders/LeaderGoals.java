@@ -6,6 +6,7 @@ import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReplicaMap;
 import io.quorate.reassignment.plan.internal.placement.Placement;
 import io.quorate.reassignment.plan.internal.placement.PlacementTask;
+import io.quorate.reassignment.plan.internal.placement.ReplicaHealth;
 import io.quorate.reassignment.plan.internal.placement.ReplicaOrder;
 import java.util.BitSet;
 import java.util.List;
@@ -84,24 +85,11 @@ public final class LeaderGoals {
             int leader = after.brokerAt(after.firstSlot(partition));
             boolean affectedByMoves = movement == MovementPolicy.FORCED_ONLY
                     ? leader != task.cluster.brokerAt(task.cluster.firstSlot(partition))
-                    : hasNewReplica(task.cluster, after, partition);
+                    : ReplicaHealth.hasNewReplica(task.cluster, after, partition);
             if (!affectedByMoves && movement != MovementPolicy.FULL_BALANCE) {
                 notToReorder.set(partition);
             }
         }
         return notToReorder;
-    }
-
-    private static boolean hasNewReplica(ReplicaMap before, ReplicaMap after, int partition) {
-        for (int slot = after.firstSlot(partition); slot < after.firstSlot(partition + 1); slot++) {
-            boolean hadReplica = false;
-            for (int old = before.firstSlot(partition); old < before.firstSlot(partition + 1); old++) {
-                hadReplica |= before.brokerAt(old) == after.brokerAt(slot);
-            }
-            if (!hadReplica) {
-                return true;
-            }
-        }
-        return false;
     }
 }

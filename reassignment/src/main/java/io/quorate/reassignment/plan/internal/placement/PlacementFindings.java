@@ -77,6 +77,11 @@ public final class PlacementFindings {
         return !topicProblems.isEmpty() || !otherProblems.isEmpty();
     }
 
+    /** Returns the result of an algorithm that gives up because of these problems. */
+    public Placement toFailedPlacement(ReplicaMap cluster) {
+        return Placement.failed(cluster, warnings(), problems());
+    }
+
     /** For a request that balances bytes, adds a problem if all partition sizes are unknown, and a warning if some are. */
     public void checkSizesAreKnown(ReplicaMap cluster) {
         long unknown = IntStream.range(0, cluster.partitionCount())

@@ -185,12 +185,8 @@ public final class PlacementTask {
 
     /** Returns whether a broker has its replica of a partition in a failed log dir. */
     public static boolean isInFailedLogDir(ReplicaMap cluster, int partition, int broker) {
-        for (int slot = cluster.firstSlot(partition); slot < cluster.firstSlot(partition + 1); slot++) {
-            if (cluster.isInFailedLogDir(slot) && cluster.brokerAt(slot) == broker) {
-                return true;
-            }
-        }
-        return false;
+        int slot = ReplicaHealth.slotOf(cluster, partition, broker);
+        return slot != ReplicaSlots.NONE && cluster.isInFailedLogDir(slot);
     }
 
     /** Returns whether a broker may become a preferred leader. */
@@ -200,8 +196,12 @@ public final class PlacementTask {
                 && !request.excluded().contains(cluster.brokers().get(broker).id());
     }
 
-    /** Returns whether the goal may copy replicas. The leader goals only reorder them. */
     public boolean mayCopyReplicas() {
+        return mayCopyReplicas(request);
+    }
+
+    /** Returns whether the goal may copy replicas. The leader goals only reorder them. */
+    public static boolean mayCopyReplicas(ReassignmentRequest request) {
         return !(request.goal() instanceof ReassignmentGoal.BalanceLeaders
                 || request.goal() instanceof ReassignmentGoal.EvacuateLeadership);
     }

@@ -4,14 +4,17 @@ package io.quorate.reassignment.plan.internal.placement;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReplicaMap;
 
-/** Tells which replicas of a cluster are offline, and which have all records. Slots are those of the {@link ReplicaMap}. */
+/** Tells where the replicas of a cluster are, which are offline, and which have all records. Slots are those of the {@link ReplicaMap}. */
 public final class ReplicaHealth {
     private ReplicaHealth() {}
 
     /** Returns whether a replica is on an offline broker or in a failed log dir. */
     public static boolean isOffline(ReplicaMap cluster, int slot) {
-        return cluster.isInFailedLogDir(slot)
-                || cluster.brokers().get(cluster.brokerAt(slot)).status() == PlacementBroker.Status.OFFLINE;
+        return cluster.isInFailedLogDir(slot) || isBrokerOffline(cluster, cluster.brokerAt(slot));
+    }
+
+    public static boolean isBrokerOffline(ReplicaMap cluster, int broker) {
+        return cluster.brokers().get(broker).status() == PlacementBroker.Status.OFFLINE;
     }
 
     /** Returns whether a replica could lead now, or serve as the source of a copy. */
@@ -52,6 +55,20 @@ public final class ReplicaHealth {
         return isOffline(cluster, slot)
                 && isPartitionOffline(cluster, partition)
                 && (cluster.isInSync(slot) || hasEmptyIsr(cluster, partition));
+    }
+
+    /** Returns whether a partition has a replica on a broker that had none before. */
+    public static boolean hasNewReplica(ReplicaMap before, ReplicaMap after, int partition) {
+        for (int slot = after.firstSlot(partition); slot < after.firstSlot(partition + 1); slot++) {
+            if (!holdsReplica(before, partition, after.brokerAt(slot))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    public static boolean holdsReplica(ReplicaMap cluster, int partition, int broker) {
+        return slotOf(cluster, partition, broker) != ReplicaSlots.NONE;
     }
 
     /** Returns the slot of a broker's replica of a partition, or {@link ReplicaSlots#NONE}. */

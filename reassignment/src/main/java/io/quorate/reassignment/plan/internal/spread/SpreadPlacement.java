@@ -116,7 +116,7 @@ public final class SpreadPlacement {
                         : 1e300);
         new HoleFilling(slots, emptiestBrokers, findings).fillHoles();
         if (findings.hasProblems()) {
-            return failedPlacement();
+            return findings.toFailedPlacement(task.cluster);
         }
         SpreadRun run = new SpreadRun(slots, null);
         boolean hasForcedMoves = run.layout.changeablePartitions.stream().anyMatch(run.layout::hasChangedReplicas);
@@ -147,14 +147,10 @@ public final class SpreadPlacement {
         findings.checkRackSpread(run.layout.slots);
         findings.checkBrokerCap(run.layout.slots);
         if (findings.hasProblems()) {
-            return failedPlacement();
+            return findings.toFailedPlacement(task.cluster);
         }
         SpreadWarnings.addBalanceWarnings(run.layout, run.objective, findings);
         return new Placement(
                 after, SpreadBound.computeLowerBound(run.layout, run.objective, drops), findings.warnings(), List.of());
-    }
-
-    private Placement failedPlacement() {
-        return Placement.failed(task.cluster, findings.warnings(), findings.problems());
     }
 }

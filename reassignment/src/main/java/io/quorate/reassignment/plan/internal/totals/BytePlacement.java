@@ -3,7 +3,6 @@ package io.quorate.reassignment.plan.internal.totals;
 
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.MovementPolicy;
-import io.quorate.reassignment.plan.PlanProblem;
 import io.quorate.reassignment.plan.PlanWarning;
 import io.quorate.reassignment.plan.internal.placement.BrokerHeaps;
 import io.quorate.reassignment.plan.internal.placement.Drops;
@@ -13,7 +12,6 @@ import io.quorate.reassignment.plan.internal.placement.PlacementFindings;
 import io.quorate.reassignment.plan.internal.placement.PlacementTask;
 import io.quorate.reassignment.plan.internal.placement.ReplicaSlots;
 import io.quorate.reassignment.plan.internal.placement.SizeOrder;
-import java.util.List;
 
 /**
  * Places replicas so that each broker's bytes are within a tolerance of its share, and tries to copy few bytes. {@code ReassignmentPlanner}
@@ -66,7 +64,7 @@ public final class BytePlacement {
     private Placement place() {
         findings.checkSizesAreKnown(task.cluster);
         if (findings.hasProblems()) {
-            return failedPlacement(findings.problems());
+            return findings.toFailedPlacement(task.cluster);
         }
         Drops drops = new Drops(slots, broker -> slots.storedBytes(broker) / task.capacity[broker]);
         drops.run();
@@ -77,7 +75,7 @@ public final class BytePlacement {
         new HoleFilling(slots, new BrokerHeaps(task, broker -> loadForHoleFilling(broker, bands)), findings)
                 .fillHolesInReverse(smallFirst);
         if (findings.hasProblems()) {
-            return failedPlacement(findings.problems());
+            return findings.toFailedPlacement(task.cluster);
         }
         if (task.request.movement() != MovementPolicy.FORCED_ONLY) {
             new ByteShift(slots, bands, smallFirst).shiftIntoBands();
@@ -86,7 +84,7 @@ public final class BytePlacement {
         findings.checkRackSpread(slots);
         findings.checkBrokerCap(slots);
         if (findings.hasProblems()) {
-            return failedPlacement(findings.problems());
+            return findings.toFailedPlacement(task.cluster);
         }
         bands.widenToCurrentLoads(slots);
         return new Placement(
@@ -94,10 +92,6 @@ public final class BytePlacement {
                 bound.toMovementBound(slots, bands, drops.forcedMoves()),
                 findings.warnings(),
                 findings.problems());
-    }
-
-    private Placement failedPlacement(List<PlanProblem> problems) {
-        return Placement.failed(task.cluster, findings.warnings(), problems);
     }
 
     /**

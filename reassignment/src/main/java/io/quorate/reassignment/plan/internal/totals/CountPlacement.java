@@ -97,7 +97,7 @@ public final class CountPlacement {
         HoleFilling holes = new HoleFilling(slots, heaps, findings);
         holes.fillHoles();
         if (findings.hasProblems()) {
-            return failedPlacement();
+            return findings.toFailedPlacement(task.cluster);
         }
         if (policy == MovementPolicy.FORCED_ONLY) {
             holes.evenOutNewReplicas();
@@ -111,7 +111,7 @@ public final class CountPlacement {
         }
         MovementBound bound = repairAndComputeBound(closedForm, bands, drops.forcedBytes(), smallFirst);
         if (findings.hasProblems()) {
-            return failedPlacement();
+            return findings.toFailedPlacement(task.cluster);
         }
         return new Placement(slots.toReplicaMap(), bound, findings.warnings(), List.of());
     }
@@ -133,10 +133,6 @@ public final class CountPlacement {
             new FlowRepair(slots, bands, Math.min(stepBudget(), slots.slotCount())).augmentAlongFreePaths();
         }
         shedding.shedAnyReplicas(smallFirst);
-    }
-
-    private Placement failedPlacement() {
-        return Placement.failed(task.cluster, findings.warnings(), findings.problems());
     }
 
     /**
