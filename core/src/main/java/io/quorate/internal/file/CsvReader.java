@@ -91,6 +91,11 @@ public final class CsvReader implements Closeable {
                 toException);
     }
 
+    /** Reads a text that is separated by commas and has no comments, such as a table in the jar. */
+    public static CsvReader of(String text) {
+        return new CsvReader(new StringReader(text), false, IllegalArgumentException::new);
+    }
+
     private static void checkSize(long size, Function<String, IllegalArgumentException> toException) {
         if (size > MAX_FILE_BYTES) {
             throw toException.apply("it is larger than 256 MiB; split it");

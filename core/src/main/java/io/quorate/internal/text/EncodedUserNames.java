@@ -31,7 +31,7 @@ public final class EncodedUserNames {
                 : decode(storedName).filter(existingUsers::contains).orElse(storedName);
     }
 
-    private static String encode(String name) {
+    public static String encode(String name) {
         return URLEncoder.encode(name, StandardCharsets.UTF_8)
                 .replace("*", "%2A")
                 .replace("+", "%20");

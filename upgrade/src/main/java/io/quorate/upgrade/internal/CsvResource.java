@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal;
 
-import java.io.BufferedReader;
+import io.quorate.internal.file.CsvReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -14,7 +13,7 @@ import java.util.Map;
 
 /**
  * Reads the CSV tables of Kafka's releases, features and settings that are shipped in the jar, for the classes that look them up. The first
- * line names the columns. A cell that contains a comma is enclosed in double quotes; a cell cannot contain a quote or a line break.
+ * line names the columns. A cell that contains a comma is enclosed in double quotes.
  */
 public final class CsvResource {
     private CsvResource() {}
@@ -25,11 +24,11 @@ public final class CsvResource {
             if (file == null) {
                 throw new IllegalStateException("The jar is incomplete: " + name + " is missing next to " + beside);
             }
-            BufferedReader lines = new BufferedReader(new InputStreamReader(file, StandardCharsets.UTF_8));
+            CsvReader lines = CsvReader.of(new String(file.readAllBytes(), StandardCharsets.UTF_8));
             List<Map<String, String>> rows = new ArrayList<>();
             List<String> columnNames = List.of();
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                List<String> cells = splitIntoCells(line);
+            for (CsvReader.Line line = lines.next(); line != null; line = lines.next()) {
+                List<String> cells = line.fields();
                 if (columnNames.isEmpty()) {
                     columnNames = cells;
                 } else {
@@ -51,24 +50,5 @@ public final class CsvResource {
             row.put(columnNames.get(i), cells.get(i));
         }
         return row;
-    }
-
-    private static List<String> splitIntoCells(String line) {
-        List<String> cells = new ArrayList<>();
-        StringBuilder cell = new StringBuilder();
-        boolean quoted = false;
-        for (int i = 0; i < line.length(); i++) {
-            char c = line.charAt(i);
-            if (c == '"') {
-                quoted = !quoted;
-            } else if (c == ',' && !quoted) {
-                cells.add(cell.toString());
-                cell.setLength(0);
-            } else {
-                cell.append(c);
-            }
-        }
-        cells.add(cell.toString());
-        return cells;
     }
 }

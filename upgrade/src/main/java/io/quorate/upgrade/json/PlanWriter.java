@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.json;
 
+import io.quorate.internal.json.JsonWriter;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.FinalizationStep;
@@ -32,7 +33,7 @@ final class PlanWriter {
 
     static Map<String, Object> plan(UpgradePlan plan) {
         int format = format(plan.request());
-        Map<String, Object> fields = fields(
+        Map<String, Object> fields = JsonWriter.object(
                 "format", format,
                 "clusterId", plan.clusterId(),
                 "era", plan.era().name(),
@@ -47,7 +48,7 @@ final class PlanWriter {
                                 .map(PlanWriter::finalization)
                                 .toList(),
                 "pointOfNoReturn",
-                        fields(
+                        JsonWriter.object(
                                 "where", plan.pointOfNoReturn().where().name(),
                                 "description", plan.pointOfNoReturn().description()),
                 "preflight",
@@ -55,7 +56,7 @@ final class PlanWriter {
                                 .map(PlanWriter::finding)
                                 .toList(),
                 "rounds",
-                        fields(
+                        JsonWriter.object(
                                 "predicted", plan.rounds().predicted(),
                                 "lowerBound", plan.rounds().lowerBound(),
                                 "bound", plan.rounds().bound()),
@@ -94,17 +95,17 @@ final class PlanWriter {
         Map<String, String> overrides = new TreeMap<>();
         request.overrides().forEach((check, reason) -> overrides.put(check.name(), reason));
         RestartPolicy policy = request.policy();
-        return fields(
+        return JsonWriter.object(
                 "target", request.target(),
                 "source", request.source(),
                 "policy",
-                        fields(
+                        JsonWriter.object(
                                 "level", policy.level().name(),
                                 "isrMargin", policy.isrMargin(),
                                 "quorumRule", policy.quorumRule().name(),
                                 "interruptibleTopics", new TreeSet<>(policy.interruptibleTopics())),
                 "parallelism",
-                        fields(
+                        JsonWriter.object(
                                 "maxNodes", request.parallelism().maxNodes(),
                                 "spread", request.parallelism().spread().name()),
                 "change", change(request.change()),
@@ -115,11 +116,11 @@ final class PlanWriter {
     }
 
     private static Map<String, Object> change(ConfigChange change) {
-        return fields("set", Secrets.hide(change.set()), "unset", change.unset());
+        return JsonWriter.object("set", Secrets.hide(change.set()), "unset", change.unset());
     }
 
     private static Map<String, Object> version(DetectedVersion version) {
-        return fields(
+        return JsonWriter.object(
                 "node", version.nodeId(),
                 "line", version.line(),
                 "exact", version.exact(),
@@ -128,10 +129,10 @@ final class PlanWriter {
 
     private static Map<String, Object> path(UpgradePath path) {
         if (path instanceof UpgradePath.Direct direct) {
-            return fields(TYPE, "direct", "from", direct.from(), "to", direct.to(), "notes", direct.notes());
+            return JsonWriter.object(TYPE, "direct", "from", direct.from(), "to", direct.to(), "notes", direct.notes());
         }
         if (path instanceof UpgradePath.Bridge bridge) {
-            return fields(
+            return JsonWriter.object(
                     TYPE,
                     "bridge",
                     "from",
@@ -144,12 +145,12 @@ final class PlanWriter {
                     bridge.reason());
         }
         return path instanceof UpgradePath.Forbidden forbidden
-                ? fields(TYPE, "forbidden", "reason", forbidden.reason())
-                : fields(TYPE, "unchanged");
+                ? JsonWriter.object(TYPE, "forbidden", "reason", forbidden.reason())
+                : JsonWriter.object(TYPE, "unchanged");
     }
 
     private static Map<String, Object> roll(Roll roll) {
-        return fields(
+        return JsonWriter.object(
                 "purpose", roll.purpose().name(),
                 "version", roll.version(),
                 "change", change(roll.change()),
@@ -157,18 +158,18 @@ final class PlanWriter {
     }
 
     private static Map<String, Object> wave(Wave wave) {
-        return fields(
+        return JsonWriter.object(
                 "role", wave.role().name(),
                 "kind", wave.kind().name(),
                 "nodes", wave.steps().stream().map(PlanWriter::step).toList());
     }
 
     private static Map<String, Object> step(NodeStep step) {
-        return fields("node", step.nodeId(), "rack", step.rack(), "from", version(step.from()));
+        return JsonWriter.object("node", step.nodeId(), "rack", step.rack(), "from", version(step.from()));
     }
 
     private static Map<String, Object> finalization(FinalizationStep step) {
-        return fields(
+        return JsonWriter.object(
                 "feature", step.feature(),
                 "from", step.fromLevel(),
                 "to", step.toLevel(),
@@ -177,7 +178,7 @@ final class PlanWriter {
     }
 
     private static Map<String, Object> finding(PreflightFinding finding) {
-        return fields(
+        return JsonWriter.object(
                 "check", finding.check().name(),
                 "severity", finding.severity().name(),
                 "saw", finding.saw(),
@@ -187,10 +188,10 @@ final class PlanWriter {
 
     private static Map<String, Object> rollback(Rollback way) {
         if (way instanceof Rollback.Refused refused) {
-            return fields(TYPE, "refused", "reasons", refused.reasons());
+            return JsonWriter.object(TYPE, "refused", "reasons", refused.reasons());
         }
         List<RollbackStep> steps = ((Rollback.Possible) way).steps();
-        return fields(
+        return JsonWriter.object(
                 TYPE,
                 "possible",
                 "steps",
@@ -199,19 +200,11 @@ final class PlanWriter {
 
     private static Map<String, Object> rollbackStep(RollbackStep step) {
         if (step instanceof RollbackStep.LowerFeature lower) {
-            return fields(TYPE, "lower", "feature", lower.feature(), "from", lower.fromLevel(), "to", lower.toLevel());
+            return JsonWriter.object(
+                    TYPE, "lower", "feature", lower.feature(), "from", lower.fromLevel(), "to", lower.toLevel());
         }
         return step instanceof RollbackStep.RollBack back
-                ? fields(TYPE, "roll", "roll", roll(back.roll()))
-                : fields(TYPE, "awaitSnapshots");
-    }
-
-    /** Builds an ordered map from alternating names and values. */
-    private static Map<String, Object> fields(Object... namesAndValues) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        for (int i = 0; i < namesAndValues.length; i += 2) {
-            fields.put(namesAndValues[i].toString(), namesAndValues[i + 1]);
-        }
-        return fields;
+                ? JsonWriter.object(TYPE, "roll", "roll", roll(back.roll()))
+                : JsonWriter.object(TYPE, "awaitSnapshots");
     }
 }

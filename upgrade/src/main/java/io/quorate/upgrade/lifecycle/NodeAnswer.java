@@ -3,16 +3,14 @@ package io.quorate.upgrade.lifecycle;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.file.DataFile;
 import io.quorate.upgrade.version.KafkaVersion;
-import java.io.IOException;
-import java.io.StringReader;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -147,13 +145,7 @@ final class NodeAnswer {
     }
 
     private static String unescaped(String value) {
-        Properties entry = new Properties();
-        try {
-            entry.load(new StringReader("value=" + value));
-        } catch (IOException e) {
-            throw new IllegalArgumentException(e);
-        }
-        return entry.getProperty("value", "");
+        return DataFile.parse("value=" + value).getOrDefault("value", "");
     }
 
     private Optional<Integer> number(String key) {

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.internal.migration;
 
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.text.EncodedUserNames;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
@@ -10,7 +11,6 @@ import io.quorate.upgrade.lifecycle.ZooKeeperException;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.net.URLDecoder;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ final class ScramUserCheck {
 
     private record Credential(String mechanism, String user) {
         String znodePath() {
-            return "/config/users/" + encode(user);
+            return "/config/users/" + EncodedUserNames.encode(user);
         }
     }
 
@@ -201,7 +201,7 @@ final class ScramUserCheck {
                         mechanism,
                         users.stream()
                                 .limit(RECORDED_NAMES_PER_MECHANISM)
-                                .map(ScramUserCheck::encode)
+                                .map(EncodedUserNames::encode)
                                 .collect(Collectors.joining(","))));
         context.journal().recordIntent(Action.MIGRATION, LISTED_USERS_KEY, values);
     }
@@ -211,13 +211,6 @@ final class ScramUserCheck {
         credentials.forEach(credential -> users.computeIfAbsent(credential.mechanism(), mechanism -> new TreeSet<>())
                 .add(credential.user()));
         return users;
-    }
-
-    /** Encodes a user's name as Kafka does for the name of its znode. */
-    private static String encode(String user) {
-        return URLEncoder.encode(user, StandardCharsets.UTF_8)
-                .replace("*", "%2A")
-                .replace("+", "%20");
     }
 
     private void warnOfUncomparedUsers(String cause) {
