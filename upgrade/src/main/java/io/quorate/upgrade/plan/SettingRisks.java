@@ -177,7 +177,7 @@ final class SettingRisks {
                         state.observedAt(),
                         bytes -> change.isOfUnobservedTopics()
                                 || mayBeTiered(change.topic())
-                                || mayExceed(change.topic(), bytes)))
+                                || change.mayExceedLocally(state, bytes)))
                 .isPresent();
     }
 
@@ -190,19 +190,6 @@ final class SettingRisks {
 
     private boolean anyBrokerUsesTiering() {
         return settings.brokers().values().stream().anyMatch(broker -> Tiering.isEnabled(broker.before()));
-    }
-
-    /** Whether a partition's largest replica is above the limit. A partition of unknown size counts as above it. */
-    private boolean mayExceed(Topic topic, long bytes) {
-        List<LogDir> dirs = state.logDirs().orElse(Map.of()).values().stream()
-                .flatMap(List::stream)
-                .toList();
-        return topic.partitions().stream()
-                .anyMatch(partition -> dirs.stream()
-                                .flatMapToLong(dir -> dir.size(topic.topicPartition(partition.index())).stream())
-                                .max()
-                                .orElse(Long.MAX_VALUE)
-                        > bytes);
     }
 
     /**

@@ -166,6 +166,17 @@ public record InheritedChange(
         return before.isPresent();
     }
 
+    /** Whether the largest replica of one of the topic's partitions is above the limit. A partition of unknown size counts as above it. */
+    public boolean mayExceedLocally(ClusterState state, long bytes) {
+        return topic.partitions().stream()
+                .anyMatch(partition -> state.logDirs().orElse(Map.of()).values().stream()
+                                .flatMap(List::stream)
+                                .flatMapToLong(dir -> dir.size(topic.topicPartition(partition.index())).stream())
+                                .max()
+                                .orElse(Long.MAX_VALUE)
+                        > bytes);
+    }
+
     /** Returns whether this change concerns the size limit of a tiered log, whose total size is unknown. */
     public boolean limitsRemoteSize() {
         return isTiered && key.equals("retention.bytes");

@@ -199,19 +199,8 @@ record KeptRetention(RunContext context, Roll undoRoll) {
             Instant oldest = oldestRecords.get(change.topic().name());
             return oldest != null
                     && change.losesRecords(
-                            oldest, state.observedAt(), bytes -> mayExceed(state, change.topic(), bytes));
+                            oldest, state.observedAt(), bytes -> change.mayExceedLocally(state, bytes));
         });
-    }
-
-    /** A partition of unknown size counts as above the limit. */
-    private static boolean mayExceed(ClusterState state, Topic topic, long bytes) {
-        return topic.partitions().stream()
-                .anyMatch(partition -> state.logDirs().orElse(Map.of()).values().stream()
-                                .flatMap(List::stream)
-                                .flatMapToLong(dir -> dir.size(topic.topicPartition(partition.index())).stream())
-                                .max()
-                                .orElse(Long.MAX_VALUE)
-                        > bytes);
     }
 
     /**
