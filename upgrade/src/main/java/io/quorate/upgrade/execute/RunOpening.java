@@ -162,7 +162,7 @@ final class RunOpening {
     }
 
     void open(Mode mode) {
-        Map<String, String> details = new TreeMap<>(Map.of(PlanKeys.SAVED_PLAN, planAsJson()));
+        Map<String, String> details = new TreeMap<>(Map.of(PlanKeys.SAVED_PLAN, planAsJson(plan)));
         switch (mode) {
             case ROLL -> openRoll();
             case FINALIZE -> openFinalization();
@@ -228,7 +228,7 @@ final class RunOpening {
                             PlanKeys.SECRETS_DIGEST,
                             PlanDigestCache.of(plan).digest(secrets, journal.runId()),
                             PlanKeys.SAVED_PLAN,
-                            planAsJson()));
+                            planAsJson(plan)));
         }
     }
 
@@ -462,7 +462,7 @@ final class RunOpening {
                 .forEach((check, reason) -> journal.recordOverride(check.id(), reason));
     }
 
-    private String planAsJson() {
+    static String planAsJson(UpgradePlan plan) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
             UpgradePlanJson.write(plan, out);

@@ -19,7 +19,6 @@ import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -189,19 +188,15 @@ final class UpgradeToKafka4 {
                 journal.recordIntent(
                         Action.MIGRATION,
                         PART,
-                        Map.of(PART, way.part().name(), "target", way.target().toString(), "plan", toJson(plan)));
+                        Map.of(
+                                PART,
+                                way.part().name(),
+                                "target",
+                                way.target().toString(),
+                                "plan",
+                                RunOpening.planAsJson(plan)));
             }
         }
-    }
-
-    private static String toJson(UpgradePlan plan) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try {
-            UpgradePlanJson.write(plan, out);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return out.toString(StandardCharsets.UTF_8);
     }
 
     private static UpgradePlan fromJson(String json) {

@@ -4,7 +4,6 @@ package io.quorate.upgrade.internal.phase;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Observed;
-import io.quorate.cluster.Topic;
 import io.quorate.internal.config.BrokerKeys;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.EffectiveConfigs;
@@ -86,7 +85,7 @@ record KeptRetention(RunContext context, Roll undoRoll) {
 
     /** Journals the values to keep, and names them. Sends no request unless the run has changed a retention or tiered storage. */
     void keepValuesThatHoldRecords() {
-        if (!context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK))
+        if (!context.isRollingBack()
                 || context.plan().brokerIds().stream()
                         .flatMap(node -> previous(node).changedKeys().stream())
                         .noneMatch(key -> key.equals(Tiering.BROKER_ENABLE_KEY)
@@ -198,8 +197,7 @@ record KeptRetention(RunContext context, Roll undoRoll) {
         return changes.stream().anyMatch(change -> {
             Instant oldest = oldestRecords.get(change.topic().name());
             return oldest != null
-                    && change.losesRecords(
-                            oldest, state.observedAt(), bytes -> change.mayExceedLocally(state, bytes));
+                    && change.losesRecords(oldest, state.observedAt(), bytes -> change.mayExceedLocally(state, bytes));
         });
     }
 

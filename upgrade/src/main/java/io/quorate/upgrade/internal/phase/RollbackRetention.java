@@ -74,14 +74,7 @@ record RollbackRetention(RunContext context, Roll undoRoll) {
                     + Text.named("topic", affectedTopics) + ", so no node was stopped."));
             reasons.addAll(causes);
             reasons.add("Then repeat the call.");
-            try {
-                beforeRefusal.accept(defaultsByBroker.keySet());
-            } catch (RunStoppedException stopped) {
-                if (stopped.outcome() != Outcome.BLOCKED) {
-                    throw stopped;
-                }
-                reasons.addAll(stopped.reasons());
-            }
+            reasons.addAll(RunStoppedException.reasonsIfBlocked(() -> beforeRefusal.accept(defaultsByBroker.keySet())));
             throw new RunStoppedException(Outcome.BLOCKED, reasons);
         }
         causes.forEach(context.tracker()::warn);

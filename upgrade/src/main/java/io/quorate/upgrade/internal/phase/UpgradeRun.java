@@ -223,8 +223,7 @@ public final class UpgradeRun {
 
     private Outcome runWorkAndVerify() {
         context.tracker().enterPhase(RunPhase.PREPARING, "");
-        if (context.journal().mode().equals(Optional.of(Mode.ROLL_BACK))
-                && context.plan().request().target().isPresent()) {
+        if (context.isRollingBack() && context.plan().request().target().isPresent()) {
             UpgradeRollback.undoRollOf(UpgradeRollback.rollbackBeforeFinalization(context.plan(), context.journal()))
                     .flatMap(Roll::version)
                     .ifPresent(new FoundReleases(context)::recordPreviousRelease);

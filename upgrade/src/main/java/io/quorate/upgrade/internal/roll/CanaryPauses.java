@@ -69,7 +69,7 @@ record CanaryPauses(RunContext context, Roll roll) {
 
     /** If approvals are required, waits for one for each role whose canary is done and not approved yet, and journals it. */
     void awaitApprovals() {
-        if (!needsApproval() || isRollingBack()) {
+        if (!needsApproval() || context.isRollingBack()) {
             return;
         }
         for (NodeRole role : NodeRole.values()) {
@@ -92,13 +92,9 @@ record CanaryPauses(RunContext context, Roll roll) {
      * wait and see whether the change works.
      */
     private boolean hasCanary(NodeRole role) {
-        boolean isBeingUndone = isRollingBack() && !NodeUpdate.isRollback(roll);
+        boolean isBeingUndone = context.isRollingBack() && !NodeUpdate.isRollback(roll);
         return !isBeingUndone
                 && roll.waves().stream().anyMatch(wave -> wave.role() == role && wave.kind() == Wave.Kind.CANARY);
-    }
-
-    private boolean isRollingBack() {
-        return context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK));
     }
 
     private List<Integer> restartedNodes(NodeRole role) {

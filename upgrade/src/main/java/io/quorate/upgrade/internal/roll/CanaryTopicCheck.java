@@ -5,12 +5,10 @@ import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.upgrade.internal.run.Canary;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
 
@@ -71,7 +69,7 @@ final class CanaryTopicCheck {
     }
 
     private boolean mayBeBrokenByUndoneChange() {
-        return !hasWorked && context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK));
+        return !hasWorked && context.isRollingBack();
     }
 
     /** Writes and reads the topic, which it creates on first use. Returns the problems. */

@@ -9,7 +9,6 @@ import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
 import java.util.Collections;
 import java.util.HashMap;
@@ -58,7 +57,7 @@ record LostFollowers(RunContext context, int leader) {
     static Optional<ClusterState> stateAfterRollbackOfLeaders(
             RunContext context, ClusterState state, Set<Integer> followers) {
         Optional<ClusterState> repaired = Optional.empty();
-        if (context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK))) {
+        if (context.isRollingBack()) {
             for (int broker : context.plan().brokerIds()) {
                 if (!followers.contains(broker) && context.journal().mayBeUpdated(broker)) {
                     Optional<ClusterState> next =

@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -64,7 +63,7 @@ record LostQuorum(RunContext context) {
     /** A controller that is down explains the loss, and the rollback's own roll restores it without waiting for an election first. */
     private boolean isReleaseSuspected(Roll roll) {
         return roll.version().isPresent()
-                && context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK))
+                && context.isRollingBack()
                 && NodeUpdate.isRollback(roll)
                 && controllerIds().stream()
                         .allMatch(node -> context.status(node).isRunning());

@@ -7,7 +7,6 @@ import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.QuorumReplica;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.version.Era;
 import java.util.List;
 import java.util.Optional;
@@ -80,7 +79,7 @@ record OtherControllers(RunContext context, Set<Integer> restartedNodes) {
 
     /** A node whose host does not respond counts as down. The lifecycle is not asked for a voter that the plan does not know. */
     private boolean areDownOrAwaitRollback(Set<Integer> voters) {
-        boolean isRollback = context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK));
+        boolean isRollback = context.isRollingBack();
         return context.plan().nodeIds().containsAll(voters)
                 && voters.stream()
                         .allMatch(node -> (isRollback && context.journal().mayBeUpdated(node))

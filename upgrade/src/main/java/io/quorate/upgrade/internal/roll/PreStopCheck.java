@@ -11,7 +11,6 @@ import io.quorate.upgrade.internal.roll.StorageCheck.Basis;
 import io.quorate.upgrade.internal.run.ClusterIdCheck;
 import io.quorate.upgrade.internal.run.PollSettings;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.run.Stopwatch;
 import io.quorate.upgrade.plan.GateReason;
@@ -301,7 +300,7 @@ final class PreStopCheck {
                         new LostFollowers(context, node).stateForRepair(state).isEmpty())) {
             return Basis.GATE;
         }
-        boolean isRollback = context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK));
+        boolean isRollback = context.isRollingBack();
         return isRollback || interruptedNodes.containsAll(nodes) ? Basis.REQUESTED_REPAIR : Basis.OWN_REPAIR;
     }
 

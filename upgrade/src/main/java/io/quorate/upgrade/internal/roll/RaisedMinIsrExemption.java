@@ -9,11 +9,9 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.plan.internal.Changes;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -39,7 +37,7 @@ final class RaisedMinIsrExemption {
      * unchanged except in the rollback of a plan that changes this key.
      */
     ClusterState applyTo(ClusterState state) {
-        if (!context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK))
+        if (!context.isRollingBack()
                 || state.topicConfigs().value().isEmpty()
                 || context.plan().brokerIds().stream()
                         .noneMatch(node ->

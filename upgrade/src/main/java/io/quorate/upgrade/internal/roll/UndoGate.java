@@ -6,7 +6,6 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.plan.GateReason;
 import io.quorate.upgrade.plan.GateVerdict;
 import io.quorate.upgrade.plan.NextWave;
@@ -67,7 +66,7 @@ final class UndoGate {
         if (gate.policy().level() == SafetyLevel.FULLY_REPLICATED) {
             verdict = withoutReplicasOfSuspects(verdict, state, nodes, alreadyDown);
         }
-        return isRollback()
+        return context.isRollingBack()
                 ? withoutPartitions(
                         verdict,
                         state,
@@ -172,12 +171,8 @@ final class UndoGate {
                 .toList());
     }
 
-    private boolean isRollback() {
-        return context.journal().mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK));
-    }
-
     private boolean isSuspect(int node) {
-        return (interruptedNodes.contains(node) || isRollback())
+        return (interruptedNodes.contains(node) || context.isRollingBack())
                 && context.plan().nodeIds().contains(node)
                 && context.nodeUpdate().mayBeApplied(context, node);
     }

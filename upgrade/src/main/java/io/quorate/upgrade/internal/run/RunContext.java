@@ -67,6 +67,11 @@ public record RunContext(
         return signals.time();
     }
 
+    /** Whether the latest call of the run is {@code rollBack}. */
+    public boolean isRollingBack() {
+        return journal.mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK));
+    }
+
     /** Whether the run changes neither a release nor a setting, so that {@code rollBack} would be refused. */
     public boolean isPlainRestart() {
         return PlanKeys.isPlainRestart(journal.runValue(PlanKeys.PLAN_KEY));

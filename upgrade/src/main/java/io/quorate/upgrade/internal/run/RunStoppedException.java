@@ -41,6 +41,19 @@ public final class RunStoppedException extends RuntimeException {
         return List.copyOf(reasons);
     }
 
+    /** Runs a step, and returns the reasons for which it blocks the run; none if it passes. Any other outcome still ends the run. */
+    public static List<String> reasonsIfBlocked(Runnable step) {
+        try {
+            step.run();
+            return List.of();
+        } catch (RunStoppedException stopped) {
+            if (stopped.outcome() != Outcome.BLOCKED) {
+                throw stopped;
+            }
+            return stopped.reasons();
+        }
+    }
+
     /**
      * Ends the run if a gap is a missing ACL, or a failed login that was not waited out, because further polls would not help. Never call
      * it between the stop and the start of a node, which would stay down.
