@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.upgrade.internal.AuthorizerSettings;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
@@ -29,10 +30,6 @@ import java.util.UUID;
  * checks of settings, as those of a corrected upgrade do, and {@code ANONYMOUS_ACCESS}.
  */
 final class CorrectedMigration {
-    /** The controllers' settings that decide what a client without a login may do. */
-    private static final Set<String> ACCESS_KEYS =
-            Set.of("authorizer.class.name", "super.users", "allow.everyone.if.no.acl.found");
-
     /** An optional value of RUN_BEGUN: the digest of the settings that the run was started with. */
     private static final String DIGEST = "settingsDigest";
 
@@ -97,7 +94,7 @@ final class CorrectedMigration {
 
     /** Whether the request replaces a setting of access in a controller's file. Only a file that is set up for the migration counts. */
     private boolean changesAccessInAnyFile(BrokerLifecycle lifecycle) {
-        Set<String> keys = new TreeSet<>(ACCESS_KEYS);
+        Set<String> keys = new TreeSet<>(AuthorizerSettings.KEYS);
         keys.add(MigrationSettings.FLAG);
         return plan.request().controllers().keySet().stream()
                 .flatMap(node -> lifecycle.nextStart(node, keys).value().stream())
@@ -107,7 +104,7 @@ final class CorrectedMigration {
 
     private boolean changesAccessIn(NextStart file) {
         Map<String, String> requested = plan.request().controllerSettings();
-        return ACCESS_KEYS.stream()
+        return AuthorizerSettings.KEYS.stream()
                 .filter(key -> requested.containsKey(key) && !file.unreadable().containsKey(key))
                 .anyMatch(key -> !requested
                         .getOrDefault(key, "")

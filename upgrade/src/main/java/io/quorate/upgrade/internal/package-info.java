@@ -3,6 +3,7 @@
  *
  * <ul>
  *   <li>{@link ControllerConfigs}: which broker settings KRaft controllers read from their own files.
+ *   <li>{@link AuthorizerSettings}: the settings of an authorizer, and how Kafka reads {@code super.users}.
  *   <li>{@link FormerControllers}: when the registration of a removed controller blocks a feature level, and the remedy.
  *   <li>{@link QuorumClient}: calls the controllers directly, for a migration.
  *   <li>{@link CsvResource}: reads the CSV tables in the jar.

@@ -470,6 +470,10 @@ class SettingRisksTest {
         assertThat(plan(authorizer("User:admin")).describe()).contains("configs FAILED", "User:ANONYMOUS");
         assertThat(plan(authorizer("User:admin;User:ANONYMOUS")).describe())
                 .contains("configs WARNING", "every client without an ACL is denied");
+        // Kafka splits the list at semicolons only, and compares whole names.
+        assertThat(plan(authorizer("User:admin,User:ANONYMOUS")).describe()).contains("configs FAILED");
+        assertThat(plan(authorizer("User:ANONYMOUS2")).describe()).contains("configs FAILED");
+        assertThat(plan(authorizer("User:admin ; User:ANONYMOUS ")).describe()).contains("configs WARNING");
 
         Map.of("quorum : plaintext", "FAILED", "OLD_QUORUM:PLAINTEXT,QUORUM:SSL", "WARNING")
                 .forEach((map, severity) -> {

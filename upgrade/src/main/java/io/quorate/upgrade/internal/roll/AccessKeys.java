@@ -2,6 +2,7 @@
 package io.quorate.upgrade.internal.roll;
 
 import io.quorate.internal.config.NodeListeners;
+import io.quorate.upgrade.internal.AuthorizerSettings;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -9,13 +10,9 @@ import java.util.stream.Stream;
 
 /** The broker settings that decide who gets in, which {@link SavedAccessSettings} compares. */
 final class AccessKeys {
-    static final String AUTHORIZER_CLASS = "authorizer.class.name";
-
-    static final Set<String> OF_AUTHORIZER = Set.of(AUTHORIZER_CLASS, "super.users", "allow.everyone.if.no.acl.found");
-
     /** The keys whose values are read and journaled. None of them holds a secret. */
     static final Set<String> JOURNALED = Stream.concat(
-                    OF_AUTHORIZER.stream(),
+                    AuthorizerSettings.KEYS.stream(),
                     Stream.of(
                             NodeListeners.LISTENERS,
                             NodeListeners.ADVERTISED,

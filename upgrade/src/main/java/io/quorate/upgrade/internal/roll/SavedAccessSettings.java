@@ -6,6 +6,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.NodeListeners;
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.AuthorizerSettings;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.secret.Secrets;
@@ -173,8 +174,8 @@ record SavedAccessSettings(RunContext context, int node) {
 
     private void warnWithoutHost(Set<String> incomparable, Map<String, String> current, Gap cause) {
         Set<String> named = new TreeSet<>(incomparable);
-        if ("".equals(current.get(AccessKeys.AUTHORIZER_CLASS))) {
-            named.removeAll(AccessKeys.OF_AUTHORIZER);
+        if ("".equals(current.get(AuthorizerSettings.AUTHORIZER))) {
+            named.removeAll(AuthorizerSettings.KEYS);
         }
         if (mayHaveLogins(current)) {
             context.tracker()
@@ -226,7 +227,7 @@ record SavedAccessSettings(RunContext context, int node) {
     private Map<String, String> readCurrentValues() {
         Map<String, String> values = readFileValues();
         // A variable in a listener is common, and is not worth a request before each restart.
-        if (!values.keySet().containsAll(AccessKeys.OF_AUTHORIZER)
+        if (!values.keySet().containsAll(AuthorizerSettings.KEYS)
                 && context.plan().brokerIds().contains(node)) {
             Map<String, Optional<String>> loaded =
                     NextStartCheck.readLoadedSettings(context, node, AccessKeys.JOURNALED);

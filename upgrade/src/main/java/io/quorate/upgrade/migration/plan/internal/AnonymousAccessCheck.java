@@ -1,9 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.plan.internal;
 
+import static io.quorate.upgrade.internal.AuthorizerSettings.ALLOW_EVERYONE;
+import static io.quorate.upgrade.internal.AuthorizerSettings.ANONYMOUS;
+import static io.quorate.upgrade.internal.AuthorizerSettings.AUTHORIZER;
+import static io.quorate.upgrade.internal.AuthorizerSettings.SUPER_USERS;
+
 import io.quorate.internal.config.BrokerKeys;
 import io.quorate.internal.config.OpenControllerListeners;
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.AuthorizerSettings;
 import io.quorate.upgrade.migration.plan.MigrationRequest;
 import io.quorate.upgrade.migration.plan.MigrationSettings;
 import io.quorate.upgrade.migration.plan.NodeSettings;
@@ -25,10 +31,6 @@ import java.util.stream.Stream;
  * forward admin requests with the client's principal, so after the copy the controllers' settings decide what such a client may change.
  */
 public final class AnonymousAccessCheck {
-    private static final String ANONYMOUS = "User:ANONYMOUS";
-    private static final String AUTHORIZER = "authorizer.class.name";
-    private static final String SUPER_USERS = "super.users";
-    private static final String ALLOW_EVERYONE = "allow.everyone.if.no.acl.found";
     private static final String GUIDE = "docs/zookeeper-to-kraft.md#clients-without-a-login";
     private static final String REMEDY_BEFORE_START =
             "Require a login on the controllers' listener with MigrationRequest.Builder.listener, name that user instead of "
@@ -99,7 +101,7 @@ public final class AnonymousAccessCheck {
     /** Describes why the controllers would give {@code User:ANONYMOUS} more than this broker does; empty if they would not. */
     private Optional<String> causeOfGain(NodeSettings broker) {
         if (broker.value(AUTHORIZER).isEmpty()
-                || listsAnonymous(broker.value(SUPER_USERS).orElse(""))) {
+                || AuthorizerSettings.listsAnonymous(broker.value(SUPER_USERS).orElse(""))) {
             return Optional.empty();
         }
         if (controller.containsKey(AUTHORIZER) && controllerValue(AUTHORIZER).isEmpty()) {
@@ -108,7 +110,7 @@ public final class AnonymousAccessCheck {
         String onBrokers = isUnreadable(broker, SUPER_USERS)
                 ? ", and the brokers' super.users could not be read"
                 : ", but not of the brokers";
-        if (listsAnonymous(controllerValue(SUPER_USERS))) {
+        if (AuthorizerSettings.listsAnonymous(controllerValue(SUPER_USERS))) {
             return Optional.of(ANONYMOUS + " is a super user of the controllers" + onBrokers);
         }
         if (Boolean.parseBoolean(controllerValue(ALLOW_EVERYONE))) {
@@ -158,10 +160,6 @@ public final class AnonymousAccessCheck {
 
     private static boolean isUnreadable(NodeSettings broker, String key) {
         return broker.inFile().contains(key) && !broker.values().containsKey(key);
-    }
-
-    private static boolean listsAnonymous(String superUsers) {
-        return Stream.of(superUsers.split(";", -1)).map(String::strip).anyMatch(ANONYMOUS::equals);
     }
 
     private static PreflightFinding warning(List<String> saw, String remedy) {
