@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import static io.quorate.access.AclIndex.ANYBODY;
+
 import io.quorate.access.AccessDrift.Kind;
 import io.quorate.access.AccessState.WithoutAcls;
 import io.quorate.topic.Ownership;
@@ -26,7 +28,6 @@ import org.apache.kafka.common.resource.ResourceType;
  * undeclared ACLs that are owned may be removed.
  */
 final class AclComparison {
-    private static final String ANYBODY = "User:*";
     private static final String USER_PREFIX = "User:";
     private static final Set<ResourceType> OWNABLE_TYPES =
             Set.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID);

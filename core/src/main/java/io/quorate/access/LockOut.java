@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import static io.quorate.access.AclIndex.ANYBODY;
+
 import io.quorate.access.AccessState.WithoutAcls;
 import io.quorate.access.AccessStep.CreateAcl;
 import io.quorate.access.AccessStep.RemoveAcl;
@@ -31,7 +33,6 @@ public record LockOut(Set<AccessStep> steps, String reason) {
 
     private static final LockOut NONE = new LockOut(Set.of(), "");
     private static final String ANY = "*";
-    private static final String ANYBODY = "User:*";
 
     /** Copies the steps. */
     public LockOut {

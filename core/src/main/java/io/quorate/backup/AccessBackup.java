@@ -31,10 +31,9 @@ public record AccessBackup(
 
     /** Makes sorted copies of the ACLs, quotas and SCRAM users. */
     public AccessBackup {
-        acls = Sections.map(acls, all -> all.stream().distinct().sorted(ORDER).toList());
-        quotas = Sections.map(
-                quotas, all -> all.stream().sorted(QuotaBackup.ORDER).toList());
-        scramUsers = Sections.map(scramUsers, all -> Sections.mapValues(all, Sections::sorted));
+        acls = acls.map(all -> all.stream().distinct().sorted(ORDER).toList());
+        quotas = quotas.map(all -> all.stream().sorted(QuotaBackup.ORDER).toList());
+        scramUsers = scramUsers.map(all -> Sections.mapValues(all, Sections::sorted));
     }
 
     /** {@return an instance whose ACLs, quotas and SCRAM users are all marked as not requested} */

@@ -5,14 +5,15 @@ import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
-import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupPartition;
+import io.quorate.internal.config.TopicOverrides;
 import io.quorate.internal.gap.GapSubjects;
+import io.quorate.internal.gap.Observations;
 import io.quorate.internal.topic.ByPartition;
 import io.quorate.internal.topic.ReplicationFactorEvidence;
 import java.util.ArrayList;
@@ -28,17 +29,21 @@ final class BackupMaker {
     private BackupMaker() {}
 
     static ClusterBackup.Builder backup(ClusterState state, Observed<Map<String, ConsumerGroup>> groups) {
-        Optional<Gap> hidden = state.topicVisibility().gap();
+        List<Gap> hiddenGaps = state.topicVisibility().gap().stream().toList();
 
-        var savedTopics = Sections.map(state.topics(), BackupMaker::userTopics);
-        var savedConfigs = Sections.map(state.topicConfigs(), configs -> userTopicOverrides(configs, state));
+        var savedTopics = Observations.map(state.topics(), BackupMaker::userTopics);
+        List<Gap> topicGaps = Stream.concat(savedTopics.gaps().stream(), unconfirmedReplicaGaps(state).stream())
+                .toList();
+        var checkedTopics = Observations.listingWithGaps(
+                Observations.withOnlyGaps(savedTopics, topicGaps),
+                state.replicaGap().stream().toList());
+        var savedConfigs = Observations.map(state.topicConfigs(), configs -> userTopicOverrides(configs, state));
         return ClusterBackup.builder(state.clusterId(), state.observedAt())
-                .features(Sections.map(state.features(), seen -> new ClusterFeatures(seen.finalized())))
-                .racks(Sections.map(state.brokers(), BackupMaker::racks))
-                .topics(withGap(
-                        withGap(withGaps(savedTopics, unconfirmedReplicaGaps(state)), state.replicaGap()), hidden))
-                .configs(ConfigScope.TOPIC, withGap(savedConfigs, hidden))
-                .groups(Sections.map(
+                .features(Observations.map(state.features(), seen -> new ClusterFeatures(seen.finalized())))
+                .racks(Observations.map(state.brokers(), BackupMaker::racks))
+                .topics(Observations.listingWithGaps(checkedTopics, hiddenGaps))
+                .configs(ConfigScope.TOPIC, Observations.listingWithGaps(savedConfigs, hiddenGaps))
+                .groups(Observations.map(
                         withoutGapsOfShareGroups(groups), all -> Sections.mapValues(all, BackupMaker::group)));
     }
 
@@ -85,33 +90,20 @@ final class BackupMaker {
         Map<String, ConfigBackup> overridesByTopic = new TreeMap<>();
         configs.forEach((name, config) -> {
             if (state.topic(name).filter(Topic::isInternal).isEmpty()) {
-                overridesByTopic.put(name, topicOverrides(config));
+                // No topic config of Kafka is sensitive.
+                overridesByTopic.put(name, ConfigBackup.of(TopicOverrides.of(config)));
             }
         });
         return overridesByTopic;
     }
 
-    private static ConfigBackup topicOverrides(ConfigSet config) {
-        Map<String, String> set = new TreeMap<>();
-        config.values().forEach((key, value) -> {
-            if (value.source() == ConfigValue.Source.DYNAMIC_TOPIC) {
-                set.put(key, value.value());
-            }
-        });
-        // No topic config of Kafka is sensitive.
-        return ConfigBackup.of(set);
-    }
-
     /** Such a gap stays with its group only, because on the section it would say that other groups may be missing. */
     private static <T> Observed<T> withoutGapsOfShareGroups(Observed<T> groups) {
-        List<Gap> others = groups.gaps().stream()
-                .filter(gap -> !GapSubjects.isHiddenShareOffsetsSubject(gap.subject()))
-                .toList();
-        return groups.value().map(all -> Observed.of(all, others)).orElse(groups);
+        return Observations.withoutGaps(groups, gap -> GapSubjects.isHiddenShareOffsetsSubject(gap.subject()));
     }
 
     private static GroupBackup group(ConsumerGroup group) {
-        return new GroupBackup(group.type(), group.phase(), Sections.map(group.partitions(), BackupMaker::commits));
+        return new GroupBackup(group.type(), group.phase(), Observations.map(group.partitions(), BackupMaker::commits));
     }
 
     private static Map<TopicPartition, OffsetBackup> commits(Map<TopicPartition, GroupPartition> partitions) {
@@ -119,23 +111,5 @@ final class BackupMaker {
         partitions.forEach((partition, seen) ->
                 seen.commit().ifPresent(commit -> commits.put(partition, OffsetBackup.of(commit))));
         return commits;
-    }
-
-    private static <T> Observed<T> withGaps(Observed<T> section, List<Gap> more) {
-        List<Gap> all = Stream.concat(section.gaps().stream(), more.stream()).toList();
-        return section.value().map(value -> Observed.of(value, all)).orElse(section);
-    }
-
-    /** An empty listing with a gap becomes unavailable, so that it is not taken for an empty cluster. */
-    private static <T> Observed<Map<String, T>> withGap(Observed<Map<String, T>> listing, Optional<Gap> gap) {
-        if (gap.isEmpty() || listing.value().isEmpty()) {
-            return listing;
-        }
-        Map<String, T> listed = listing.value().get();
-        return listed.isEmpty()
-                ? Observed.unavailable(gap.get())
-                : Observed.of(
-                        listed,
-                        Stream.concat(gap.stream(), listing.gaps().stream()).toList());
     }
 }

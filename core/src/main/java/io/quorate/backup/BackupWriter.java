@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import io.quorate.internal.gap.Observations;
 import io.quorate.internal.jar.RequiredJar;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -47,7 +48,7 @@ final class BackupWriter {
         sections.writeArrayField("notContained", notContained(backup), json::writeString);
         sections.writeMapSection(
                 "features",
-                Sections.map(backup.features(), levels -> Sections.sorted(levels.finalized())),
+                Observations.map(backup.features(), levels -> Sections.sorted(levels.finalized())),
                 json::writeNumber);
         sections.writeMapSection("brokers", backup.racks(), content::broker);
         sections.writeMapSection("topics", backup.topics(), content::topic);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup;
 
+import io.quorate.internal.config.ThrottleKeys;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -8,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The dynamic configs of one topic, broker, group or client metrics subscription. Inherited and static configs are excluded.
@@ -20,12 +22,9 @@ public record ConfigBackup(Map<String, String> values, Set<String> redacted) {
     public static final ConfigBackup NONE = new ConfigBackup(Map.of(), Set.of());
 
     /** The replication throttles. They belong to an ongoing reassignment rather than to the cluster's settings, so a backup omits them. */
-    private static final Set<String> THROTTLES = Set.of(
-            "leader.replication.throttled.replicas",
-            "follower.replication.throttled.replicas",
-            "leader.replication.throttled.rate",
-            "follower.replication.throttled.rate",
-            "replica.alter.log.dirs.io.max.bytes.per.second");
+    private static final Set<String> THROTTLES = Stream.concat(
+                    ThrottleKeys.OF_TOPICS.stream(), ThrottleKeys.OF_BROKERS.stream())
+            .collect(Collectors.toUnmodifiableSet());
 
     /** Makes sorted copies, and drops reassignment throttle configs. */
     public ConfigBackup {

@@ -3,6 +3,7 @@ package io.quorate.backup;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.gap.Observations;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +68,7 @@ final class ContentWriter {
         json.writeStringField("type", group.typeName());
         json.writeStringField("state", group.phase().toString());
         Observed<List<Map.Entry<TopicPartition, OffsetBackup>>> offsets =
-                Sections.map(group.offsets(), all -> List.copyOf(all.entrySet()));
+                Observations.map(group.offsets(), all -> List.copyOf(all.entrySet()));
         sections.writeListSection("offsets", offsets, entry -> offset(entry, group.uncheckedRecordTimes()));
         json.writeEndObject();
     }

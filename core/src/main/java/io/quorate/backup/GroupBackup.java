@@ -6,6 +6,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.GroupPhase;
 import io.quorate.internal.gap.GapSubjects;
+import io.quorate.internal.gap.Observations;
 import io.quorate.internal.topic.ByPartition;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +28,7 @@ import org.apache.kafka.common.TopicPartition;
 public record GroupBackup(String typeName, GroupPhase phase, Observed<Map<TopicPartition, OffsetBackup>> offsets) {
     /** Copies the offsets and sorts them by topic and partition. */
     public GroupBackup {
-        offsets = Sections.map(
-                offsets, all -> all instanceof MarkedOffsets ? all : Sections.sorted(all, ByPartition.ORDER));
+        offsets = offsets.map(all -> all instanceof MarkedOffsets ? all : Sections.sorted(all, ByPartition.ORDER));
     }
 
     /**
@@ -75,7 +75,7 @@ public record GroupBackup(String typeName, GroupPhase phase, Observed<Map<TopicP
      * offsets can be used with {@link io.quorate.group.ResetTarget#fromBackup}.
      */
     public Observed<Map<TopicPartition, CommittedOffset>> commits() {
-        return Sections.map(
+        return Observations.map(
                 GapSubjects.withoutMarkerChecks(offsets),
                 all -> Sections.mapValues(all, ByPartition.ORDER, OffsetBackup::commit));
     }

@@ -2,25 +2,18 @@
 package io.quorate.backup;
 
 import io.quorate.cluster.Gap;
-import io.quorate.cluster.Observed;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** Helpers for the backup's records: they transform an {@link Observed} while keeping its gaps, and make sorted, unmodifiable maps. */
+/** Helpers for the backup's records: they mark a section that was not requested, and make sorted, unmodifiable maps. */
 final class Sections {
     private Sections() {}
 
     static Gap notAsked(String section) {
         return new Gap(section, Gap.Kind.NOT_ASKED, "it was not requested");
-    }
-
-    static <A, B> Observed<B> map(Observed<A> section, Function<A, B> translate) {
-        return section.value()
-                .map(content -> Observed.of(translate.apply(content), section.gaps()))
-                .orElseGet(() -> Observed.unavailable(section.gaps().get(0)));
     }
 
     static <K, V> Map<K, V> sorted(Map<K, V> map, Comparator<K> order) {

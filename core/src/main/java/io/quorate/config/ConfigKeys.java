@@ -5,6 +5,7 @@ import io.quorate.internal.config.BrokerKeys;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.config.KeySuggestion;
 import io.quorate.internal.config.NodeListeners;
+import io.quorate.internal.config.ThrottleKeys;
 import io.quorate.internal.text.NearestName;
 import java.util.List;
 import java.util.Locale;
@@ -28,12 +29,6 @@ final class ConfigKeys {
     /** The dynamic configs that brokers look up for each listener. */
     private static final Pattern PER_LISTENER = Pattern.compile("(ssl|sasl)\\..+|principal\\.builder\\.class"
             + "|max\\.connections|max\\.connection\\.creation\\.rate|num\\.network\\.threads|connections\\..+");
-
-    /** Dynamic on every release, but older brokers describe them as read-only, or not at all. */
-    private static final Set<String> THROTTLES = Set.of(
-            "leader.replication.throttled.rate",
-            "follower.replication.throttled.rate",
-            "replica.alter.log.dirs.io.max.bytes.per.second");
 
     /** The keys of a client metrics subscription. Brokers before 4.0 describe only those that are set. */
     private static final Set<String> OF_CLIENT_METRICS = Set.of("metrics", "interval.ms", "match");
@@ -63,7 +58,7 @@ final class ConfigKeys {
         if (resource.type() == ConfigResource.Type.CLIENT_METRICS) {
             return OF_CLIENT_METRICS;
         }
-        return Resources.isBrokers(resource) ? THROTTLES : Set.of();
+        return Resources.isBrokers(resource) ? ThrottleKeys.OF_BROKERS : Set.of();
     }
 
     /** An unknown key counts as sensitive, because it may be the misspelled key of a secret. */

@@ -39,10 +39,10 @@ public final class ElectionResult implements OperationResult {
             Map<TopicPartition, Long> ends,
             Observed<Map<String, Map<TopicPartition, Long>>> commits) {
         this.type = type;
-        this.elected = sorted(elected);
+        this.elected = ByPartition.sorted(elected);
         this.notNeeded = Set.copyOf(notNeeded);
         this.failures = List.copyOf(failures);
-        this.ends = sorted(ends);
+        this.ends = ByPartition.sorted(ends);
         this.beyondEnd = commits.map(byGroup -> {
             Map<String, Map<TopicPartition, Long>> beyond = new TreeMap<>();
             byGroup.forEach((group, offsets) -> {
@@ -50,7 +50,7 @@ public final class ElectionResult implements OperationResult {
                 some.entrySet()
                         .removeIf(commit -> commit.getValue() <= ends.getOrDefault(commit.getKey(), Long.MAX_VALUE));
                 if (!some.isEmpty()) {
-                    beyond.put(group, sorted(some));
+                    beyond.put(group, ByPartition.sorted(some));
                 }
             });
             return Collections.unmodifiableMap(beyond);
@@ -158,13 +158,7 @@ public final class ElectionResult implements OperationResult {
                 byGroup -> JsonParts.sortedObject(
                         byGroup,
                         offsets -> JsonParts.array(
-                                sorted(offsets).entrySet(),
+                                ByPartition.sorted(offsets).entrySet(),
                                 commit -> JsonParts.partition(commit.getKey()).put("offset", commit.getValue()))));
-    }
-
-    private static <V> Map<TopicPartition, V> sorted(Map<TopicPartition, V> values) {
-        Map<TopicPartition, V> copy = new TreeMap<>(ByPartition.ORDER);
-        copy.putAll(values);
-        return Collections.unmodifiableMap(copy);
     }
 }

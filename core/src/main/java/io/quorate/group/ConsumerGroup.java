@@ -37,7 +37,7 @@ public record ConsumerGroup(
         Optional<Set<String>> assignedTopics) {
     /** Copies and sorts the partitions. */
     public ConsumerGroup {
-        partitions = sorted(partitions);
+        partitions = partitions.map(ByPartition::sorted);
         assignedTopics = assignedTopics.map(Set::copyOf);
     }
 
@@ -160,16 +160,5 @@ public record ConsumerGroup(
         Map<String, LagSum> sums = new TreeMap<>();
         byTopic.forEach((topic, all) -> sums.put(topic, LagSum.of(all)));
         return Collections.unmodifiableMap(sums);
-    }
-
-    private static Observed<Map<TopicPartition, GroupPartition>> sorted(
-            Observed<Map<TopicPartition, GroupPartition>> section) {
-        return section.value()
-                .map(value -> {
-                    Map<TopicPartition, GroupPartition> copy = new TreeMap<>(ByPartition.ORDER);
-                    copy.putAll(value);
-                    return Observed.of(Collections.unmodifiableMap(copy), section.gaps());
-                })
-                .orElse(section);
     }
 }

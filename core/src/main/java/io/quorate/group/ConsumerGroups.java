@@ -7,6 +7,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.internal.gap.Observations;
 import io.quorate.internal.unit.Durations;
 import java.time.Duration;
 import java.util.Collection;
@@ -174,9 +175,7 @@ public final class ConsumerGroups {
         GroupReader groupReader =
                 new GroupReader(calls, readCommitted, partitionCounts, selection, uncommittedLogListener);
         Observed<Map<String, ListedGroup>> listed = GroupReader.listConsumingGroups(calls, groups, everyType, leaders);
-        return listed.value()
-                .map(found -> groupReader.read(found, listed.gaps(), leaders))
-                .orElseGet(() -> Observed.unavailable(listed.gaps().get(0)));
+        return Observations.flatMap(listed, found -> groupReader.read(found, listed.gaps(), leaders));
     }
 
     /**
@@ -186,10 +185,9 @@ public final class ConsumerGroups {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<Map<String, ListedGroup>> list() {
-        Observed<Map<String, ListedGroup>> listed = new GroupListings(calls).readAll(groups, calls.leaders(List.of()));
-        return listed.value()
-                .map(found -> Observed.of(Collections.unmodifiableMap(found), listed.gaps()))
-                .orElse(listed);
+        return new GroupListings(calls)
+                .readAll(groups, calls.leaders(List.of()))
+                .map(Collections::unmodifiableMap);
     }
 
     /**
@@ -199,11 +197,8 @@ public final class ConsumerGroups {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<Map<String, Observed<GroupDescription>>> observeMembers() {
-        Observed<Map<String, ListedGroup>> listed = list();
-        return listed.value()
-                .map(found -> Observed.of(
-                        Collections.unmodifiableMap(new DescribedGroups(calls).read(found.values())), listed.gaps()))
-                .orElseGet(() -> Observed.unavailable(listed.gaps().get(0)));
+        return Observations.map(
+                list(), found -> Collections.unmodifiableMap(new DescribedGroups(calls).read(found.values())));
     }
 
     /** Builds a {@link ConsumerGroups}. Not thread-safe. */

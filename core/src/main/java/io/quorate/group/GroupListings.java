@@ -9,6 +9,7 @@ import io.quorate.internal.admin.GroupCalls;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.internal.client.ClientFeature;
+import io.quorate.internal.gap.Observations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +49,7 @@ final class GroupListings {
         // No broker lists the groups of an offline partition, and none reports an error.
         List<Integer> offline = leaders.offlinePartitions("__consumer_offsets");
         if (!offline.isEmpty()) {
-            listed = ListingVisibility.withGap(
+            listed = Observations.withGap(
                     listed,
                     Optional.of(new Gap(
                             "groups whose coordinator is offline",
@@ -57,7 +58,7 @@ final class GroupListings {
                                     + " of __consumer_offsets have no leader; start a broker that hosts them,"
                                     + " or run an unclean election if no in-sync replica returns")));
         }
-        return ListingVisibility.listingWithGaps(
+        return Observations.listingWithGaps(
                 listed,
                 new ListingVisibility(calls).findHiddenGroupsGap().stream().toList());
     }

@@ -3,6 +3,7 @@ package io.quorate.group;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.gap.Observations;
 import io.quorate.internal.topic.ByPartition;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -84,13 +85,13 @@ record GroupObservation(
                         .value()
                         .map(described -> OptionalInt.of(described.members().size()))
                         .orElse(OptionalInt.empty()),
-                commits.value()
-                        // Without the description, partitions that are assigned and have no commit are missing.
-                        .map(offsets -> Observed.of(
+                // Without the description, partitions that are assigned and have no commit are missing.
+                Observations.flatMap(
+                        commits,
+                        offsets -> Observed.of(
                                 lagByPartition(offsets, ends, counts),
                                 Stream.concat(description.gaps().stream(), commits.gaps().stream())
-                                        .toList()))
-                        .orElseGet(() -> Observed.unavailable(commits.gaps().get(0))),
+                                        .toList())),
                 description.value().map(GroupObservation::assignedTopics));
     }
 

@@ -6,6 +6,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.ListingVisibility;
+import io.quorate.internal.gap.Observations;
 import io.quorate.internal.gap.UnknownGroups;
 import io.quorate.internal.topic.ByPartition;
 import java.util.ArrayList;
@@ -69,23 +70,21 @@ final class GroupReader {
         Set<String> unknown = new TreeSet<>();
         Observed<Map<String, ListedGroup>> all = new GroupListings(calls, unknown::add).readAll(wanted, leaders);
         unknown.removeIf(wanted.negate());
-        return all.value()
-                .map(groups -> {
-                    Map<String, ListedGroup> listed = new TreeMap<>(groups);
-                    listed.values()
-                            .removeIf(group -> NEWER_TYPES.contains(group.type().name())
-                                    ? !everyType
-                                    // Workers of Connect are classic groups that read no partitions.
-                                    : !CONSUMER_PROTOCOLS.contains(group.protocol()));
-                    // An old client lists all consumer groups, so its gap matters only if every type is wanted.
-                    List<Gap> gaps = new ArrayList<>(all.gaps());
-                    gaps.removeIf(gap -> !everyType && gap.needsNewerClient());
-                    if (everyType && !unknown.isEmpty()) {
-                        gaps.add(UnknownGroups.gapFor(unknown));
-                    }
-                    return Observed.of(listed, gaps);
-                })
-                .orElseGet(() -> Observed.unavailable(all.gaps().get(0)));
+        return Observations.flatMap(all, groups -> {
+            Map<String, ListedGroup> listed = new TreeMap<>(groups);
+            listed.values()
+                    .removeIf(group -> NEWER_TYPES.contains(group.type().name())
+                            ? !everyType
+                            // Workers of Connect are classic groups that read no partitions.
+                            : !CONSUMER_PROTOCOLS.contains(group.protocol()));
+            // An old client lists all consumer groups, so its gap matters only if every type is wanted.
+            List<Gap> gaps = new ArrayList<>(all.gaps());
+            gaps.removeIf(gap -> !everyType && gap.needsNewerClient());
+            if (everyType && !unknown.isEmpty()) {
+                gaps.add(UnknownGroups.gapFor(unknown));
+            }
+            return Observed.of(listed, gaps);
+        });
     }
 
     Observed<Map<String, ConsumerGroup>> read(

@@ -8,6 +8,7 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.internal.client.ClientFeature;
+import io.quorate.internal.gap.Observations;
 import io.quorate.internal.records.PrecedingRecords;
 import io.quorate.internal.topic.ByPartition;
 import io.quorate.internal.topic.RecordTime;
@@ -437,13 +438,11 @@ final class ResetReader {
 
     private static Observed<Map<TopicPartition, Long>> offsets(
             Observed<Map<TopicPartition, GroupCommits.Commit>> commits) {
-        return commits.value()
-                .map(found -> {
-                    Map<TopicPartition, Long> offsets = new HashMap<>();
-                    found.forEach((partition, one) ->
-                            one.commit().ifPresent(commit -> offsets.put(partition, commit.offset())));
-                    return Observed.present(offsets);
-                })
-                .orElseGet(() -> Observed.unavailable(commits.gaps().get(0)));
+        return Observations.flatMap(commits, found -> {
+            Map<TopicPartition, Long> offsets = new HashMap<>();
+            found.forEach(
+                    (partition, one) -> one.commit().ifPresent(commit -> offsets.put(partition, commit.offset())));
+            return Observed.present(offsets);
+        });
     }
 }

@@ -10,10 +10,10 @@ import io.quorate.cluster.TieredPartition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LeaderCalls;
-import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.internal.admin.LogDirReader;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.config.EffectiveConfigs;
+import io.quorate.internal.gap.Observations;
 import io.quorate.internal.topic.ByPartition;
 import io.quorate.internal.topic.RecordTime;
 import io.quorate.internal.unit.Durations;
@@ -95,8 +95,7 @@ public final class TieredStorage {
                     .sections(Set.of(Section.TOPICS, Section.TOPIC_CONFIGS))
                     .build()
                     .observe();
-            return ListingVisibility.withGap(
-                    observe(state), state.topicVisibility().gap(topic -> true));
+            return Observations.withGap(observe(state), state.topicVisibility().gap(topic -> true));
         } catch (ClusterObservationException e) {
             return Observed.unavailable(e.gap());
         }

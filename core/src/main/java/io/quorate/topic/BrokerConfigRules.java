@@ -2,6 +2,7 @@
 package io.quorate.topic;
 
 import io.quorate.internal.config.BrokerKeys;
+import io.quorate.internal.config.ThrottleKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,10 +21,6 @@ final class BrokerConfigRules {
     /** Admin does not report connections. These are estimates of limits that stop a runaway client rather than ordinary ones. */
     private static final Map<String, Long> AMPLE_LIMITS =
             Map.of("max.connections", 10_000L, "max.connections.per.ip", 1_000L, "max.connection.creation.rate", 100L);
-
-    /** Throttle rates. They can only be set dynamically, so they are not among the known properties of a broker. */
-    private static final Pattern THROTTLES = Pattern.compile(
-            "(leader|follower)\\.replication\\.throttled\\.rate|replica\\.alter\\.log\\.dirs\\.io\\.max\\.bytes\\.per\\.second");
 
     /** Static limits, and what a lower value does. Admin does not show whether anybody comes near them. */
     private static final Map<String, String> WHEN_LOWER = Map.of(
@@ -75,7 +72,8 @@ final class BrokerConfigRules {
                             : "every client without an ACL is denied, unless it is in super.users or"
                                     + " allow.everyone.if.no.acl.found=true");
         }
-        return BrokerKeys.isKnownToAnyRelease(base) || THROTTLES.matcher(key).matches()
+        // Throttle rates can only be set dynamically, so they are not among the known properties of a broker.
+        return BrokerKeys.isKnownToAnyRelease(base) || ThrottleKeys.OF_BROKERS.contains(key)
                 ? List.of()
                 : ConfigRules.warning("Quorate does not know this config, so it has not checked its effect");
     }

@@ -3,9 +3,10 @@ package io.quorate.topic;
 
 import io.quorate.backup.ClusterBackup;
 import io.quorate.cluster.ClusterState;
-import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.ThrottleKeys;
+import io.quorate.internal.config.TopicOverrides;
 import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.topic.InternalTopics;
 import io.quorate.internal.topic.ReplicationFactorEvidence;
@@ -15,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
@@ -38,10 +38,6 @@ import java.util.function.UnaryOperator;
  * @param leftOut a message for each topic or setting that could not be read or cannot be expressed in a policy
  */
 public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
-    /** Reassignments set these throttles and remove them when they are done, so they are not exported. */
-    private static final Set<String> THROTTLE_CONFIGS =
-            Set.of("leader.replication.throttled.replicas", "follower.replication.throttled.replicas");
-
     private static final String MIN_ISR = "min.insync.replicas";
 
     /** Copies the list of messages. */
@@ -139,15 +135,13 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
         } else {
             leftOut.add(topic.name() + ": replication factor skipped, because it differs between partitions");
         }
-        Optional.ofNullable(state.topicConfigs().orElse(Map.of()).get(topic.name()))
-                .map(configs -> new TreeMap<>(configs.values()))
-                .orElseGet(TreeMap::new)
-                .forEach((key, value) -> {
-                    if (value.source() == ConfigValue.Source.DYNAMIC_TOPIC && !THROTTLE_CONFIGS.contains(key)) {
-                        tryAddConfig(policy, key, value.value(), replicas)
-                                .ifPresent(why -> leftOut.add(topic.name() + ": " + key + "=" + value.value() + why));
-                    }
-                });
+        TopicOverrides.of(state, topic.name()).forEach((key, value) -> {
+            // Reassignments set these throttles and remove them when they are done, so they are not exported.
+            if (!ThrottleKeys.OF_TOPICS.contains(key)) {
+                tryAddConfig(policy, key, value, replicas)
+                        .ifPresent(why -> leftOut.add(topic.name() + ": " + key + "=" + value + why));
+            }
+        });
         owners.keySet().stream()
                 .filter(topic.name()::startsWith)
                 .max(Comparator.comparingInt(String::length))

@@ -2,11 +2,10 @@
 package io.quorate.topic;
 
 import io.quorate.cluster.ClusterState;
-import io.quorate.cluster.ConfigSet;
-import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.ConfigType;
 import io.quorate.internal.config.EffectiveConfigs;
+import io.quorate.internal.config.TopicOverrides;
 import io.quorate.internal.text.Reasons;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +62,7 @@ final class KafkaLimits {
                     .flatMap(this::tooFewBrokersProblem)
                     .ifPresent(problems::add);
         } else if (step instanceof TopicStep.AlterConfigs alteration) {
-            Map<String, String> overrides = overrides(step.topic());
+            Map<String, String> overrides = TopicOverrides.of(state, step.topic());
             boolean wasTiered = EffectiveConfigs.of(overrides).isTiered();
             overrides.keySet().removeAll(alteration.removed());
             overrides.putAll(alteration.set());
@@ -88,20 +87,6 @@ final class KafkaLimits {
                         "replication factor " + factor + " needs " + factor + " brokers, found " + brokers,
                         InvalidReplicationFactorException::new))
                 : Optional.empty();
-    }
-
-    private Map<String, String> overrides(String topic) {
-        Map<String, String> values = new TreeMap<>();
-        state.topicConfigs()
-                .orElse(Map.of())
-                .getOrDefault(topic, new ConfigSet(Map.of()))
-                .values()
-                .forEach((key, value) -> {
-                    if (value.source() == ConfigValue.Source.DYNAMIC_TOPIC) {
-                        values.put(key, value.value());
-                    }
-                });
-        return values;
     }
 
     private List<String> configProblems(Map<String, String> written, Map<String, String> overrides) {
@@ -142,9 +127,8 @@ final class KafkaLimits {
 
     private static Optional<String> allowedValueProblem(String key, String value) {
         List<String> words = ALLOWED_VALUES.get(key);
-        Stream<String> given = ConfigType.of(key) == ConfigType.SET
-                ? Stream.of(value.split(",")).map(String::trim).filter(word -> !word.isEmpty())
-                : Stream.of(value);
+        Stream<String> given =
+                ConfigType.of(key) == ConfigType.SET ? ConfigType.listEntries(value).stream() : Stream.of(value);
         return words == null || given.allMatch(words::contains)
                 ? Optional.empty()
                 : Optional.of(key + " must be one of " + words + ", not '" + value + "'");

@@ -11,6 +11,7 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.gap.Observations;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,12 +30,11 @@ final class SavedTopics {
 
     private static <V, R> Observed<Map<String, R>> values(
             Observed<Map<String, V>> section, BiFunction<String, V, R> translate) {
-        if (section.value().isEmpty()) {
-            return Observed.unavailable(section.gaps().get(0));
-        }
-        Map<String, R> translated = new HashMap<>();
-        section.value().get().forEach((name, value) -> translated.put(name, translate.apply(name, value)));
-        return Observed.of(translated, section.gaps());
+        return Observations.map(section, saved -> {
+            Map<String, R> translated = new HashMap<>();
+            saved.forEach((name, value) -> translated.put(name, translate.apply(name, value)));
+            return translated;
+        });
     }
 
     private static Topic topic(String name, TopicBackup saved) {

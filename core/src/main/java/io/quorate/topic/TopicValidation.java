@@ -8,6 +8,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.ConfigType;
 import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.internal.config.ThrottleKeys;
 import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.topic.InternalTopics;
@@ -31,10 +32,6 @@ import org.jspecify.annotations.Nullable;
  * builds one report.
  */
 final class TopicValidation {
-    /** Reassignments set and remove these configs, so they are never reported as undeclared overrides. */
-    private static final Set<String> THROTTLE_CONFIGS =
-            Set.of("leader.replication.throttled.replicas", "follower.replication.throttled.replicas");
-
     static final String REASSIGNMENTS = "ongoing reassignments";
 
     private final TopicPolicies policies;
@@ -267,7 +264,8 @@ final class TopicValidation {
                 .forEach(other -> declared.addAll(other.configs().keySet()));
         configs.values().entrySet().stream()
                 .filter(entry -> entry.getValue().source() == ConfigValue.Source.DYNAMIC_TOPIC)
-                .filter(entry -> !declared.contains(entry.getKey()) && !THROTTLE_CONFIGS.contains(entry.getKey()))
+                // Reassignments set and remove the throttles, so they are never reported as undeclared overrides.
+                .filter(entry -> !declared.contains(entry.getKey()) && !ThrottleKeys.OF_TOPICS.contains(entry.getKey()))
                 .filter(entry -> !isUsualMinIsrOfNewTopic(topic, entry.getKey(), entry.getValue()))
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(entry -> drifts.add(new TopicDrift.UndeclaredOverride(

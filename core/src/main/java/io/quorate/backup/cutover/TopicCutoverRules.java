@@ -3,10 +3,10 @@ package io.quorate.backup.cutover;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
-import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.ConfigType;
 import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.internal.config.TopicOverrides;
 import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.InternalTopics;
 import java.util.List;
@@ -162,8 +162,8 @@ final class TopicCutoverRules {
     private void reportConfigDifferences(
             String topic, ConfigSet sourceConfigs, ConfigSet targetConfigs, CutoverRuleFindings findings) {
         Set<String> keys = new TreeSet<>(CutoverCheck.COMPARED_CONFIGS);
-        keys.addAll(overriddenKeys(sourceConfigs));
-        keys.addAll(overriddenKeys(targetConfigs));
+        keys.addAll(TopicOverrides.of(sourceConfigs).keySet());
+        keys.addAll(TopicOverrides.of(targetConfigs).keySet());
         keys.removeAll(cutover.settings().mayDiffer());
         for (String key : keys) {
             Optional<String> sourceValue = sourceConfigs.value(key);
@@ -189,7 +189,7 @@ final class TopicCutoverRules {
         if (sourceConfigs.value(key).isEmpty()) {
             return "Remove any override of " + key + " from " + copy + " at the target";
         }
-        if (overriddenKeys(sourceConfigs).contains(key)
+        if (TopicOverrides.of(sourceConfigs).containsKey(key)
                 || NOT_SYNCED.matcher(key).matches()) {
             return "Set " + key + " on " + copy + " at the target";
         }
@@ -199,16 +199,6 @@ final class TopicCutoverRules {
                         .map(name -> name + value + " on the target's brokers or ")
                         .orElse("")
                 + key + value + " on " + topic + " at the source";
-    }
-
-    private static Set<String> overriddenKeys(ConfigSet configs) {
-        Set<String> keys = new TreeSet<>();
-        configs.values().forEach((key, value) -> {
-            if (value.source() == ConfigValue.Source.DYNAMIC_TOPIC) {
-                keys.add(key);
-            }
-        });
-        return keys;
     }
 
     CutoverItem minIsrMet() {

@@ -7,6 +7,7 @@ import io.quorate.backup.GroupBackup;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.gap.GapSubjects;
+import io.quorate.internal.gap.Observations;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -54,10 +55,7 @@ final class DeletedTopics {
     }
 
     private static <T> Observed<T> withoutGaps(Observed<T> section, Predicate<String> deleted) {
-        var gaps = section.gaps().stream()
-                .filter(gap -> !mayBeCausedByDeletion(gap, deleted))
-                .toList();
-        return section.value().map(value -> Observed.of(value, gaps)).orElse(section);
+        return Observations.withoutGaps(section, gap -> mayBeCausedByDeletion(gap, deleted));
     }
 
     /**

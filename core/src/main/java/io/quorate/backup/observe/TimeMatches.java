@@ -12,6 +12,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.config.EffectiveConfigs;
+import io.quorate.internal.gap.Observations;
 import io.quorate.internal.topic.RecordTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -125,7 +126,7 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
 
     private static Observed<Long> withDoubtGap(PartitionTime at, Observed<Long> answer, Gap.Kind kind, String sign) {
         Gap gap = new Gap("record of " + at.time() + " in " + at.partition(), kind, sign);
-        return answer.value().map(offset -> Observed.of(offset, List.of(gap))).orElse(answer);
+        return Observations.withOnlyGaps(answer, List.of(gap));
     }
 
     /** A record that follows a marker gets a later time from the brokers of either cluster. */

@@ -12,6 +12,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.GroupPhase;
 import io.quorate.internal.gap.GapSubjects;
+import io.quorate.internal.gap.Observations;
 import io.quorate.internal.gap.UnknownGroups;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -75,8 +75,8 @@ final class OffsetRules {
                 RestoreItem item = item(id, Optional.empty());
                 // Ignore the gaps that cannot hide a group of this type. For example, the groups that only a newer
                 // kafka-clients can list are not consumer groups.
-                Observed<?> ofItsType =
-                        withoutGaps(all, isShare(group) ? UnknownGroups::isUnknownGroupsGap : Gap::needsNewerClient);
+                Observed<?> ofItsType = Observations.withoutGaps(
+                        all, isShare(group) ? UnknownGroups::isUnknownGroupsGap : Gap::needsNewerClient);
                 if (there != null && isShare(there) != isShare(group)) {
                     steps.refuse(
                             item,
@@ -103,11 +103,6 @@ final class OffsetRules {
 
     static boolean isShare(GroupBackup group) {
         return group.typeName().equalsIgnoreCase(SHARE);
-    }
-
-    private static <T> Observed<T> withoutGaps(Observed<T> seen, Predicate<Gap> irrelevant) {
-        List<Gap> gaps = seen.gaps().stream().filter(irrelevant.negate()).toList();
-        return seen.value().map(value -> Observed.of(value, gaps)).orElse(seen);
     }
 
     private void planGroup(

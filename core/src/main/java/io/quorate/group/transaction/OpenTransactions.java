@@ -9,8 +9,8 @@ import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.ConsumerGroups;
 import io.quorate.internal.admin.AdminCalls;
-import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.internal.admin.TransactionCalls;
+import io.quorate.internal.gap.Observations;
 import io.quorate.internal.topic.RecordTime;
 import io.quorate.internal.unit.Durations;
 import io.quorate.observe.ClusterObservationException;
@@ -116,8 +116,7 @@ public final class OpenTransactions {
                     .topics(this.topics)
                     .build()
                     .observe();
-            return ListingVisibility.withGap(
-                    observe(state), state.topicVisibility().gap(this.topics));
+            return Observations.withGap(observe(state), state.topicVisibility().gap(this.topics));
         } catch (ClusterObservationException e) {
             return Observed.unavailable(e.gap());
         }

@@ -4,6 +4,7 @@ package io.quorate.internal.admin;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.LogDir;
 import io.quorate.internal.client.ClientFeature;
+import io.quorate.internal.config.ConfigType;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -35,9 +36,7 @@ final class CordonedLogDirs {
     /** Brokers before 4.3 do not have this config, and cordon nothing. */
     private static Set<String> cordonedPaths(Config config) {
         ConfigEntry entry = config.get(CORDONED_LOG_DIRS_KEY);
-        return entry == null || entry.value() == null
-                ? Set.of()
-                : Set.of(entry.value().split("\\s*,\\s*"));
+        return entry == null || entry.value() == null ? Set.of() : Set.copyOf(ConfigType.listEntries(entry.value()));
     }
 
     /**

@@ -2,15 +2,12 @@
 package io.quorate.internal.admin;
 
 import io.quorate.cluster.Gap;
-import io.quorate.cluster.Observed;
 import io.quorate.internal.text.Reasons;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
@@ -199,30 +196,5 @@ public final class ListingVisibility {
         return error.map(cause -> AdminErrors.gap(subject, cause))
                 .map(gap ->
                         new Gap(subject, gap.kind(), Reasons.from(gap.cause().replace(UNUSED_NAME, "*"), gap.cause())));
-    }
-
-    /**
-     * Adds the gaps about hidden resources to a listing. A listing that has such a gap and no entry becomes unavailable, so that it is not
-     * taken for an empty cluster. A listing that is already unavailable is returned as it is.
-     */
-    public static <T> Observed<Map<String, T>> listingWithGaps(Observed<Map<String, T>> listing, List<Gap> hiddenGaps) {
-        if (hiddenGaps.isEmpty() || listing.value().isEmpty()) {
-            return listing;
-        }
-        return listing.value().get().isEmpty()
-                ? Observed.unavailable(hiddenGaps.get(0))
-                : Observed.of(
-                        listing.value().get(),
-                        Stream.concat(hiddenGaps.stream(), listing.gaps().stream())
-                                .toList());
-    }
-
-    /** Adds the gap, if there is one, which makes the result partial. A result that is unavailable is returned as it is. */
-    public static <T> Observed<T> withGap(Observed<T> observed, Optional<Gap> gap) {
-        return observed.value()
-                .map(value -> Observed.of(
-                        value,
-                        Stream.concat(gap.stream(), observed.gaps().stream()).toList()))
-                .orElse(observed);
     }
 }

@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.admin;
 
-import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.poll.BackgroundRead;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
@@ -29,14 +26,6 @@ final class SharedWork {
 
     /** Waits, and returns whether the work has ended, with or without an error. */
     static boolean endsWithin(Future<?> work, Duration limit) {
-        try {
-            work.get(limit.toMillis(), TimeUnit.MILLISECONDS);
-            return true;
-        } catch (ExecutionException | TimeoutException e) {
-            return work.isDone();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new OperationInterruptedException("a broker's response");
-        }
+        return BackgroundRead.endsWithin(work, limit, "a broker's response");
     }
 }

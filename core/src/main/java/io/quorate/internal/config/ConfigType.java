@@ -4,6 +4,7 @@ package io.quorate.internal.config;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.internal.file.DataFile;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -37,14 +38,17 @@ public enum ConfigType {
                 Optional.of(value.trim().toLowerCase(Locale.ROOT))
                         .filter(Set.of("true", "false")::contains)
                         .orElseThrow(() -> new IllegalArgumentException(value));
-            case SET ->
-                Arrays.stream(value.split(","))
-                        .map(String::trim)
-                        .filter(entry -> !entry.isEmpty())
-                        .collect(Collectors.toCollection(TreeSet::new))
-                        .toString();
+            case SET -> new TreeSet<>(listEntries(value)).toString();
             case TEXT -> value.trim();
         };
+    }
+
+    /** Returns the entries of a comma-separated list in their order, trimmed, and without the empty ones. */
+    public static List<String> listEntries(String list) {
+        return Arrays.stream(list.split(","))
+                .map(String::trim)
+                .filter(entry -> !entry.isEmpty())
+                .toList();
     }
 
     /** The configs that topics have in any supported release. */

@@ -2,7 +2,6 @@
 package io.quorate.internal.config;
 
 import io.quorate.cluster.ClusterState;
-import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
@@ -64,13 +63,9 @@ public final class ControllerElections {
 
     /** Returns the observed topics that have no override, or whose configs were not read, in the order of their names. */
     public static List<Topic> inheritingTopics(ClusterState state) {
-        Map<String, ConfigSet> configs = state.topicConfigs().orElse(Map.of());
         return new TreeMap<>(state.topics().orElse(Map.of()))
                 .values().stream()
-                        .filter(topic -> Optional.ofNullable(configs.get(topic.name()))
-                                .map(set -> set.values().get(CONFIG))
-                                .filter(value -> value.source() == ConfigValue.Source.DYNAMIC_TOPIC)
-                                .isEmpty())
+                        .filter(topic -> !TopicOverrides.of(state, topic.name()).containsKey(CONFIG))
                         .toList();
     }
 

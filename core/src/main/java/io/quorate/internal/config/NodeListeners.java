@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * What a node's settings say about its listeners, with Kafka's defaults for their protocols. Only this class, {@link ListenerEntry} and
@@ -52,10 +51,7 @@ public record NodeListeners(Function<String, Optional<String>> settings) {
 
     /** Returns the entries of a comma-separated list as they are written. */
     public static List<String> split(String list) {
-        return Stream.of(list.split(",", -1))
-                .map(String::strip)
-                .filter(entry -> !entry.isEmpty())
-                .toList();
+        return ConfigType.listEntries(list);
     }
 
     /** Returns the address of each {@linkplain ListenerEntry#isComplete complete} entry of {@link #LISTENERS} or {@link #ADVERTISED}. */

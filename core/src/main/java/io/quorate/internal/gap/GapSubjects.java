@@ -64,10 +64,7 @@ public final class GapSubjects {
      * Drops the gaps with a {@link #markerCheckSubject} subject. They matter only to a restore by timestamp, because the offset itself is saved.
      */
     public static <T> Observed<T> withoutMarkerChecks(Observed<T> offsets) {
-        var gaps = offsets.gaps().stream()
-                .filter(gap -> !gap.subject().startsWith(MARKER_CHECK_PREFIX))
-                .toList();
-        return offsets.value().map(value -> Observed.of(value, gaps)).orElse(offsets);
+        return Observations.withoutGaps(offsets, gap -> gap.subject().startsWith(MARKER_CHECK_PREFIX));
     }
 
     /** Returns the topic's name if the subject is a whole topic, as {@link Gap#topicSubject} builds it. */

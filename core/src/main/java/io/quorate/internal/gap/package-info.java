@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Creates and recognizes particular gaps, which are the parts of a cluster's state that could not be read. */
+/** Creates, recognizes, adds and removes gaps, which are the parts of a cluster's state that could not be read. */
 @NullMarked
 package io.quorate.internal.gap;
 

@@ -4,6 +4,7 @@ package io.quorate.internal.poll;
 import io.quorate.error.OperationInterruptedException;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -32,6 +33,11 @@ public final class BackgroundRead<T> implements AutoCloseable {
 
     /** Waits up to the timeout, and returns whether the read has ended, with or without an error. */
     public boolean endsWithin(Duration timeout) {
+        return endsWithin(task, timeout, subject);
+    }
+
+    /** Like {@link #endsWithin(Duration)}, for work that was started elsewhere. */
+    public static boolean endsWithin(Future<?> task, Duration timeout, String subject) {
         try {
             task.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             return true;

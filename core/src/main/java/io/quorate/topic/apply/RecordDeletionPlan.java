@@ -379,7 +379,7 @@ public final class RecordDeletionPlan implements Plan {
                         "cuts",
                         cuts.stream()
                                 .map(cut -> marks.addTo(
-                                        json(cut.partition())
+                                        JsonParts.partition(cut.partition())
                                                 .put("before", cut.before())
                                                 .put("logStart", cut.logStart())
                                                 .put("logEnd", cut.logEnd())
@@ -390,7 +390,7 @@ public final class RecordDeletionPlan implements Plan {
                         "groups",
                         groups.orElse(List.of()).stream()
                                 .map(group -> moves.addToGroup(
-                                        json(group.partition())
+                                        JsonParts.partition(group.partition())
                                                 .put("groupId", group.groupId())
                                                 .put(
                                                         "commit",
@@ -419,12 +419,8 @@ public final class RecordDeletionPlan implements Plan {
                 .put(
                         "partitions",
                         cuts.stream()
-                                .map(cut -> json(cut.partition()).put("offset", cut.before()))
+                                .map(cut -> JsonParts.partition(cut.partition()).put("offset", cut.before()))
                                 .toList()));
-    }
-
-    private static JsonObject json(TopicPartition partition) {
-        return JsonObject.of("topic", partition.topic()).put("partition", partition.partition());
     }
 
     @Override

@@ -2,13 +2,12 @@
 package io.quorate.topic.apply;
 
 import io.quorate.cluster.ClusterState;
-import io.quorate.cluster.ConfigSet;
-import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.TopicOverrides;
 import io.quorate.internal.text.Text;
 import io.quorate.internal.text.TextTable;
 import io.quorate.internal.topic.ByPartition;
@@ -46,13 +45,10 @@ final class TopicSurvey {
                 .sorted()
                 .map(String::valueOf)
                 .collect(Collectors.joining(" or "));
-        ConfigSet configs = state.topicConfigs().orElse(Map.of()).getOrDefault(topic.name(), new ConfigSet(Map.of()));
         return "topic " + topic.name() + ": id " + topic.id() + ", " + Text.count(topic.partitionCount(), "partition")
                 + (topic.replicaGap().isPresent() ? "" : ", replication factor " + factors) + "\n"
-                + configs.values().entrySet().stream()
-                        .filter(config -> config.getValue().source() == ConfigValue.Source.DYNAMIC_TOPIC)
-                        .map(config ->
-                                "  " + config.getKey() + "=" + config.getValue().value() + "\n")
+                + TopicOverrides.of(state, topic.name()).entrySet().stream()
+                        .map(config -> "  " + config.getKey() + "=" + config.getValue() + "\n")
                         .sorted()
                         .collect(Collectors.joining())
                 + table.text()
