@@ -2,6 +2,7 @@
 package io.quorate.client;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.internal.config.ConfigType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -254,9 +255,7 @@ final class EffectiveConfig {
         if (value instanceof List<?> list) {
             list.forEach(item -> items.add(Secrets.text(item == null ? "" : item)));
         } else if (value != null) {
-            for (String item : Secrets.text(value).split(",", -1)) {
-                items.add(item.strip());
-            }
+            items.addAll(ConfigType.listEntries(Secrets.text(value)));
         }
         items.removeIf(String::isEmpty);
         return items;

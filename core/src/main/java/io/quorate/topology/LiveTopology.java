@@ -11,6 +11,7 @@ import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.QuorumReplica;
 import io.quorate.internal.config.EffectiveConfigs;
+import io.quorate.internal.gap.ZooKeeperMode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -88,12 +89,7 @@ final class LiveTopology {
     }
 
     private void requireKRaft(Map<Integer, ConfigSet> configs) {
-        boolean usesZooKeeper = configs.values().stream()
-                .anyMatch(brokerConfigs -> !brokerConfigs
-                                .value("zookeeper.connect")
-                                .orElse("")
-                                .isBlank()
-                        && brokerConfigs.value("process.roles").orElse("").isBlank());
+        boolean usesZooKeeper = configs.values().stream().anyMatch(ZooKeeperMode::usesZooKeeper);
         if (usesZooKeeper && state.quorum().value().isEmpty()) {
             throw new IllegalArgumentException("Cannot read the topology of cluster " + state.clusterId()
                     + ": it uses ZooKeeper. It needs no topology to grow: start the new brokers with the settings of a"

@@ -33,11 +33,6 @@ public final class MinIsrReplay {
 
     private MinIsrReplay() {}
 
-    /** Whether a release has the bug, once eligible leader replicas are enabled. */
-    public static boolean affects(int major, int minor) {
-        return major == 4 && minor < 2;
-    }
-
     /** Returns the {@link #WARNING} if the cluster may have the bug; empty if it cannot, or if its features were not read. */
     public static Optional<String> warningIfAffected(ClusterState state) {
         return state.features().value().filter(MinIsrReplay::mayAffect).map(features -> WARNING);

@@ -39,7 +39,7 @@ public final class ZooKeeperMode {
                 && brokers.stream().allMatch(ZooKeeperMode::usesZooKeeper);
     }
 
-    private static boolean usesZooKeeper(ConfigSet broker) {
+    public static boolean usesZooKeeper(ConfigSet broker) {
         return !broker.value("zookeeper.connect").orElse("").isBlank()
                 && broker.value("process.roles").orElse("").isBlank();
     }
