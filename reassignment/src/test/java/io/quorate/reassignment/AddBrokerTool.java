@@ -19,7 +19,7 @@ public final class AddBrokerTool {
         int exitCode;
         try (Quorate quorate = Quorate.connect(args[0])) {
             Reassignments moves = Reassignments.of(quorate)
-                    .throttle(DataRate.ofMegabytesPerSecond(Long.parseLong(args[1])))
+                    .throttle(DataRate.parse(args[1]))
                     .journal(FileJournal.in(Path.of("reassignment-journal")))
                     .listener(event -> System.out.println(event.describe()));
             Optional<ReassignmentExecution> run =

@@ -63,10 +63,10 @@ class AddBrokerToolIT {
     @Test
     void anInterruptedToolResumesAndAnEmptiedBrokerIsFilledAgain() throws Exception {
         createOrdersOnFirstBroker();
-        assertExit(startTool("no\n", "1", "2"), 2, "No run was started");
+        assertExit(startTool("no\n", "1MB/s", "2"), 2, "No run was started");
         assertSettledOn(1, 1);
 
-        Process interrupted = startTool("yes\n", "1", "2");
+        Process interrupted = startTool("yes\n", "1MB/s", "2");
         Await.until(() -> assertThat(
                         admin.listPartitionReassignments().reassignments().get())
                 .as(output())
@@ -79,9 +79,9 @@ class AddBrokerToolIT {
         assertThat(admin.listPartitionReassignments().reassignments().get()).hasSize(1);
         assertThat(dynamicConfigs()).contains("leader.replication.throttled.rate=1000000");
 
-        assertExit(startTool("", "100", "resume"), 0, "COMPLETED after");
+        assertExit(startTool("", "100MB/s", "resume"), 0, "COMPLETED after");
         assertSettledOn(1, 2);
-        assertExit(startTool("", "100", "resume"), 2, "No run was started or resumed");
+        assertExit(startTool("", "100MB/s", "resume"), 2, "No run was started or resumed");
 
         if (Brokers.areAtLeast("4.3")) {
             emptySecondBrokerAndTakeItBack();
@@ -101,7 +101,7 @@ class AddBrokerToolIT {
             moves.unregister(2);
             cluster.start(2);
             Await.until(() -> assertThat(dynamicConfigs()).containsExactly("cordoned.log.dirs=*"));
-            assertExit(startTool("yes\n", "100", "2"), 2, "Uncordon");
+            assertExit(startTool("yes\n", "100MB/s", "2"), 2, "Uncordon");
 
             // docs begin
             Configs configs = quorate.configs();
@@ -109,7 +109,7 @@ class AddBrokerToolIT {
             configs.apply(configs.plan(uncordon)).requireSuccess();
             // docs end
         }
-        assertExit(startTool("yes\n", "100", "2"), 0, "COMPLETED after");
+        assertExit(startTool("yes\n", "100MB/s", "2"), 0, "COMPLETED after");
         assertSettledOn(1, 2);
     }
 
@@ -127,7 +127,7 @@ class AddBrokerToolIT {
         }
     }
 
-    private Process startTool(String input, String megabytesPerSecond, String brokerOrResume) throws IOException {
+    private Process startTool(String input, String throttle, String brokerOrResume) throws IOException {
         Process tool = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
@@ -136,7 +136,7 @@ class AddBrokerToolIT {
                         System.getProperty("java.class.path"),
                         AddBrokerTool.class.getName(),
                         cluster.bootstrapServers(),
-                        megabytesPerSecond,
+                        throttle,
                         brokerOrResume)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
