@@ -109,6 +109,13 @@ public final class ConsumerGroups {
     /**
      * Reads the groups once. This method blocks for at most a few times the {@linkplain Builder#callTimeout call timeout}.
      *
+     * <p>This method does not distinguish a transaction marker from a record. On a quiet topic, a final marker therefore makes the lag in
+     * seconds grow, and counts as lost when it expires.
+     *
+     * <p>If an outage hides a share group's start offset, the group has a gap, and the partition's lag is {@link
+     * PartitionLag.EndUnknown}. The check can miss a broker that has only just failed, if that broker is a share coordinator or leads all
+     * partitions that the group reads of a topic.
+     *
      * @return the groups by id, in alphabetical order. If a coordinator did not respond, the result is partial and groups may be missing
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -180,6 +187,10 @@ public final class ConsumerGroups {
 
     /**
      * Lists the groups of every type: classic groups with any protocol, consumer groups, share groups and Streams groups.
+     *
+     * <p>Kafka reports no error for a group whose coordinator moves between the answers of two brokers. A listing that takes over a
+     * second is therefore repeated. A quicker one that coincides with a leader change of {@code __consumer_offsets} can still miss
+     * groups.
      *
      * @return the groups by id, in alphabetical order; partial if a coordinator did not respond
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted

@@ -106,6 +106,10 @@ public final class GroupChanges {
      * DENY ACL covers {@code DESCRIBE} on a topic, or if the cluster sets {@code allow.everyone.if.no.acl.found}. The check is skipped if
      * the request names its topics or partitions.
      *
+     * <p>The plan is refused if the group does not exist or has members, if the request selects nothing, if something that the plan needs
+     * is unreadable, or if the target is a time and a partition's records have no timestamps. An offline partition does not stop an
+     * export of a consumer group with {@link ResetTarget.Current}.
+     *
      * @param request the group and its target offsets
      * @return the plan, with its changes and every problem that prevents it from being applied
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
@@ -149,6 +153,9 @@ public final class GroupChanges {
      * The check uses lookups by time, so it misses those records if none has a higher timestamp than the records that survived.
      * With {@link ResetRequest.Builder#allowUncheckedOffsets}, it leaves out a partition whose log cannot be read now, or could not be
      * read when the plan was made. A commit whose offset stays keeps its leader epoch and its metadata.
+     *
+     * <p>A clean failover does not affect the plan, unless lookups by time cannot find the records before the target; then plan again.
+     * The check for a truncation is skipped for a restored plan without {@code leaderEpoch}.
      *
      * @param plan the plan
      * @return the offsets that were committed, and the reasons why the other offsets were not

@@ -101,6 +101,10 @@ public final class ClusterRestore {
     /**
      * Reads the target and plans the restore. Changes nothing.
      *
+     * <p>Creating a deleted topic needs consent to data loss while a group that has offsets of it in the backup has members, or had
+     * members then and cannot be reached now. Listener and security settings, and a connection limit of 0, need consent even on a target
+     * without topics.
+     *
      * @param backup the backup to restore
      * @param options what the restore may do
      * @return the steps, including those that are refused and why
@@ -115,6 +119,10 @@ public final class ClusterRestore {
      * Applies a plan. Nothing is written if the target has changed since planning, or if the brokers reject a step during validation. If a
      * step fails after validation, the other steps still run, with one exception. If a DENY ACL cannot be created, the restore skips the
      * ALLOW ACLs that the DENY ACL restricts.
+     *
+     * <p>Groups that read on do not make a plan stale. A topic or group that has been deleted since the plan does, and so does a
+     * recreated topic (from Kafka 2.8). The same holds for a topic that has gone offline, if the restore would turn on its unclean
+     * elections or clear its eligible leader replicas; both are checked again just before the write.
      *
      * @param plan the plan
      * @return the result of each step

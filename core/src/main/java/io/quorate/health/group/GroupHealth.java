@@ -32,6 +32,12 @@ public record GroupHealth(
     /**
      * {@return whether records were recently deleted before the group's members had committed them} This holds for 36 polls after the
      * last loss, or for ten if the group has caught up. Meanwhile, the status is {@link GroupStatus#LAGGING} or worse.
+     *
+     * <p>Deleted offsets may be transaction markers, so a single one never counts, and up to 100 count only if the group had a backlog or
+     * was stalled. The monitor sees a loss only while the commit is below the log start offset.
+     *
+     * <p>Records that a share group has acknowledged do not count as lost. Kafka reports how many those are, not which, so the loss is
+     * too low if the group has acknowledged newer records before older ones. Under heavy writes, a small loss can read as none.
      */
     public boolean isLosingRecords() {
         return reason.contains(RecentLoss.REASON);

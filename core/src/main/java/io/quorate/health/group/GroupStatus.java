@@ -16,6 +16,24 @@ package io.quorate.health.group;
  * </ul>
  *
  * <p>Resetting the offsets forward looks like a commit to the monitor, so a reset can also delay these two statuses.
+ *
+ * <p>A lag of up to 100 offsets may be only transaction markers. If such a lag stays, the monitor checks the partition's producers once,
+ * which needs {@code READ} on the topic and Kafka 2.8. Groups that keep committing or have no lag cause no such request. After a check
+ * that found no records, the partition is checked within 360 polls only to prevent a false alarm.
+ *
+ * <p>If only markers wait, the group is {@link #OK}, also without members, and after a check its lag is 0. If records wait in a partition
+ * without transactional producers, a group with members is {@link #STALLED}. A single record counts only once the group was seen without
+ * lag, because some consumers commit the last offset instead of the next.
+ *
+ * <p>What waits is unknown without {@code READ}, among transactions, and if the partition has no idempotent producer and had no write for
+ * an hour. A group with members is then {@link #STALLED} if the log has grown since the commit, and otherwise {@link #OK}.
+ *
+ * <p>In a partition without a commit, the lag is 0 if the log is empty, and otherwise unknown, because the consumer may have started at
+ * either end. If a member owns such a partition, the group is {@link #UNKNOWN}, and {@link #STALLED} ten polls after new records have
+ * arrived there (more than 100 offsets, if they may be markers). A group that never commits stays {@link #UNKNOWN}.
+ *
+ * <p>A topic that is deleted and created again starts with no history. The monitor recognizes it by its id (Kafka 2.8), or else by a
+ * commit and a log end that both went back.
  */
 public enum GroupStatus {
     /** The group has no lag, or its lag is decreasing. */

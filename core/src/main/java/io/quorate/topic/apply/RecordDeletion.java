@@ -197,6 +197,10 @@ public final class RecordDeletion {
      * <p>Nothing is deleted either if an unclean election has truncated a log, and newer records have taken the planned offsets. They are
      * found by lookups by time, so they are missed if none has a higher timestamp than the records that survived.
      *
+     * <p>A clean failover does not affect the plan. The check for a truncation is skipped for a restored plan without {@code
+     * leaderEpoch}. After a timeout, the request is repeated only if that check passes again and the topic still has its id (Kafka 2.8
+     * added ids).
+     *
      * @param plan the plan
      * @param consents your acceptance of {@link Risk#DATA_LOSS} for each topic that loses records
      * @return the result. It is successful if Kafka reports every new log start offset, and if all planned group offsets were committed
