@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
+import io.quorate.internal.admin.BootstrapAddresses;
 import io.quorate.internal.config.KeySuggestion;
 import io.quorate.internal.text.Hosts;
 import java.util.ArrayList;
@@ -117,7 +118,8 @@ final class CommonRules {
             return;
         }
         Set<String> hosts = new HashSet<>();
-        addresses.forEach(address -> hosts.add(Addresses.host(address).orElseThrow()));
+        addresses.forEach(address ->
+                hosts.add(BootstrapAddresses.parseEntry(address).orElseThrow().host()));
         checkSingleHost(context, addresses, hosts);
         List<String> literals = hosts.stream()
                 .filter(host -> Hosts.isLoopback(host) || IP.matcher(host).matches())
@@ -138,7 +140,7 @@ final class CommonRules {
 
     private static boolean reportIfMalformed(AuditContext context, String key, List<String> addresses) {
         List<String> wrong = addresses.stream()
-                .filter(address -> Addresses.host(address).isEmpty())
+                .filter(address -> BootstrapAddresses.parseEntry(address).isEmpty())
                 .toList();
         if (!wrong.isEmpty()) {
             context.report(

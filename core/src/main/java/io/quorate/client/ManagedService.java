@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
+import io.quorate.cluster.Endpoint;
+import io.quorate.internal.admin.BootstrapAddresses;
 import io.quorate.internal.client.EventHubs;
 import java.util.Collection;
 import java.util.List;
@@ -33,8 +35,9 @@ final class ManagedService {
                 ? list.stream()
                 : Stream.of(text(servers).split(",", -1));
         this.hosts = addresses
-                .map(address -> Addresses.host(text(address).toLowerCase(Locale.ROOT)))
+                .map(address -> BootstrapAddresses.parseEntry(text(address).toLowerCase(Locale.ROOT)))
                 .flatMap(Optional::stream)
+                .map(Endpoint::host)
                 .toList();
     }
 

@@ -30,7 +30,8 @@ public final class BootstrapAddresses {
                 : Stream.of(value.toString().split(",", -1));
         return entries.map(entry -> String.valueOf(entry).strip())
                 .filter(entry -> !entry.isEmpty())
-                .map(BootstrapAddresses::parseEntry)
+                .map(entry -> parseEntry(entry)
+                        .filter(address -> HOST.matcher(address.host()).matches()))
                 .toList();
     }
 
@@ -54,9 +55,10 @@ public final class BootstrapAddresses {
         return (address.host().contains(":") ? "[" + address.host() + "]" : address.host()) + ":" + address.port();
     }
 
-    private static Optional<Endpoint> parseEntry(String entry) {
+    /** Parses one entry as Kafka's clients do. Unlike {@link #parse}, it accepts a host that is neither a name nor an IP address. */
+    public static Optional<Endpoint> parseEntry(String entry) {
         Matcher parts = ENTRY.matcher(entry);
-        return !parts.matches() || !HOST.matcher(parts.group(1)).matches() || Integer.parseInt(parts.group(2)) > 0xffff
+        return !parts.matches() || parts.group(1).isEmpty() || Integer.parseInt(parts.group(2)) > 0xffff
                 ? Optional.empty()
                 : Optional.of(new Endpoint(parts.group(1), Integer.parseInt(parts.group(2))));
     }
