@@ -102,10 +102,7 @@ public final class ThreadCounts {
 
     /** Like {@link #rejectedAtStart}, but only for a KRaft broker, and without the counts that its release is known not to check. */
     public static List<Jump> rejectedAtNextStart(BrokerSettings broker) {
-        // Only KRaft brokers have process.roles.
-        if (broker.strongestValue("process.roles")
-                .filter(roles -> !roles.value().isBlank())
-                .isEmpty()) {
+        if (!broker.hasProcessRoles()) {
             return List.of();
         }
         boolean isBefore40 = BrokerRelease.mayRunLineBetween(broker, "2.1", "3.9");

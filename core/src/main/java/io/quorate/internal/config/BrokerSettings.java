@@ -71,6 +71,14 @@ public record BrokerSettings(Map<String, List<ConfigValue>> values) {
         return values.getOrDefault(key, List.of()).stream().findFirst();
     }
 
+    /** Returns whether {@code process.roles} is set, which it is only on a KRaft node. */
+    public boolean hasProcessRoles() {
+        return !strongestValue("process.roles")
+                .map(ConfigValue::value)
+                .orElse("")
+                .isBlank();
+    }
+
     /** Whether the key has a dynamic value, on the broker or as the cluster's default. */
     public boolean isDynamic(String key) {
         return valueFrom(ConfigValue.Source.DYNAMIC_BROKER, key).isPresent()

@@ -47,9 +47,7 @@ public final class KraftStart {
      */
     public KraftStart(Map<Integer, BrokerSettings> brokers, Map<PreflightCheck, String> overrides) {
         this.brokers = new TreeMap<>(brokers);
-        this.brokers.values().removeIf(broker -> broker.strongestValue("process.roles")
-                .filter(roles -> !roles.value().isBlank())
-                .isPresent());
+        this.brokers.values().removeIf(BrokerSettings::hasProcessRoles);
         this.overrides = overrides;
     }
 

@@ -2,7 +2,6 @@
 package io.quorate.reassignment.plan.internal.bugs;
 
 import io.quorate.cluster.ClusterState;
-import io.quorate.cluster.ConfigValue;
 import io.quorate.internal.config.BrokerRelease;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.text.Text;
@@ -39,11 +38,7 @@ public final class KafkaBugWarnings {
     public static Optional<String> warningForMoves(Stream<PartitionMove> moves, ClusterState state) {
         Set<Integer> receivers = affectedBrokers(
                 state,
-                broker -> broker.strongestValue("process.roles")
-                                .map(ConfigValue::value)
-                                .orElse("")
-                                .isEmpty()
-                        && BrokerRelease.mayRunLineBetween(broker, "2.6", "3.4"),
+                broker -> !broker.hasProcessRoles() && BrokerRelease.mayRunLineBetween(broker, "2.6", "3.4"),
                 moves.filter(move -> mayHaveRecords(move.partition(), state)).flatMap(move -> move.adding().stream()));
         return receivers.isEmpty()
                 ? Optional.empty()

@@ -42,10 +42,7 @@ public final class StrayReplicas {
     }
 
     private static boolean usesZooKeeper(BrokerSettings broker) {
-        return BrokerRelease.mayRunLineBetween(broker, "2.1", "3.9")
-                && broker.strongestValue("process.roles")
-                        .filter(roles -> !roles.value().isEmpty())
-                        .isEmpty();
+        return BrokerRelease.mayRunLineBetween(broker, "2.1", "3.9") && !broker.hasProcessRoles();
     }
 
     /** A failed log dir does not list its replicas, so a replica counts as being in one if no log dir of its broker lists it. */
