@@ -4,6 +4,7 @@ package io.quorate.access;
 import io.quorate.access.AccessDrift.Kind;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.config.BrokerRelease;
 import java.util.List;
 import org.apache.kafka.common.acl.AclBinding;
 
@@ -16,11 +17,7 @@ enum HostRanges {
     private static final int FIRST_LEVEL = 32;
 
     static HostRanges of(Observed<ClusterFeatures> features) {
-        return features.value()
-                        .filter(known -> known.level("metadata.version").orElse(0) >= FIRST_LEVEL)
-                        .isPresent()
-                ? SUPPORTED
-                : NOT_KNOWN_TO_WORK;
+        return BrokerRelease.finalizedMetadataVersion(features) >= FIRST_LEVEL ? SUPPORTED : NOT_KNOWN_TO_WORK;
     }
 
     static boolean isRange(String host) {

@@ -3,6 +3,7 @@ package io.quorate.topic;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.BrokerRelease;
 import io.quorate.internal.config.ConfigType;
 import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.TopicOverrides;
@@ -39,11 +40,7 @@ final class KafkaLimits {
 
     KafkaLimits(ClusterState state) {
         this.state = state;
-        this.isAtLeastKafka41 = state.features()
-                        .value()
-                        .map(features -> features.level("metadata.version").orElse(0))
-                        .orElse(0)
-                >= KAFKA_4_1;
+        this.isAtLeastKafka41 = BrokerRelease.finalizedMetadataVersion(state.features()) >= KAFKA_4_1;
     }
 
     Optional<String> rejection(TopicStep step) {

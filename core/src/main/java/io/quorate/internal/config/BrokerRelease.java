@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.config;
 
+import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Observed;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,8 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Narrows down the release line (such as 3.6) of a broker before Kafka 4.0 from its configs. Nothing in Kafka's protocol shows the patch
- * release.
+ * Narrows down the release line (such as 3.6) of a broker before Kafka 4.0 from its configs, and that of a KRaft cluster from its
+ * features. Nothing in Kafka's protocol shows the patch release.
  *
  * <p>Plans, health checks and config writes use this class to decide whether a broker may have a known bug of Kafka. Without it they would
  * have to warn of these bugs, or work around them, on every cluster.
@@ -41,6 +43,13 @@ public final class BrokerRelease {
     private static final Pattern RELEASE_LINE = Pattern.compile("(\\d)\\.(\\d{1,2})");
 
     private BrokerRelease() {}
+
+    /** Returns the finalized level of {@code metadata.version}, which every node supports; 0 if there is none, or it was not read. */
+    public static int finalizedMetadataVersion(Observed<ClusterFeatures> features) {
+        return features.value()
+                .map(read -> read.finalized().get("metadata.version"))
+                .orElse(0);
+    }
 
     /**
      * Returns whether a broker may run a release line from {@code firstLine} to {@code lastLine}, both included. The answer is false if the

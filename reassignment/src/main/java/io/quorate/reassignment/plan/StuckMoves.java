@@ -2,6 +2,7 @@
 package io.quorate.reassignment.plan;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.internal.config.BrokerRelease;
 import io.quorate.reassignment.plan.internal.placement.BrokerRoles;
 import io.quorate.reassignment.plan.internal.placement.ReplicaHealth;
 import java.util.List;
@@ -31,11 +32,7 @@ final class StuckMoves {
         boolean repairs =
                 goal instanceof ReassignmentGoal.RepairLogDirs || goal instanceof ReassignmentGoal.RepairRacks;
         if ((!repairs && BrokerRoles.leavingNodeIds(before, goal).isEmpty())
-                || state.features()
-                                .value()
-                                .map(read -> read.level("metadata.version").orElse(0))
-                                .orElse(0)
-                        >= METADATA_VERSION_4_3) {
+                || BrokerRelease.finalizedMetadataVersion(state.features()) >= METADATA_VERSION_4_3) {
             return List.of();
         }
         Map<Integer, PlanProblem> problems = new TreeMap<>();

@@ -19,6 +19,7 @@ import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.OldestRecords;
 import io.quorate.internal.bugs.RetentionReset;
 import io.quorate.internal.bugs.ThreadCounts;
+import io.quorate.internal.config.BrokerRelease;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.unit.Durations;
@@ -146,10 +147,7 @@ public final class UpgradeObserver {
                 .hangingTransactions(new TransactionReader(calls).read(state.observedAt()))
                 .traffic(traffic.read(nonInternalPartitions(state), state.observedAt()));
         hosts.addTo(survey);
-        int level = state.features()
-                .value()
-                .map(features -> features.level(ReleaseTable.METADATA_VERSION).orElse(0))
-                .orElse(0);
+        int level = BrokerRelease.finalizedMetadataVersion(state.features());
         if (target.isPresent() && era == Era.KRAFT && level >= FormerControllers.FIRST_LEVEL_WITH_REGISTRATIONS) {
             survey.registeredControllers(
                     new RegistrationReader(sockets, callTimeout).read(state, activeController(state)));

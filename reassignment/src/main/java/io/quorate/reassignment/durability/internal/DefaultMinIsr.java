@@ -6,6 +6,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.BrokerRelease;
 import java.util.Map;
 
 /**
@@ -25,11 +26,7 @@ public final class DefaultMinIsr {
         boolean inherited = value == null || value.source() != ConfigValue.Source.DYNAMIC_TOPIC;
         // Since 3.7 the effective value is min(min.insync.replicas, replicas), so a partition with one replica is
         // unaffected. Earlier releases reject its writes.
-        boolean capped = state.features()
-                        .value()
-                        .map(features -> features.level("metadata.version").orElse(0))
-                        .orElse(0)
-                >= METADATA_VERSION_3_7;
+        boolean capped = BrokerRelease.finalizedMetadataVersion(state.features()) >= METADATA_VERSION_3_7;
         int maxUnaffectedFactor = capped ? 1 : 0;
         return inherited
                 && topic.partitions().stream()

@@ -5,11 +5,11 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.BrokerRelease;
 import io.quorate.internal.gap.FailedLogins;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.plan.GateReason;
 import io.quorate.upgrade.version.ReleaseLine;
-import io.quorate.upgrade.version.ReleaseTable;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -33,10 +33,7 @@ record UnfinishedCopies(ClusterGateway gateway, ClusterState state) {
 
     /** Returns the reasons why this broker must not stop yet: its endangered copies, or a failure to list its copies. */
     List<GateReason> reasonsNotToStop(int broker) {
-        int level = state.features()
-                .value()
-                .map(features -> features.level(ReleaseTable.METADATA_VERSION).orElse(0))
-                .orElse(0);
+        int level = BrokerRelease.finalizedMetadataVersion(state.features());
         Set<TopicPartition> atRisk =
                 AFFECTED_METADATA_LEVELS.contains(level) ? partitionsInSyncOnlyOn(broker) : Set.of();
         if (atRisk.isEmpty()) {
