@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
+import io.quorate.internal.config.PrefixedKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,7 +24,7 @@ final class NestedClients implements FileClients {
         written.forEach((name, value) -> entries.put(normalizeQuarkusStreamsName(name), value));
         entries.keySet().stream().filter(name -> name.endsWith(BOOTSTRAP)).forEach(name -> {
             String place = name.substring(0, name.length() - BOOTSTRAP.length());
-            clients.put(place, new PlainClients(entriesUnder(place + ".", entries), place));
+            clients.put(place, new PlainClients(PrefixedKeys.below(place + ".", entries), place));
         });
     }
 
@@ -32,16 +33,6 @@ final class NestedClients implements FileClients {
         return name.startsWith(prefix)
                 ? STREAMS + name.substring(prefix.length()).replace('-', '.')
                 : name;
-    }
-
-    private static Map<String, String> entriesUnder(String prefix, Map<String, String> entries) {
-        Map<String, String> below = new TreeMap<>();
-        entries.forEach((name, value) -> {
-            if (name.startsWith(prefix)) {
-                below.put(name.substring(prefix.length()), value);
-            }
-        });
-        return below;
     }
 
     boolean isEmpty() {

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
+import io.quorate.internal.config.PrefixedKeys;
 import io.quorate.internal.file.DataFile;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /** One section of {@code images.properties}, which describes how an image behaves. The head of that file explains each key. */
 record ImageFacts(Map<String, String> all) {
     private static final Map<String, String> FILE = DataFile.read(ImageFacts.class, "images.properties");
 
     static ImageFacts of(String section) {
-        return new ImageFacts(below(FILE, section));
+        return new ImageFacts(PrefixedKeys.below(section + ".", FILE));
     }
 
     String text(String name) {
@@ -29,16 +29,6 @@ record ImageFacts(Map<String, String> all) {
 
     /** Returns the facts whose keys start with {@code name} and a dot, with that prefix removed. */
     Map<String, String> below(String name) {
-        return below(all, name);
-    }
-
-    private static Map<String, String> below(Map<String, String> all, String name) {
-        Map<String, String> found = new TreeMap<>();
-        all.forEach((key, value) -> {
-            if (key.startsWith(name + ".")) {
-                found.put(key.substring(name.length() + 1), value);
-            }
-        });
-        return found;
+        return PrefixedKeys.below(name + ".", all);
     }
 }

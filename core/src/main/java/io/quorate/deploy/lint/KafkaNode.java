@@ -2,6 +2,7 @@
 package io.quorate.deploy.lint;
 
 import io.quorate.deploy.lint.LintFinding.Place;
+import io.quorate.internal.config.ConfigType;
 import io.quorate.internal.config.NodeListeners;
 import io.quorate.internal.config.WrittenAddress;
 import io.quorate.internal.text.Hosts;
@@ -167,7 +168,7 @@ final class KafkaNode {
     }
 
     List<String> list(String key) {
-        return NodeListeners.split(value(key).orElse(""));
+        return ConfigType.listEntries(value(key).orElse(""));
     }
 
     /** Where a property is set, or else where the node is. */

@@ -13,7 +13,7 @@ import java.util.Optional;
 public record ListenerEntry(String text, String name, WrittenAddress address) {
     /** Splits the value of one of these settings. */
     public static List<ListenerEntry> parseAll(String list) {
-        return NodeListeners.split(list).stream().map(ListenerEntry::parse).toList();
+        return ConfigType.listEntries(list).stream().map(ListenerEntry::parse).toList();
     }
 
     public static ListenerEntry parse(String text) {

@@ -42,16 +42,11 @@ public record NodeListeners(Function<String, Optional<String>> settings) {
     /** Returns the protocol of each name in a protocol map, without defaults. It is empty for an entry that has no colon. */
     public static Map<String, String> parseProtocolMap(String map) {
         Map<String, String> protocols = new LinkedHashMap<>();
-        for (String entry : split(map)) {
+        for (String entry : ConfigType.listEntries(map)) {
             String[] parts = entry.split(":", 2);
             protocols.put(normalized(parts[0]), parts.length == 2 ? normalized(parts[1]) : "");
         }
         return protocols;
-    }
-
-    /** Returns the entries of a comma-separated list as they are written. */
-    public static List<String> split(String list) {
-        return ConfigType.listEntries(list);
     }
 
     /** Returns the address of each {@linkplain ListenerEntry#isComplete complete} entry of {@link #LISTENERS} or {@link #ADVERTISED}. */

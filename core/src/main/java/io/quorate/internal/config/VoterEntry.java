@@ -15,7 +15,7 @@ import java.util.TreeMap;
  */
 public record VoterEntry(String text, String id, WrittenAddress address) {
     public static List<VoterEntry> parseAll(String list) {
-        return NodeListeners.split(list).stream().map(VoterEntry::parse).toList();
+        return ConfigType.listEntries(list).stream().map(VoterEntry::parse).toList();
     }
 
     /** Returns the endpoint of each voter that Kafka's parser accepts, by node id. */

@@ -4,6 +4,7 @@ package io.quorate.reassignment.durability;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ControllerEndpoint;
 import io.quorate.cluster.Endpoint;
+import io.quorate.internal.config.ConfigType;
 import io.quorate.internal.config.NodeListeners;
 import io.quorate.internal.config.OpenControllerListeners;
 import io.quorate.internal.config.WrittenAddress;
@@ -24,7 +25,7 @@ final class ControllerListeners {
     static List<ControllerEndpoint> endpoints(ConfigSet configs) {
         NodeListeners listeners = new NodeListeners(configs::value);
         List<ControllerEndpoint> endpoints = new ArrayList<>();
-        for (String name : NodeListeners.split(
+        for (String name : ConfigType.listEntries(
                 configs.value(NodeListeners.CONTROLLER_NAMES).orElse(""))) {
             Optional<Endpoint> endpoint = find(name, listeners.advertised())
                     .or(() -> find(name, listeners.addresses(NodeListeners.LISTENERS)));

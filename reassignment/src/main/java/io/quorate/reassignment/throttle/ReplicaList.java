@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.throttle;
 
+import io.quorate.internal.config.ConfigType;
 import io.quorate.reassignment.throttle.ThrottledReplicas.Replica;
 import java.util.LinkedHashSet;
 import java.util.Optional;
@@ -18,13 +19,7 @@ final class ReplicaList {
 
     /** Returns the entries of a list, in their order, as they are written. */
     static Set<String> entries(Optional<String> value) {
-        Set<String> entries = new LinkedHashSet<>();
-        for (String entry : value.orElse("").split(",", -1)) {
-            if (!entry.isBlank()) {
-                entries.add(entry.strip());
-            }
-        }
-        return entries;
+        return new LinkedHashSet<>(ConfigType.listEntries(value.orElse("")));
     }
 
     /** Tells whether a list throttles all replicas of its topic. */

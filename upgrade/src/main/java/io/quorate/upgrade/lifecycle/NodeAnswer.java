@@ -3,6 +3,7 @@ package io.quorate.upgrade.lifecycle;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.config.PrefixedKeys;
 import io.quorate.internal.file.DataFile;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.util.HashMap;
@@ -164,12 +165,8 @@ final class NodeAnswer {
 
     /** The values of the keys with that prefix, by the rest of the key. Empty values are left out. */
     Map<String, String> section(String prefix) {
-        Map<String, String> found = new TreeMap<>();
-        values.forEach((key, value) -> {
-            if (key.startsWith(prefix) && !value.isEmpty()) {
-                found.put(key.substring(prefix.length()), value);
-            }
-        });
+        Map<String, String> found = PrefixedKeys.below(prefix, values);
+        found.values().removeIf(String::isEmpty);
         return found;
     }
 

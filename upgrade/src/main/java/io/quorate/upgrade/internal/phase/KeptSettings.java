@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.phase;
 
+import io.quorate.internal.config.PrefixedKeys;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * The journal entry with the values that a rollback gives a node in place of its previous ones, because those would delete records.
@@ -24,16 +23,9 @@ record KeptSettings(RunContext context, int nodeId) {
 
     /** Returns the kept values; none outside a rollback. */
     ConfigChange values() {
-        Map<String, String> set = new TreeMap<>();
-        Set<String> unset = new TreeSet<>();
-        entries().forEach((name, value) -> {
-            if (name.startsWith(SET_PREFIX)) {
-                set.put(name.substring(SET_PREFIX.length()), value);
-            } else if (name.startsWith(UNSET_PREFIX)) {
-                unset.add(name.substring(UNSET_PREFIX.length()));
-            }
-        });
-        return ConfigChange.of(set, unset);
+        return ConfigChange.of(
+                PrefixedKeys.below(SET_PREFIX, entries()),
+                PrefixedKeys.below(UNSET_PREFIX, entries()).keySet());
     }
 
     /** Whether the values are only in the pod's template, so that the pod may report either them or its previous ones. */
