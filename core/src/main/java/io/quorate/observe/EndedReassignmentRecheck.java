@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.topic.ReplicationFactorEvidence;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,15 +52,6 @@ final class EndedReassignmentRecheck {
 
     /** Takes only the partitions that have lost replicas, because others may have begun to move since. */
     private static Topic merge(Topic first, Topic later) {
-        if (!first.id().equals(later.id()) || later.partitionCount() < first.partitionCount()) {
-            return first;
-        }
-        Topic.Builder merged = Topic.builder(first.name()).id(first.id());
-        for (int index = 0; index < first.partitionCount(); index++) {
-            boolean ended =
-                    !first.isReassigning(index) && later.replicationFactor(index) < first.replicationFactor(index);
-            merged.partition((ended ? later : first).partition(index));
-        }
-        return (first.isInternal() ? merged.internal() : merged).build();
+        return ReplicationFactorEvidence.withShorterReplicaLists(first, later, index -> !first.isReassigning(index));
     }
 }

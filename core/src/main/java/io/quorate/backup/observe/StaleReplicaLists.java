@@ -57,7 +57,9 @@ final class StaleReplicaLists {
                         () -> {
                             Map<String, Topic> seen = describe.apply(Set.copyOf(suspects));
                             seen.forEach((name, again) -> topics.computeIfPresent(
-                                    name, (key, first) -> withShorterReplicaLists(first, again)));
+                                    name,
+                                    (key, first) -> ReplicationFactorEvidence.withShorterReplicaLists(
+                                            first, again, index -> true)));
                             suspects.retainAll(unconfirmed(state, seen));
                             return suspects;
                         },
@@ -86,18 +88,5 @@ final class StaleReplicaLists {
                 .observe()
                 .topics()
                 .orElse(Map.of());
-    }
-
-    /** Chooses for each partition: a list that became longer belongs to a reassignment that started after the listing. */
-    private static Topic withShorterReplicaLists(Topic first, Topic again) {
-        if (!again.id().equals(first.id()) || again.partitionCount() < first.partitionCount()) {
-            return first;
-        }
-        Topic.Builder merged = Topic.builder(first.name()).id(first.id());
-        for (int index = 0; index < first.partitionCount(); index++) {
-            boolean ended = again.replicationFactor(index) < first.replicationFactor(index);
-            merged.partition((ended ? again : first).partition(index));
-        }
-        return merged.build();
     }
 }

@@ -11,6 +11,7 @@ import io.quorate.internal.text.Reasons;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.ReassignmentInProgressException;
@@ -114,5 +115,24 @@ public final class ReplicationFactorEvidence {
                 .filter(index -> !certainFactors.contains(topic.targetReplicationFactor(index)))
                 .boxed()
                 .toList();
+    }
+
+    /**
+     * Returns the first description of a topic, with those partitions of a later one that have lost replicas. A list that became longer
+     * belongs to a reassignment that started in between.
+     *
+     * @param mayBeReplaced tests the number of a partition
+     */
+    public static Topic withShorterReplicaLists(Topic first, Topic later, IntPredicate mayBeReplaced) {
+        if (!first.id().equals(later.id()) || later.partitionCount() < first.partitionCount()) {
+            return first;
+        }
+        Topic.Builder merged = Topic.builder(first.name()).id(first.id());
+        for (int index = 0; index < first.partitionCount(); index++) {
+            boolean ended =
+                    mayBeReplaced.test(index) && later.replicationFactor(index) < first.replicationFactor(index);
+            merged.partition((ended ? later : first).partition(index));
+        }
+        return (first.isInternal() ? merged.internal() : merged).build();
     }
 }
