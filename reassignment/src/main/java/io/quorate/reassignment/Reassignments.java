@@ -271,6 +271,14 @@ public final class Reassignments {
     /**
      * Starts executing a plan on a new thread. Changes the cluster.
      *
+     * <p>If the retention check cannot rule out a loss, for example because a receiving broker runs Kafka 3.7 or 3.8 and may have reset
+     * its retention, the first start needs {@link ReassignmentRequest.Builder#allowDataLossOn}. If such a doubt arises during the run and
+     * remains, the run ends as {@code INCOMPLETE}.
+     *
+     * <p>If a broker might choose a full log dir and does not let the run name another, the copy waits for space. If the target of a move
+     * between log dirs is cordoned during the run, the copies that are under way finish under the throttle, and the others are refused.
+     * The run does not measure the balance again at its end; a new plan shows it.
+     *
      * @param plan the plan to execute
      * @return a handle to await, pause or cancel the run
      * @throws io.quorate.reassignment.execute.PlanRejectedException if the plan has problems or cannot be executed now
@@ -293,6 +301,9 @@ public final class Reassignments {
 
     /**
      * Starts executing a durability plan on a new thread. Changes the cluster.
+     *
+     * <p>The steps run even if a voter is down, and the run waits a while for a voter that is catching up. The run stops before it raises
+     * the default {@code min.insync.replicas} if a topic that is newer than the plan has too few replicas for it.
      *
      * @param plan the steps
      * @return a handle to await or cancel the run

@@ -94,6 +94,15 @@ public final class ZooKeeperMigration {
     /**
      * Observes the cluster, and plans the migration that you requested when you built the {@link MigrationObserver}. Changes nothing.
      *
+     * <p>The check {@code ANONYMOUS_ACCESS} fails if a broker listener needs no login, and the controllers would give {@code
+     * User:ANONYMOUS} more than the brokers do. It only warns once the controllers run. It also only warns if the brokers' {@code
+     * super.users} cannot be read and they replicate without a login, because {@code User:ANONYMOUS} is then probably their super user
+     * already.
+     *
+     * <p>If the brokers accept SCRAM, the plan gives the controllers {@code metadata.log.max.snapshot.interval.ms=60000} until the
+     * finalization, unless the request has its own value. From a minute after the copy of the metadata, the deletion of a user then
+     * cannot make a controller lose the other users. The brokers are not protected.
+     *
      * @return the plan; if it cannot be started, {@link MigrationPlan#describe()} says why
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
@@ -125,6 +134,12 @@ public final class ZooKeeperMigration {
      * Starts or resumes the part of the migration that cannot be rolled back: the controllers restart without ZooKeeper. Before each
      * controller restarts, every broker must report KRaft mode.
      *
+     * <p>A finalization that could not write the first controller's file leaves the rollback open, if every controller's file is read
+     * back unchanged. A write whose reply was lost counts as a change.
+     *
+     * <p>The finalization removes the short snapshot interval that protects SCRAM users, and restores any other value that you wrote into
+     * a controller's file. If the lifecycle cannot read that file, the key is removed.
+     *
      * @param plan the plan that was started, or a new one
      * @return the run, which continues in a background thread
      * @throws UpgradeRefusedException if another run is unfinished; nothing was changed
@@ -145,6 +160,25 @@ public final class ZooKeeperMigration {
      *
      * <p>The comparison covers topic ids, partitions, and the retention and cleanup configs of topics and the cluster. The run warns of
      * what it cannot compare, for example while the controllers are down or if ACLs hide znodes.
+     *
+     * <p>The brokers' files are restored as they were before the migration. Later edits of topic defaults such as the retention, of log
+     * dirs, of thread counts and of a few limits are kept, unless the file comes from a template. A key in the request's broker settings
+     * gets its old value back. If that would delete records, the rollback is blocked until you set the longer retention on the topics, or
+     * override {@code DATA_LOSS}. If the migration was started without Quorate, the original settings are derived from the controllers
+     * and the request, with a warning.
+     *
+     * <p>Until the controllers are stopped, you can still call {@link #start} or {@link #finalizeMigration} instead. Before a broker
+     * takes over, the rollback deletes {@code /migration} in ZooKeeper, so controllers that start again cannot take the cluster back.
+     * When it starts a quorum that is down, it skips a controller without a metadata log. It also skips one whose file lacks {@code
+     * zookeeper.metadata.migration.enable}, because that controller would finalize the migration.
+     *
+     * <p>After each restart of the active controller, the rollback compares the brokers' SCRAM users with ZooKeeper. It only warns if it
+     * cannot list the users or read {@code /config/users}. If the restarted controller does not rejoin, no other is restarted, because
+     * that one may fail in the same way.
+     *
+     * <p>In dual write, the version of a partition's state znode can fall behind KRaft's partition epoch. The rollback rewrites those
+     * znodes, and keeps leaders and ISRs. Abandoning the run does not skip this step: the next rollback repeats it, unless every broker
+     * is back in ZooKeeper mode.
      *
      * @param plan the plan that was started, or a new one
      * @return the run, which continues in a background thread
