@@ -47,7 +47,9 @@ import org.apache.kafka.common.acl.AclBinding;
  *       existing ACL of a resource is therefore removed only after the ACLs declared for that resource are created. If the policy declares
  *       no ACL for the resource, the removal needs an {@link AccessConsent} that names the resource and accepts {@link Risk#UNKNOWN_OWNER}.
  *   <li>If the caller needs one of the last ACLs of the cluster resource, they are all removed together, after every other step. The plan
- *       warns that this is refused unless a broker then shows that the caller may use resources without ACLs.
+ *       warns that this is refused unless a broker then shows that the caller may use resources without ACLs. Quorate tests that by
+ *       describing an unused topic name, which assumes that all brokers and controllers have the same
+ *       {@code allow.everyone.if.no.acl.found}. An ACL on the topic {@code *} makes the test impossible.
  * </ul>
  *
  * @param clusterId the id of the cluster that the plan is for

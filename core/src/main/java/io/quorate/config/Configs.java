@@ -67,10 +67,19 @@ import org.apache.kafka.common.config.ConfigResource;
  * cluster default. Each broker with a shorter time keeps it as a per-broker value. Quorate writes the per-broker values separately, before
  * your change, so they remain set even if your change fails.
  *
+ * <p>A shorter roll time of one broker is an exception, and is written last. If a write fails or loses its answer, that broker may be
+ * left with the cluster's roll time. That only delays deletions; set {@code log.roll.ms} on that broker.
+ *
+ * <p>A broker that is down gets the cluster's time, because its file cannot be read. While a broker with replicas is down, a config
+ * change or a restore that adds a limited retention time to the cluster therefore needs consent to {@code DATA_LOSS}, and a durability
+ * plan postpones the default {@code min.insync.replicas}. A restore warns when it shortens the retention of a file. With KRaft, a broker
+ * that has a dynamic log config but not these two falls back to seven days at each start, so the plan of a restart or upgrade warns of
+ * it.
+ *
  * <p>If an update sets a keystore or truststore location, Quorate writes the location even if it is unchanged, so that the broker reloads
- * the file. The plan reports no risk for such a reload. Quorate first asks the broker to validate the file. The validation request uses an
- * equivalent path that contains {@code /./}, because a broker validates the file only if the path has changed. Note that a broker also
- * reloads the file when any of its other configs is changed.
+ * the file. The plan reports no risk for such a reload. Kafka only logs a failed reload, so Quorate first asks the broker to validate the
+ * file. The validation request uses an equivalent path that contains {@code /./}, because a broker validates the file only if the path has
+ * changed. Note that a broker also reloads the file when any of its other configs is changed.
  */
 public final class Configs {
     private final AdminCalls calls;
@@ -184,6 +193,27 @@ public final class Configs {
     /**
      * Plans a change, and asks the brokers to validate it. Changes nothing.
      *
+     * <p>The plan is refused for a misspelled key or listener name, a listener prefix on a key of the whole broker, a static key, and a
+     * value that brokers reject. It is also refused for a cluster default that a broker overrides (see {@link
+     * ConfigUpdate#keepBrokerOverrides()}), and for a cleanup policy or retention that would lose the state of an internal topic.
+     *
+     * <p>A change of listeners, TLS or SASL settings has the risk {@link Risk#AVAILABILITY}, unless it only adds a TLS protocol or cipher
+     * suite. The same risk applies to a replication throttle below 1,024 bytes per second, and a connection limit that is lowered below 10,000 in total,
+     * 1,000 per address or 100 new connections per second. A limit that is lowered but stays above these values only gets a note, as does
+     * a broker key that Quorate does not know.
+     *
+     * <p>A write of {@code min.insync.replicas} clears eligible leader replicas. Consent to that covers the topics that were offline in
+     * the plan. If another topic goes offline, the plan is stale.
+     *
+     * <p>What cannot be read counts as the worst case: hidden topics, their configs, and a default that a topic would inherit after a
+     * removal. A change of the cluster's defaults also assumes the worst of a broker that is down. To read a topic's defaults without an
+     * ACL on the cluster, Quorate has each of its brokers describe the topic to a short-lived client, within 5 s. With your own {@code
+     * Admin}, no such client can be created. If a broker is not read, the plan shows the value that another broker reported.
+     *
+     * <p>A KRaft controller takes {@code unclean.leader.election.enable} from the topic, then from the dynamic value of its own node,
+     * then from the cluster's default, and last from its own file. A cluster default of {@code true} counts as already on, although a
+     * dynamic value for the controller's node could override it.
+     *
      * @param change the configs to set and remove
      * @return the effective values before and after, the risks, and any reasons why the change is refused
      * @throws ClusterReadException if the resource's configs could not be read, the topic does not exist, or the broker is not running
@@ -217,7 +247,7 @@ public final class Configs {
      * stale. A plan is stale if a value has changed since planning, or if the change now has a risk that the plan did not show.
      *
      * @param plan the plan from {@link #plan}
-     * @param accepted the risks in {@link ConfigPlan#risks()} that you accept
+     * @param accepted the risks in {@link ConfigPlan#risks()} that you accept; a risk that the plan does not have is ignored
      * @return a success if the values were read back; for a sensitive value, only its presence is verified
      */
     public OperationResult apply(ConfigPlan plan, Risk... accepted) {

@@ -23,6 +23,14 @@ import java.util.Optional;
  * <p>The check uses every section of the cluster state, such as brokers, topics and configs. A missing or partial section is reported as a
  * finding, and the cluster is then normally not reported as healthy. For the exceptions, see {@link SightFinding.NotVisible}.
  *
+ * <p>Controllers that came back empty are noticed only while no broker follows them, and their log is shorter than a broker's. Their log
+ * grows by two records a second, so on a young cluster they are noticed only for a short time. After the active controller's clock has
+ * stepped back, a dead voter shows only once it lacks ten records, which can take long with {@code metadata.max.idle.interval.ms=0}.
+ *
+ * <p>A missing rack is named only with brokers and kafka-clients of 4.0 or newer, which list fenced brokers, and only while a quorum is
+ * left to fence them. Without {@code READ} on its topic, a hanging transaction is reported as not observed once its records are 16
+ * minutes old.
+ *
  * <p>The running time and memory use of the check grow with the partition count; no object is allocated for a healthy partition.
  *
  * <p>Thread-safe.

@@ -5,6 +5,24 @@ package io.quorate.topic;
  * The risk of a change to a resource, such as a topic. Typically, the change makes the resource match a policy, which declares the desired
  * state. The risk determines which {@link Mode} (the set of allowed changes) you need, and whether you must accept the risk with a
  * {@link TopicConsent}.
+ *
+ * <p>A topic's configs are judged together, by their effective values. If the default behind a removed override cannot be read, it counts
+ * as the worst value.
+ *
+ * <p>Retention by size deletes whole segments. A {@code retention.bytes} below the segment size therefore takes full effect only once
+ * segments close earlier, and consumers then find a much shorter log. Under such a limit, a lower {@code segment.bytes} or {@code
+ * segment.ms} is {@link #DATA_LOSS}. So is a {@code max.compaction.lag.ms} that is lowered below {@code segment.ms} on a topic with
+ * {@code compact,delete}, because a compacted topic closes a segment after the lower of the two. A lower {@code segment.index.bytes} or a
+ * higher {@code segment.jitter.ms} may also close segments earlier, and gets a warning. If {@code retention.bytes} cannot be read, the
+ * plan only warns, because no record within that limit is deleted.
+ *
+ * <p>Compaction can keep a log below {@code retention.bytes}. Without compaction, the log may grow to that limit, and retention then
+ * deletes the oldest segments, even if they hold the latest record of a key. So dropping {@code compact} under a size limit is {@link
+ * #DATA_LOSS}. A higher {@code min.compaction.lag.ms}, {@code max.compaction.lag.ms} or {@code min.cleanable.dirty.ratio} delays
+ * compaction, and gets a warning under such a limit.
+ *
+ * <p>Brokers check {@code max.message.bytes} again after recompressing a batch. Moving to {@code gzip}, or to a lower compression level,
+ * is {@link #SAFE} because default Java producers send no batch that exceeds the limit uncompressed.
  */
 public enum Risk {
     /** Nothing to fix. For example, a config is not set on the topic, but the broker default equals the declared value. */

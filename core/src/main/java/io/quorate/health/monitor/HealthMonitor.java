@@ -57,6 +57,12 @@ import org.slf4j.LoggerFactory;
  * every poll, it reads the principal's permissions on the named topics. It also rereads the configs of each named topic that has an
  * out-of-sync replica. Permissions on groups and transactional ids are not checked.
  *
+ * <p>While ZooKeeper is down, a dead broker stays listed. On a cluster with ZooKeeper, the monitor therefore contacts each broker at
+ * every poll, and is {@code UNKNOWN} once a listed broker has not responded for 18 s. A monitor that is limited to named topics contacts
+ * only their in-sync replicas. This needs no ACL, but with kafka-clients before 4.2 it may open a short connection.
+ *
+ * <p>The brokers' certificates are read without a login, every 30 polls, or every 3 polls while one is expiring.
+ *
  * <p>Thread-safe.
  */
 public final class HealthMonitor implements AutoCloseable {

@@ -169,6 +169,21 @@ public final class HealthMonitorBuilder {
      * detect the new topics quickly, the monitor initially waits at most one second between polls. It switches to the normal poll interval
      * after 30 polls, or as soon as a poll finds a topic readiness other than {@code DOWN}.
      *
+     * <p>Such a monitor does not read the quorum, and without a quorum, brokers keep listing dead leaders as in sync. So with KRaft, each
+     * poll pings up to three leaders of these topics, in different racks if possible, and keeps to the same ones until leadership
+     * changes. Followers are not pinged, because an application works without reaching them. A ping needs no further ACL, but with
+     * kafka-clients before 4.2 it may open a short connection.
+     *
+     * <p>A ping gets half of the call timeout, 5 s by default. After a missed or slow ping, the next one gets the whole call timeout, but
+     * at most one poll interval. By default, a broker may take just under 5 s for each response ({@code request.timeout.ms}). A slower
+     * broker counts as silent, and makes every instance that pings it unready after 30 to 50 s. A new connection must complete its TLS
+     * handshake and its login within those 5 s, so an instance that connects while the broker is slow can become unready at a smaller
+     * delay.
+     *
+     * <p>A poll also sends several requests in a row to brokers that the client picks at random. If nearly all go to a slow broker, the
+     * instance is unready for some seconds, because its snapshot is older than three poll intervals. With one of three brokers answering
+     * after 3 s, this happened to 1 of 160 monitors in 75 s. A longer {@link #pollInterval} leaves more time.
+     *
      * @param names the topics; the monitor is not ready while one of them is missing
      * @return this builder
      */

@@ -43,6 +43,11 @@ import java.util.List;
  * refused, because it could mean months or minutes. The jar contains a JSON Schema for editors at
  * {@code io/quorate/topic/yaml/topics.schema.json}.
  *
+ * <p>A key without a value, as a template may leave it, is refused where it would change the meaning. For example, a blank {@code
+ * cleanupPolicy:} would create a topic that never deletes records. Remove the key to get the default, or write {@code '[]'} if you mean
+ * an empty policy. A quoted {@code ''} is an empty policy too, because exports contain it, so the plan warns of it. Other blank text
+ * configs are left for the brokers to judge.
+ *
  * <p>This class also reads topic declarations in other formats: Strimzi's {@code KafkaTopic} resources, and literal {@code kafka-topics
  * --create} commands in a shell script, a Kubernetes Job or a Compose file. Nothing is executed; a command that only a shell could evaluate
  * is reported as an error. Helm templates must be rendered before they can be read. Files written for topicctl, Jikkou, kafka-gitops or
