@@ -117,6 +117,9 @@ public final class Upgrades {
      * Makes a run wait for {@link UpgradeExecution#approve()} after it has restarted the first node of each role (controller, broker or
      * combined). A resumed run keeps waiting for approvals, even without this setting. A rollback needs none.
      *
+     * <p>When a wait begins, the {@link #listener} receives an {@link io.quorate.upgrade.progress.UpgradeEvent.Holding} whose {@code why()}
+     * begins with "approval of". The listener may approve or abort the run.
+     *
      * @return a copy with this setting
      */
     public Upgrades awaitApproval() {
@@ -187,6 +190,12 @@ public final class Upgrades {
     /**
      * Reads the cluster and plans an upgrade with custom settings, or a rolling restart ({@link UpgradeRequest#restart}). Changes nothing.
      *
+     * <p>If the lifecycle can read the nodes' files, the plan also judges the edits that wait in them. So that no secret leaves a host, it
+     * compares only topic defaults, log dirs, thread counts, the authorizer class, the switch for tiered storage,
+     * {@code offsets.retention.minutes}, and the limits of request size, session timeout and transaction timeout. A broker that is down is
+     * started whatever its file says. If it then differs from the other brokers, the run may only warn, because it cannot always tell an
+     * edit from a value that this broker has always had.
+     *
      * @param request the target, config changes and safety policy
      * @return the plan; if it is not {@linkplain UpgradePlan#isExecutable executable}, {@link UpgradePlan#describe} says why
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
@@ -208,6 +217,9 @@ public final class Upgrades {
      * <p>If a config change in the plan blocked the run, plan again with corrected values and pass the new plan to this method. The new
      * plan takes over the blocked run. It must have the same target and nodes, and must set or remove every config that the old plan
      * changes.
+     *
+     * <p>A stored downgrade is blocked if the older release does not support the feature levels or the
+     * {@code inter.broker.protocol.version} in use. Starting the plan of a finalized ZooKeeper upgrade again does not lower the protocol.
      *
      * @param plan the plan to run
      * @return the run, which continues in a background thread
@@ -236,11 +248,45 @@ public final class Upgrades {
      * Starts or resumes the rollback to the previous release and settings, node by node.
      *
      * <p>Pass the plan that started the run, or a new one for the same request while that run is the journal's latest. After another run,
-     * the rollback of a restart is refused, and that of an upgrade restores only the release.
+     * the rollback of a restart is refused. That of an upgrade still returns to what preceded the upgrade, but leaves its settings, with a
+     * warning, if one was changed again or if only the whole saved file could restore them.
      *
      * <p>Settings that Kafka does not report, such as passwords, can be restored only if the lifecycle supports {@link
      * BrokerLifecycle#keepSettings}. After a failed login, an {@code Admin} can fail all calls for up to {@code metadata.max.age.ms}, so
      * the run may need that long to see a restored node.
+     *
+     * <p><b>When it is refused.</b> The older release must support the feature levels and the {@code inter.broker.protocol.version} in
+     * use. If they cannot be read, the journal and the plan decide. With ZooKeeper, a finalization that could not write the first broker's
+     * settings leaves the rollback open, if every broker's settings are read back with that key. A write whose reply was lost counts as a
+     * change.
+     *
+     * <p><b>Which nodes it restarts.</b> Changed nodes that are down come first; if one is held back, the others are still started. Changed
+     * nodes that run but have left the cluster come next, and need not be in sync for their own restart. The rollback includes brokers that
+     * joined after the plan was made, but only warns of such a controller. It also restarts an unchanged node whose stop was not confirmed,
+     * because that node may still be shutting down. If that is not safe, it restores the rest and ends as {@code BLOCKED}. It starts no
+     * other unchanged node. A repeated call starts a node that has died since its restore.
+     *
+     * <p><b>What it keeps.</b> A longer retention stays if the old one would delete records, and so does tiered storage if a topic uses it.
+     * A warning names these values, and a node with nothing else to restore is not restarted. If the whole saved file is restored, later
+     * edits of the {@linkplain #plan(UpgradeRequest) compared keys} are kept, unless the run changed the same key. A template keeps none,
+     * and a lifecycle that reads no files keeps only the values that the broker already runs with.
+     *
+     * <p><b>When it leaves a node running,</b> and ends as {@code BLOCKED}:
+     *
+     * <ul>
+     *   <li>The whole file would come back, and a listener, a login (SASL, JAAS, client certificates, the truststore), the authorizer,
+     *       {@code super.users} or {@code allow.everyone.if.no.acl.found} has changed since the run. A setting that cannot be compared only
+     *       causes a warning. Brokers do not report the last two, so they need a lifecycle that reads the file.
+     *   <li>Undoing a later edit, or a change of {@code log.cleanup.policy}, would delete records.
+     *   <li>A topic uses tiered storage, which cannot be kept: the previous release lacks it, or the run also changed a secret of it, a
+     *       listener or an {@code impl.prefix}.
+     *   <li>A log dir that goes away holds the only complete copy of a partition, even if its disk has failed.
+     * </ul>
+     *
+     * <p>An override of {@code NEXT_START} with a new reason accepts the first case, and one of {@code DATA_LOSS} the others. A broker that
+     * is down is held back only if the running brokers show that the restored values would delete records. Journals of {@code 6597e731} and
+     * earlier have no listeners or logins to compare, which the node script then compares itself. Those of {@code e1bf81cc} and earlier
+     * have no access settings at all, and those before it also lack a template's old values.
      *
      * @param plan the plan to roll back
      * @return the run, which continues in a background thread
