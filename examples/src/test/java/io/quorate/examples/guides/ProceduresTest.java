@@ -32,10 +32,14 @@ class ProceduresTest {
     }
 
     @Test
-    void theApprovalOfAResumedRunCompiles() throws IOException {
+    void theApprovalOfACanaryCompilesForAResumedRun() throws IOException {
         Guide guide = Guide.of("upgrades");
 
-        assertCompiles(guide, guide.block("java", ".approve()"), UPGRADES);
+        assertCompiles(
+                guide,
+                "java.util.function.BooleanSupplier applicationsWork = () -> true;\n"
+                        + guide.block("java", ".approve()").replace("start(plan)", "resume().orElseThrow()"),
+                UPGRADES);
     }
 
     @Test
