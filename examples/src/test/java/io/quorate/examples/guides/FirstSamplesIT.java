@@ -33,6 +33,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
@@ -351,6 +354,38 @@ class FirstSamplesIT {
     }
 
     @Test
+    @Tag("full")
+    @Order(Order.DEFAULT + 3)
+    void aRejectedCanaryEndsTheRunAndAnApprovedOneLetsItFinish() throws Exception {
+        run("reassignment");
+        Upgrades upgrades = Upgrades.of(quorate, new TestClusterLifecycle(cluster), new MemoryUpgradeJournal());
+        UpgradePlan plan = upgrades.plan(UpgradeRequest.restart()
+                .change(ConfigChange.setting("num.io.threads", "7"))
+                .build());
+        Guide guide = Guide.of("upgrades");
+        String sample = guide.block("java", ".approve()");
+        List<Long> changedNodesAtEachCheck = new ArrayList<>();
+        Function<Boolean, Map<String, Object>> givenVerdict = verdict -> Map.of(
+                "Upgrades upgrades",
+                upgrades,
+                "UpgradePlan plan",
+                plan,
+                "java.util.function.BooleanSupplier applicationsWork",
+                (BooleanSupplier) () -> {
+                    changedNodesAtEachCheck.add(countNodesWith("num.io.threads", "7"));
+                    return verdict;
+                });
+
+        assertThatThrownBy(() -> guide.run(sample, givenVerdict.apply(false), directory))
+                .cause()
+                .hasMessageContaining("aborted while waiting for approval");
+        guide.run(sample.replace("start(plan)", "resume().orElseThrow()"), givenVerdict.apply(true), directory);
+
+        assertThat(changedNodesAtEachCheck).containsExactly(1L, 1L);
+        assertThat(countNodesWith("num.io.threads", "7")).isEqualTo(3);
+    }
+
+    @Test
     @Order(Order.DEFAULT + 4)
     void aNewBrokerGetsItsShareInAPlan() throws Exception {
         cluster.addNode(NodeSpec.broker(4).withVersion("4.4.0"));
@@ -401,6 +436,12 @@ class FirstSamplesIT {
         given.keySet()
                 .removeIf(declaration -> sample.contains(declaration.substring(declaration.lastIndexOf(' ')) + " ="));
         return guide.run(sample, given, directory);
+    }
+
+    private long countNodesWith(String key, String value) {
+        return Stream.of(1, 2, 3)
+                .filter(node -> value.equals(cluster.properties(node).get(key)))
+                .count();
     }
 
     private short metadataVersion() throws Exception {
