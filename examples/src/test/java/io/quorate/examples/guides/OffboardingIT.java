@@ -26,6 +26,7 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -35,6 +36,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,9 +65,7 @@ class OffboardingIT {
                 write(shop, "public");
             });
 
-            Guide guide = Guide.of("access");
-            String sample = guide.block("java", "deletePassword").replace("\"broker\"", "\"quorate\"");
-            guide.run(sample, Map.of("io.quorate.Quorate quorate", quorate), directory);
+            offboard(quorate, directory);
 
             Await.until(() -> assertDenied(shop, "orders"));
             Await.until(() -> assertCannotLogIn(shopLogin));
@@ -84,6 +84,41 @@ class OffboardingIT {
             Await.until(() -> assertDenied(shop, "public"));
             write(bank, "public");
         }
+    }
+
+    @Test
+    @Tag("full")
+    void aSessionLifetimeEndsTheConnectionAndANamesakeTopicKeepsItsAcls(@TempDir Path directory) throws Exception {
+        try (TestCluster cluster = TestCluster.builder()
+                        .nodes(1)
+                        .security(Security.saslScram().withAuthorizer())
+                        .property("connections.max.reauth.ms", "5000")
+                        .start();
+                Quorate quorate = Quorate.connect(cluster.principal("deployer"));
+                Producer<String, String> shop = producer(cluster.principal("shop"))) {
+            Admin admin = cluster.admin();
+            AclBinding ofAnotherUser = writing("bank", ALLOW, "shop");
+            admin.createAcls(List.of(ofAnotherUser)).all().get();
+            prepare(admin);
+            Await.until(() -> write(shop, "public"));
+
+            assertThatThrownBy(() -> offboard(quorate, directory)).cause().hasMessageContaining("User:bank");
+
+            assertThat(admin.describeAcls(AclBindingFilter.ANY).values().get()).contains(ofAnotherUser);
+            Await.until(() -> assertThat(admin.describeClientQuotas(ClientQuotaFilter.all())
+                            .entities()
+                            .get())
+                    .containsOnlyKeys(DEFAULT_USER, user("bank")));
+            Await.until(() -> assertThatThrownBy(() -> write(shop, "public"))
+                    .cause()
+                    .isInstanceOfAny(SaslAuthenticationException.class, TimeoutException.class));
+        }
+    }
+
+    private static void offboard(Quorate quorate, Path directory) throws Exception {
+        Guide guide = Guide.of("access");
+        String sample = guide.block("java", "deletePassword").replace("\"broker\"", "\"quorate\"");
+        guide.run(sample, Map.of("io.quorate.Quorate quorate", quorate), directory);
     }
 
     private static void prepare(Admin admin) throws Exception {
@@ -128,6 +163,8 @@ class OffboardingIT {
     private static Producer<String, String> producer(Map<String, Object> login) {
         Map<String, Object> settings = new HashMap<>(login);
         settings.put("enable.idempotence", false);
+        settings.put("request.timeout.ms", 10_000);
+        settings.put("delivery.timeout.ms", 11_000);
         return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
     }
 
