@@ -198,9 +198,9 @@ public final class Configs {
      * ConfigUpdate#keepBrokerOverrides()}), and for a cleanup policy or retention that would lose the state of an internal topic.
      *
      * <p>A change of listeners, TLS or SASL settings has the risk {@link Risk#AVAILABILITY}, unless it only adds a TLS protocol or cipher
-     * suite. The same risk applies to a replication throttle below 1,024 bytes per second, and a connection limit that is lowered below 10,000 in total,
-     * 1,000 per address or 100 new connections per second. A limit that is lowered but stays above these values only gets a note, as does
-     * a broker key that Quorate does not know.
+     * suite. The same risk applies to a replication throttle below 1,024 bytes per second, and to a connection limit that is lowered
+     * below 10,000 in total, 1,000 per address or 100 new connections per second. A limit that is lowered but stays above these values
+     * only gets a note, as does a broker key that Quorate does not know.
      *
      * <p>A write of {@code min.insync.replicas} clears eligible leader replicas. Consent to that covers the topics that were offline in
      * the plan. If another topic goes offline, the plan is stale.
