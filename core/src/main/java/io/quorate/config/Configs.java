@@ -73,8 +73,8 @@ import org.apache.kafka.common.config.ConfigResource;
  * <p>A broker that is down gets the cluster's time, because its file cannot be read. While a broker with replicas is down, a config
  * change or a restore that adds a limited retention time to the cluster therefore needs consent to {@code DATA_LOSS}, and a durability
  * plan postpones the default {@code min.insync.replicas}. A restore warns when it shortens the retention of a file. With KRaft, a broker
- * that has a dynamic log config but not these two falls back to seven days at each start, so the plan of a restart or upgrade warns of
- * it.
+ * that has a dynamic log config but no preserved time falls back to seven days at each start, so the plan of a restart or upgrade warns
+ * of it.
  *
  * <p>If an update sets a keystore or truststore location, Quorate writes the location even if it is unchanged, so that the broker reloads
  * the file. The plan reports no risk for such a reload. Kafka only logs a failed reload, so Quorate first asks the broker to validate the
@@ -201,6 +201,10 @@ public final class Configs {
      * suite. The same risk applies to a replication throttle below 1,024 bytes per second, and to a connection limit that is lowered
      * below 10,000 in total, 1,000 per address or 100 new connections per second. A limit that is lowered but stays above these values
      * only gets a note, as does a broker key that Quorate does not know.
+     *
+     * <p>Lowering {@code producer.id.expiration.ms} below two minutes has the risk {@link Risk#PRODUCER_BREAK}. A thread count above twice
+     * or below half the value in a broker's file can make a KRaft broker ignore its dynamic configs at its next start (KAFKA-20890). Such a
+     * count has the risk {@link Risk#DATA_LOSS} if the broker would then keep fewer records.
      *
      * <p>A write of {@code min.insync.replicas} clears eligible leader replicas. Consent to that covers the topics that were offline in
      * the plan. If another topic goes offline, the plan is stale.
