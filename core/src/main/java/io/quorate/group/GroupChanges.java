@@ -6,6 +6,8 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.HiddenShareOffsets;
+import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.ShareOffsets;
 import io.quorate.internal.planning.StoredPlanJson;
@@ -28,6 +30,7 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.MemberDescription;
@@ -364,8 +367,9 @@ public final class GroupChanges {
 
     /**
      * {@return the result of {@link #deleteOffsets}: a success if every committed offset was deleted} Unlike that method, this one
-     * deletes nothing and fails if a share group would also lose its offset in a partition that is not named. That check misses a
-     * partition whose share coordinator is unavailable, because Kafka then reports that the group has no offset there.
+     * deletes nothing and fails if a share group would also lose its offset in a partition that is not named. While a share
+     * coordinator is offline, Kafka may hide such an offset, so the call then fails unless it names every partition of its topics. Quorate
+     * sees that outage only with {@code DESCRIBE} on {@code __share_group_state}, and can miss a coordinator that has only just failed.
      *
      * @param groupId the group
      * @param partitions the partitions whose committed offsets are deleted
@@ -393,8 +397,25 @@ public final class GroupChanges {
                             + " (OffsetsCsv), call deleteOffsets, and import those to keep before a consumer starts";
             return OperationResult.ofFailures(List.of(new Gap(subject, Gap.Kind.FAILED, reason)));
         }
+        if (withOffsets.isComplete() && mayHideUnnamedOffset(partitions)) {
+            String reason =
+                    "not deleted, because Kafka deletes them only for whole topics, and may hide an offset in another"
+                            + " partition while a share coordinator is offline. Repeat the call when every partition of"
+                            + " __share_group_state has a leader, or name every partition of the topics";
+            return OperationResult.ofFailures(List.of(new Gap(subject, Gap.Kind.UNREACHABLE, reason)));
+        }
         return OperationResult.ofFailures(
                 withOffsets.isComplete() ? deleteShareOffsets(groupId, partitions) : withOffsets.gaps());
+    }
+
+    /** Whether the topics have a partition that is not named, while an offline share coordinator can hide its start offset. */
+    private boolean mayHideUnnamedOffset(Set<TopicPartition> named) {
+        LeaderCalls leaders = calls.leaders(List.of());
+        boolean hasUnnamedPartition = leaders.partitionCounts(topicsOf(named)).orElse(Map.of()).entrySet().stream()
+                .flatMap(topic -> IntStream.range(0, topic.getValue())
+                        .mapToObj(index -> new TopicPartition(topic.getKey(), index)))
+                .anyMatch(partition -> !named.contains(partition));
+        return hasUnnamedPartition && HiddenShareOffsets.isAnyCoordinatorOffline(leaders);
     }
 
     /**

@@ -51,6 +51,11 @@ public record HiddenShareOffsets(AdminCalls calls, List<TopicPartition> offline,
         return offline.stream().anyMatch(partition -> partition.topic().equals(SHARE_GROUP_STATE));
     }
 
+    /** Returns false also if the principal may not describe the coordinators' topic. */
+    public static boolean isAnyCoordinatorOffline(LeaderCalls leaders) {
+        return !leaders.offlinePartitions(SHARE_GROUP_STATE).isEmpty();
+    }
+
     /**
      * Asks once more, for all groups together, about each partition whose start offset may be hidden. A group without such a partition is
      * left out of the request and the result.

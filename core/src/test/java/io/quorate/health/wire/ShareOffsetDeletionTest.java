@@ -23,6 +23,8 @@ import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.Test;
  */
 class ShareOffsetDeletionTest {
     private static final String GROUP = "group-0";
+    private static final String SHARE_GROUP_STATE = "__share_group_state";
     private static final TopicPartition PARTITION = new TopicPartition("topic-00000", 0);
     private static final TopicPartition WITHOUT_OFFSET = new TopicPartition("topic-00000", 1);
 
@@ -48,6 +51,7 @@ class ShareOffsetDeletionTest {
     private volatile boolean hasOffsets = true;
     private volatile boolean deletionTakesEffect;
     private volatile boolean isPartitionOffline;
+    private volatile boolean isShareCoordinatorOffline;
 
     ShareOffsetDeletionTest() throws IOException {
         wire = new WireCluster(1, 2);
@@ -96,6 +100,19 @@ class ShareOffsetDeletionTest {
         assertThat(hasOffsets).isFalse();
     }
 
+    @Test
+    void anOffsetThatAnOfflineShareCoordinatorHidesIsNotDeletedUnlessItIsNamed() {
+        isShareCoordinatorOffline = true;
+        deletionTakesEffect = true;
+
+        assertThat(changes.deleteCommits(GROUP, Set.of(WITHOUT_OFFSET)).describe())
+                .contains("share coordinator is offline", "name every partition");
+        assertThat(hasOffsets).isTrue();
+
+        changes.deleteCommits(GROUP, Set.of(PARTITION, WITHOUT_OFFSET)).requireSuccess();
+        assertThat(hasOffsets).isFalse();
+    }
+
     private Optional<ApiMessage> answer(ApiMessage request) {
         short notFound = Errors.GROUP_ID_NOT_FOUND.code();
         if (request instanceof ConsumerGroupDescribeRequestData) {
@@ -128,8 +145,27 @@ class ShareOffsetDeletionTest {
             isListed = false;
             hasOffsets = !deletionTakesEffect;
             return Optional.of(new DeleteShareGroupOffsetsResponseData().setErrorCode(Errors.REQUEST_TIMED_OUT.code()));
+        } else if (request instanceof DescribeTopicPartitionsRequestData asked
+                && asked.topics().stream().anyMatch(topic -> topic.name().equals(SHARE_GROUP_STATE))) {
+            return Optional.of(shareGroupState());
         }
         return Optional.empty();
+    }
+
+    private DescribeTopicPartitionsResponseData shareGroupState() {
+        var partition = new DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponsePartition()
+                .setLeaderId(isShareCoordinatorOffline ? -1 : 1)
+                .setReplicaNodes(List.of(1))
+                .setIsrNodes(List.of(1))
+                .setEligibleLeaderReplicas(List.of())
+                .setLastKnownElr(List.of());
+        var response = new DescribeTopicPartitionsResponseData();
+        response.topics()
+                .add(new DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic()
+                        .setName(SHARE_GROUP_STATE)
+                        .setTopicId(new Uuid(2, 4711))
+                        .setPartitions(List.of(partition)));
+        return response;
     }
 
     private DescribeShareGroupOffsetsResponseData startOffsets(List<Integer> partitions) {
@@ -145,7 +181,7 @@ class ShareOffsetDeletionTest {
 
     private DescribeShareGroupOffsetsResponsePartition startOffset(int index) {
         var partition = new DescribeShareGroupOffsetsResponsePartition().setPartitionIndex(index);
-        if (!hasOffsets || index != PARTITION.partition()) {
+        if (!hasOffsets || isShareCoordinatorOffline || index != PARTITION.partition()) {
             return partition.setStartOffset(-1);
         }
         return isPartitionOffline
