@@ -159,6 +159,26 @@ class LostQuorumTest {
     }
 
     @Test
+    void anExpiredCertificateIsNamedAlthoughNoNodeChecksNames() {
+        Scene scene = new Scene(NodeRole.CONTROLLER, 3);
+        scene.set("ssl.endpoint.identification.algorithm", "");
+
+        assertThat(scene.start("expired").warnings()).anyMatch(warning -> warning.contains("controller 2 expired at"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SSL, 1", "PLAINTEXT, 0"})
+    void aQuorumWithoutEndpointsGetsOneWarningIfItUsesTls(String protocol, int count) {
+        Scene scene = new Scene(NodeRole.CONTROLLER, 3);
+        scene.set("listener.security.protocol.map", "CONTROLLER:" + protocol);
+        scene.reportsEndpoints = false;
+
+        assertThat(scene.start("renewed").throwIfFailed().warnings())
+                .filteredOn(warning -> warning.contains("were not checked"))
+                .hasSize(count);
+    }
+
+    @Test
     void aPlaintextListenerGetsNoHandshake() {
         Scene scene = new Scene(NodeRole.CONTROLLER, 3);
         scene.set("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,CLIENT:SSL");
@@ -259,6 +279,7 @@ class LostQuorumTest {
         final List<SimulatedNode> voters = new ArrayList<>();
         Simulation simulation = Simulation.of(cluster);
         boolean reachesControllers = true;
+        boolean reportsEndpoints = true;
         String outage = "";
         int handshakes;
         int leader = 1;
@@ -317,7 +338,10 @@ class LostQuorumTest {
                     node.nodeId,
                     List.of(new ControllerEndpoint("CONTROLLER", new Endpoint("simulated", node.nodeId)))));
             return Observed.present(new MetadataQuorum(
-                    new MetadataQuorum.Leadership(leader, 1, cluster.logEnd), plain.voters(), List.of(), endpoints));
+                    new MetadataQuorum.Leadership(leader, 1, cluster.logEnd),
+                    plain.voters(),
+                    List.of(),
+                    reportsEndpoints ? endpoints : Map.of()));
         }
 
         private Optional<ListenerCertificate> certificate(Endpoint endpoint) {

@@ -91,8 +91,8 @@ final class ControllerCertificates {
 
     /**
      * Throws if the node is a controller with a faulty certificate, and otherwise decides anew which followers are deferred. Checks nothing
-     * in a roll that is not {@linkplain NodeUpdate#isForward forward}, if the quorum does not report the node's endpoint (a plain broker, or Kafka
-     * before 3.9), or if the controllers' listener has no TLS.
+     * in a roll that is not {@linkplain NodeUpdate#isForward forward}, on a plain broker, or if the controllers' listener has no
+     * TLS. Only warns if the quorum does not report the controller's endpoint, as before Kafka 3.9.
      */
     void checkAfterStart(NodeStep step, ClusterState state) {
         deferredFollowers = Set.of();
@@ -101,12 +101,19 @@ final class ControllerCertificates {
         if (isLeaderCertificateUnreadable
                 || !NodeUpdate.isForward(roll)
                 || quorum == null
-                || !quorum.endpoints().containsKey(node)
+                || !(step.role().isController() || quorum.endpoints().containsKey(node))
                 || state.onlineBrokers().isEmpty()) {
             return;
         }
         // The settings of the controllers' listener are read from a broker's file.
         int broker = Collections.min(state.onlineBrokers());
+        if (!quorum.endpoints().containsKey(node)) {
+            controllerListenerIfTls(broker).ifPresent(listener -> context.tracker()
+                    .warn("The certificates of the controllers' listener " + listener
+                            + " were not checked, because the quorum does not report its endpoints, as before Kafka 3.9."
+                            + " Check their names and expiry yourself."));
+            return;
+        }
         int leader = quorum.leadership().leaderId();
         controllerListenerIfTls(broker).ifPresent(listener -> readCertificate(quorum, leader, listener)
                 .ifPresent(leaderCertificate -> readCertificate(quorum, node, listener)
@@ -122,6 +129,7 @@ final class ControllerCertificates {
                                                 + ": the certificate of its listener " + listener + " "
                                                 + describeFault(nodeCertificate).orElseThrow() + ".");
                             }
+                            warnIfExpired(node, nodeCertificate);
                             // The plan changed the keystore, and the certificate has another authority than the
                             // leader's.
                             if (!nodeCertificate.authority().equals(leaderCertificate.authority())
@@ -168,6 +176,15 @@ final class ControllerCertificates {
             context.tracker().report("The certificate of controller " + node + " could not be read from here");
         }
         return certificate;
+    }
+
+    /** For a certificate that does not end the roll, because the nodes may accept it or the leader's is no better. */
+    private void warnIfExpired(int node, ListenerCertificate certificate) {
+        if (certificate.expires().isBefore(context.time().now())) {
+            context.tracker()
+                    .warn("The certificate of controller " + node + " expired at " + certificate.expires()
+                            + ", so other nodes may be unable to connect to it.");
+        }
     }
 
     private Optional<String> describeFault(ListenerCertificate certificate) {
