@@ -125,10 +125,28 @@ class WayBackTest {
     }
 
     @Test
-    void aRollbackNamesAControllerThatJoinedAfterThePlan() {
+    void aRollbackIsIncompleteWhileAControllerThatJoinedLaterKeepsTheNewRelease() {
+        UpgradePlan plan = simulation.plan();
+        simulation.start(plan).requireSuccess();
+        SimulatedNode added = simulation.cluster().add(NodeRole.CONTROLLER, Optional.empty(), Simulation.NEW);
+
+        assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "controller 4 joined");
+        assertThat(plan.nodeIds())
+                .allMatch(node -> simulation.cluster().node(node).runs.equals(Simulation.OLD));
+
+        int restarts = simulation.cluster().rounds.size();
+        added.installed = Simulation.OLD;
+        added.runs = Simulation.OLD;
+        simulation.rollBack(plan).requireSuccess();
+        assertThat(simulation.cluster().rounds).hasSize(restarts);
+    }
+
+    @Test
+    void aRollbackNamesAControllerThatJoinedAfterThePlanIfItsReleaseIsUnknown() {
         UpgradePlan plan = simulation.plan();
         simulation.start(plan).requireSuccess();
         simulation.cluster().add(NodeRole.CONTROLLER, Optional.empty(), Simulation.NEW);
+        simulation.lifecycle().unreachable.add(4);
 
         UpgradeResult result = simulation.rollBack(plan);
 

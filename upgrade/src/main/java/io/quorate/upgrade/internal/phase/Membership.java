@@ -125,20 +125,41 @@ record Membership(RunContext context) {
     }
 
     /**
-     * Warns of each voter that a rollback has left out because it joined after the plan was made. It never ends the run, because such a
-     * controller may be down or unknown to the lifecycle, and the other nodes must still get their rollback.
+     * Judges the voters that a rollback has left out because they joined after the plan was made. Ends the run if the lifecycle reports
+     * another release for one, so call it last. The others only get a warning, because they may be unknown to the lifecycle.
      */
-    void warnOfAddedControllers(Optional<KafkaVersion> release) {
-        RequiredReads.tryOnce(() -> context.gateway().observeReplicas().quorum()).value().stream()
+    void requireAddedControllersRunRelease(Optional<KafkaVersion> release) {
+        List<Integer> added = RequiredReads.tryOnce(
+                        () -> context.gateway().observeReplicas().quorum())
+                .value()
+                .stream()
                 .flatMap(quorum -> quorum.voters().stream())
                 .map(voter -> voter.nodeId())
                 .filter(node -> !context.plan().nodeIds().contains(node)
                         && context.plan().request().restarts(node))
-                .forEach(node -> context.tracker()
+                .toList();
+        List<String> reasons = new ArrayList<>();
+        for (int node : added) {
+            Optional<KafkaVersion> found =
+                    release.flatMap(any -> context.status(node).version());
+            if (found.isPresent() && !found.equals(release)) {
+                reasons.add("The rollback is not complete: controller " + node
+                        + " joined after the plan was made, and still has " + found.get() + ". Restart it with "
+                        + release.orElseThrow()
+                        + " yourself, then repeat the call. To leave it as it is, call abandon(reason).");
+            } else {
+                context.tracker()
                         .warn("Controller " + node
                                 + " joined after the plan was made, and was not rolled back. Check its settings"
-                                + release.map(version -> ", and that it runs " + version)
-                                        .orElse("") + "."));
+                                + release.filter(any -> found.isEmpty())
+                                        .map(version -> ", and that it runs " + version)
+                                        .orElse("")
+                                + ".");
+            }
+        }
+        if (!reasons.isEmpty()) {
+            throw new RunStoppedException(Outcome.BLOCKED, reasons);
+        }
     }
 
     private Set<Integer> addedBrokers(ClusterState state) {

@@ -281,7 +281,7 @@ public final class UpgradeRollback {
         // Raises the pins that had to wait for the repair of a node. Otherwise this changes nothing more.
         pins.rollBackShortenedPins();
         pins.requirePinsRolledBack();
-        // This comes last, so that such a node holds up nothing else.
+        // These checks come last, so that such a node holds up nothing else.
         if (!stoppingNodes.isEmpty()) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
@@ -290,6 +290,8 @@ public final class UpgradeRollback {
                             + " to stop, and a restart is not safe now. Repeat the call after the process has exited, or"
                             + " when the cluster is healthy. If the process is not shutting down, you can also call abandon(reason).");
         }
+        undoRollOf(rollback)
+                .ifPresent(undoRoll -> new Membership(context).requireAddedControllersRunRelease(undoRoll.version()));
     }
 
     /** Restores and starts the changed nodes that are down, so that those which are held back keep no others down. */
@@ -456,7 +458,6 @@ public final class UpgradeRollback {
         // A broker that was still starting during the roll has not been checked yet.
         new NodeRoller(context, undoRoll, verifier).checkStartsOfSkippedBrokers(unchanged, any -> true);
         membership.requireAddedBrokersRunRelease(undoRoll.version(), "Repeat the call to roll it back too.");
-        membership.warnOfAddedControllers(undoRoll.version());
         new ReadBack(context, undoRoll).requireRollInEffect();
         return stoppingNodes;
     }
