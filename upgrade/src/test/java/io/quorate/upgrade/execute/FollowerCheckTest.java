@@ -132,6 +132,54 @@ class FollowerCheckTest {
         assertThat(cluster.node(2).loaded).doesNotContainKey(KEYSTORE);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void recordsThatOnlyTheLeaderHasHoldBackItsRepair(boolean consents) {
+        cluster.hasEligibleReplicas = true;
+        isWriting = () -> true;
+        UpgradePlan plan = simulation.restart(KEYSTORE, "wrong");
+        var surveyBeforeRun = simulation.survey();
+        String[] refusal = {"BLOCKED", "Broker 2 was not stopped", "acks=1"};
+
+        assertThat(simulation.start(plan).describe()).contains(refusal);
+        isWriting = () -> false;
+        assertThat(simulation.start(plan).describe()).contains(refusal);
+        assertThat(simulation.rollBack(plan).describe()).contains(refusal);
+        assertThat(cluster.rounds).hasSize(1);
+
+        if (consents) {
+            plan = UpgradePlanner.targeting(Simulation.careless(UpgradeRequest.restart())
+                            .change(ConfigChange.setting(KEYSTORE, "wrong"))
+                            .override(PreflightCheck.DATA_LOSS, "only metrics")
+                            .build())
+                    .plan(surveyBeforeRun);
+        } else {
+            cluster.hasEligibleReplicas = false;
+        }
+        simulation.rollBack(plan).requireSuccess();
+    }
+
+    @Test
+    void writesThatEndWhenTheIsrShrinksDoNotHoldBackTheRevert() {
+        cluster.hasEligibleReplicas = true;
+        isWriting = () -> cluster.partitions.stream().allMatch(partition -> partition.lagging.isEmpty());
+
+        assertThat(simulation.start(simulation.restart(KEYSTORE, "wrong")).describe())
+                .contains("Followers cannot fetch from broker 2", "Node 2 runs with its previous settings");
+    }
+
+    @Test
+    void aLeaderWithUnreplicatedRecordsIsRestoredOnceItIsDown() {
+        cluster.hasEligibleReplicas = true;
+        isWriting = () -> true;
+        UpgradePlan plan = simulation.restart(KEYSTORE, "wrong");
+        assertThat(simulation.start(plan).describe()).contains("Broker 2 was not stopped");
+
+        cluster.node(2).running = false;
+
+        simulation.rollBack(plan).requireSuccess();
+    }
+
     @Test
     void aFileThatWasReplacedInPlaceIsNotRevertedAndARepeatedCallRestartsItsBroker() {
         isWriting = () -> true;

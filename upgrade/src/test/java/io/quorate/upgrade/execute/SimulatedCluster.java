@@ -96,6 +96,9 @@ final class SimulatedCluster implements PartialGateway, Time {
     String clusterId = ID;
     LongSupplier bytesBehind = () -> 0;
 
+    /** Whether a partition under its min ISR reports its other replicas as eligible leader replicas. */
+    boolean hasEligibleReplicas;
+
     /** Of every replica. */
     LongSupplier logSize = () -> 0;
 
@@ -263,6 +266,11 @@ final class SimulatedCluster implements PartialGateway, Time {
                                     .leader(partition.leader)
                                     .replicas(partition.replicas)
                                     .isr(List.copyOf(partition.isr))
+                                    .elr(partition.replicas.stream()
+                                            .filter(node -> hasEligibleReplicas
+                                                    && partition.isr.size() < minIsr
+                                                    && !partition.isr.contains(node))
+                                            .toList())
                                     .build())
                             .build());
             configs.put(

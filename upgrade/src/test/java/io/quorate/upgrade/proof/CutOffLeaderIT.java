@@ -135,6 +135,28 @@ class CutOffLeaderIT {
     }
 
     @Test
+    void aResumeRestartsTheLeaderOnlyOnceKafkaWouldWaitForIt() throws Exception {
+        ImitatedPods pods = new ImitatedPods(cluster, Set.of(), this::cut);
+        Upgrades upgrades = pods.upgrades();
+        UpgradePlan plan = plan(upgrades, "num.io.threads", "9");
+        var run = upgrades.start(plan);
+        writeWithoutFollowers();
+        assertThat(run.await(LIMIT).describe()).contains("BLOCKED");
+
+        assertThat(upgrades.start(plan).await(LIMIT).describe()).contains("BLOCKED", "Broker 2 was not stopped");
+        assertThat(pods.stops()).containsExactly(2);
+
+        setMinIsr("3");
+        setMinIsr("2");
+        Await.until(() -> assertThat(partition().elr()).isEmpty());
+        var resumed = upgrades.start(plan);
+        Await.until(() -> assertThat(pods.stops()).containsExactly(2, 2));
+        heal();
+        resumed.await(LIMIT).requireSuccess();
+        records.assertAllKept();
+    }
+
+    @Test
     void aCrashedPodWithTheOnlyInSyncCopyIsLeftToTheKubelet() throws Exception {
         Upgrades upgrades = new ImitatedPods(cluster, Set.of(2), this::cut).upgrades();
         UpgradePlan plan = plan(upgrades, "num.io.threads", "5");

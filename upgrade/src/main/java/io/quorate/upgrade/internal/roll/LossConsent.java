@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides which losses the plan's override of {@code DATA_LOSS} accepts, for {@link NextStartCheck} and {@link StorageCheck}. The override
- * that the run began with covers only the losses that the plan shows, because nobody had seen any other when it was written. So does one
+ * Decides which losses the plan's override of {@code DATA_LOSS} accepts, for {@link NextStartCheck}, {@link StorageCheck} and
+ * {@link UnreplicatedRecords}. The override that the run began with covers only the losses that the plan shows, because nobody had seen any other when it was written. So does one
  * that continued the run for a further loss in its plan. One with a new reason also covers those that no plan can show, such as the losses
  * of a repair or a rollback.
  */
@@ -43,7 +43,8 @@ record LossConsent(RunContext context) {
                 : "";
     }
 
-    private boolean hasNewReason() {
+    /** Whether the override also covers the losses that no plan can show. */
+    boolean hasNewReason() {
         return reason().filter(reason -> !context.journal().beganWithOverride(PreflightCheck.DATA_LOSS.id(), reason))
                 .isPresent();
     }

@@ -272,6 +272,7 @@ final class PreStopCheck {
      * for its lost followers.
      */
     private Optional<ClusterState> stateIfRepairIsDue(ClusterState state, Roll roll, int node) {
+        new UnreplicatedRecords(context, node).trackLogSizes(state);
         Optional<ClusterState> stateForRepair = new LostFollowers(context, node).stateForRepair(state);
         // No timer is needed if there is nothing to repair. The repair of an interrupted node is due at once.
         if (stateForRepair.isEmpty() || interruptedNodes.contains(node)) {

@@ -191,7 +191,10 @@ final class RevertCheck {
 
     private Optional<String> checkStorage(Basis basisWithoutGate) {
         return new StorageCheck(context, node)
-                .obstacleToStop(isFollowerRepair || isBlindStop ? basisWithoutGate : Basis.GATE, alreadyDown);
+                .obstacleToStop(isFollowerRepair || isBlindStop ? basisWithoutGate : Basis.GATE, alreadyDown)
+                .or(() -> latestState
+                        .filter(any -> isFollowerRepair)
+                        .flatMap(new UnreplicatedRecords(context, node)::obstacleToStop));
     }
 
     /** Returns the gate's first reason against the stop. Returns empty if it has none, or if the conditions for a blind stop are met. */

@@ -83,6 +83,8 @@
  *     majority</td><td>{@code RollbackArrivesTest.aFullyReplicatedPolicyLetsABrokerThatNeverJoinsBeReverted}</td></tr>
  * <tr><td>A broker has lost its followers</td><td>{@link PreStopCheck}, {@link LostFollowers}</td>
  *     <td>restarts it first, as a repair</td><td>{@code FollowerCheckTest.aRollbackRepairsABrokerWhoseFaultShowedOnlyAfterTheRun}</td></tr>
+ * <tr><td>That repair would discard records that were written with {@code acks=1}</td><td>{@link UnreplicatedRecords}</td>
+ *     <td>blocks, unless there is consent</td><td>{@code FollowerCheckTest.recordsThatOnlyTheLeaderHasHoldBackItsRepair}</td></tr>
  * <tr><td>Another tool holds a claim on a node</td><td>{@link NodeRoller}</td>
  *     <td>waits, and asks the gate
  *     again</td><td>{@code ApprovedRestartIT.waitsForAClaimRunsAsApprovedAndStartsItsNodeWhileClaimsAreOffline}</td></tr>

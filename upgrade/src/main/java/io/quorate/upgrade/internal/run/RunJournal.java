@@ -149,7 +149,7 @@ public final class RunJournal {
         /**
          * Checking that followers can fetch from a restarted broker. The subject is the node id. The intent records that there is a reason
          * to doubt it. The result ends the doubt: the followers have fetched new records, or have stayed in the broker's ISRs for long
-         * enough.
+         * enough. A repeated intent holds the log sizes of the partitions that the broker leads without its followers.
          */
         FOLLOWERS,
         /**
