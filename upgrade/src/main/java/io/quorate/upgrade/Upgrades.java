@@ -262,7 +262,8 @@ public final class Upgrades {
      *
      * <p><b>Which nodes it restarts.</b> Changed nodes that are down come first; if one is held back, the others are still started. Changed
      * nodes that run but have left the cluster come next, and need not be in sync for their own restart. The rollback includes brokers that
-     * joined after the plan was made, but only warns of such a controller. It also restarts an unchanged node whose stop was not confirmed,
+     * joined after the plan was made, but not such a controller: it ends as {@code BLOCKED} if the lifecycle reports another release for
+     * that controller, and otherwise warns of it. It also restarts an unchanged node whose stop was not confirmed,
      * because that node may still be shutting down. If that is not safe, it restores the rest and ends as {@code BLOCKED}. It starts no
      * other unchanged node. A repeated call starts a node that has died since its restore.
      *
