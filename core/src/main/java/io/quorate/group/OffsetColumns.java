@@ -2,6 +2,7 @@
 package io.quorate.group;
 
 import io.quorate.internal.file.CsvReader.Line;
+import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,9 @@ record OffsetColumns(List<Integer> indexes) {
             List.of("(consumer)?group(id)?", "topic(name)?", "partition(id)?", "(new|current)?offset");
     private static final Pattern WORDS = Pattern.compile("[\\h\\v,;|\"]+");
     private static final Pattern NUMBER = Pattern.compile("-?\\d+|.*:\\d+");
+    private static final Pattern INTEGER = Pattern.compile("\\d+");
+    private static final Pattern NUMERIC = Pattern.compile("[+-]?\\d");
+    private static final int MAX_QUOTED = 80;
     private static final Pattern TIME = Pattern.compile("(.*T)?\\d\\d:\\d\\d(:\\d\\d)?");
 
     /** Empty unless the row consists of the columns' names, in any order. */
@@ -28,14 +32,58 @@ record OffsetColumns(List<Integer> indexes) {
         // Only a header with four columns has the group.
         for (String name : NAMES.subList(filled.size() == 4 ? 0 : 1, 4)) {
             filled.stream()
-                    .filter(index -> row.fields()
-                            .get(index)
-                            .replaceAll("[\\h\\v#._-]", "")
-                            .matches("(?i)" + name))
+                    .filter(index -> isNamed(row.fields().get(index), name))
                     .findFirst()
                     .ifPresent(named::add);
         }
         return named.size() == Math.max(3, filled.size()) ? Optional.of(new OffsetColumns(named)) : Optional.empty();
+    }
+
+    private static boolean isNamed(String cell, String name) {
+        return cell.replaceAll("[\\h\\v#._-]", "").matches("(?i)" + name);
+    }
+
+    /** Names the columns that are too many, if the row is a header that has topic, partition and offset, but also other columns. */
+    static Optional<String> extraInHeader(Line row) {
+        List<String> extra = new ArrayList<>(
+                filledColumns(row).stream().map(row.fields()::get).toList());
+        for (String name : NAMES) {
+            List<String> matching =
+                    extra.stream().filter(cell -> isNamed(cell, name)).toList();
+            if (matching.isEmpty() && !name.equals(NAMES.get(0))) {
+                return Optional.empty();
+            }
+            // Of two columns with the same meaning, only the user knows which to keep, so both are named.
+            if (matching.size() == 1) {
+                extra.removeAll(matching);
+            }
+        }
+        return extra.isEmpty()
+                ? Optional.empty()
+                : Optional.of("the header has too many columns: "
+                        + Text.list(extra.stream().map(OffsetColumns::quoted).toList()));
+    }
+
+    /** Names the first column that is too many, by its number and value, if a data row has more values than the layout or any layout. */
+    static Optional<String> extraInData(Line row, Optional<OffsetColumns> layout) {
+        List<Integer> filled = filledColumns(row);
+        List<String> cells = filled.stream().map(row.fields()::get).toList();
+        // Without a layout, two numbers and then a word are a partition, an offset and an extra column.
+        boolean lacksGroup = cells.size() > 3
+                && INTEGER.matcher(cells.get(1)).matches()
+                && INTEGER.matcher(cells.get(2)).matches()
+                && !NUMERIC.matcher(cells.get(3)).lookingAt();
+        List<Integer> expected = layout.map(OffsetColumns::indexes)
+                .orElseGet(() -> filled.stream().limit(lacksGroup ? 3 : 4).toList());
+        return filled.stream()
+                .filter(index -> !row.strayQuote() && filled.size() > expected.size() && !expected.contains(index))
+                .findFirst()
+                .map(index ->
+                        "column " + (index + 1) + " (" + quoted(row.fields().get(index)) + ") is one too many");
+    }
+
+    private static String quoted(String cell) {
+        return "\"" + Text.printable(cell.length() > MAX_QUOTED ? cell.substring(0, MAX_QUOTED) + "..." : cell) + "\"";
     }
 
     static Optional<OffsetColumns> ofData(Line row) {

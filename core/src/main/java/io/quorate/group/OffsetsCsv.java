@@ -135,6 +135,16 @@ public final class OffsetsCsv {
                     if (layout.isPresent() || OffsetColumns.isTitle(row, line < headerLine)) {
                         continue;
                     }
+                }
+                Optional<String> extra = layout.isEmpty() ? OffsetColumns.extraInHeader(row) : Optional.empty();
+                extra = extra.isPresent() ? extra : OffsetColumns.extraInData(row, layout);
+                if (extra.isPresent()) {
+                    // The other rows probably have that column too, so one error is enough.
+                    problems.add(
+                            "line " + line + ": " + extra.get() + "; expected " + expectedColumns(layout, onlyGroup));
+                    break;
+                }
+                if (layout.isEmpty()) {
                     layout = OffsetColumns.ofData(row);
                 }
                 List<String> cells = layout.isPresent() ? layout.get().cells(row) : List.of();
@@ -174,6 +184,12 @@ public final class OffsetsCsv {
         Map<String, ResetTarget.Offsets> targets = new TreeMap<>();
         groups.forEach((group, offsets) -> targets.put(group, new ResetTarget.Offsets(offsets)));
         return Collections.unmodifiableMap(targets);
+    }
+
+    private static String expectedColumns(Optional<OffsetColumns> layout, Optional<String> onlyGroup) {
+        String group =
+                layout.map(found -> found.indexes().size() == 4 ? "group," : "").orElse("[group,]");
+        return (onlyGroup.isEmpty() ? "group," : group) + "topic,partition,offset";
     }
 
     private static boolean isBlank(String group) {

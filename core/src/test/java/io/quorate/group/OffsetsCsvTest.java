@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OffsetsCsvTest {
@@ -52,6 +53,25 @@ class OffsetsCsvTest {
         assertThat(OffsetsCsv.read(many)).isEqualTo(Map.of(group, SEVEN, "other", SEVEN));
         assertThatThrownBy(() -> OffsetsCsv.read(one)).hasMessageContaining("expected group,topic,partition,offset");
         assertThatThrownBy(() -> OffsetsCsv.read(many, "typo")).hasMessageContaining("no line for group typo");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "group,topic,partition,offset,lag/g,a,0,7,1/g,a,1,7,1 | line 1: the header has too many columns: \"lag\"",
+                "Lag;Topic;Partition;Offset/1;a;0;7/1;a;1;7 | line 1: the header has too many columns: \"Lag\"",
+                "topic,partition,current-offset,new-offset/a,0,7,8 | line 1: the header has too many columns: \"current-offset\", \"new-offset\"",
+                "g,a,0,7,1/g,a,1,7,1 | line 1: column 5 (\"1\") is one too many",
+                "a,0,7,old/a,1,7,old | line 1: column 4 (\"old\") is one too many",
+                "topic,partition,offset/a,0,7,1/a,1,7,1 | line 2: column 4 (\"1\") is one too many"
+            })
+    void anExtraColumnIsNamedOnce(String rows, String problem, @TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("extra.csv"), rows.replace('/', '\n'));
+
+        assertThatThrownBy(() -> OffsetsCsv.read(file, "g"))
+                .hasMessageContaining(problem + "; expected ")
+                .hasMessageNotContaining("; line ");
     }
 
     @ParameterizedTest

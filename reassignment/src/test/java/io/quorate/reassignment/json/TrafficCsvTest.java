@@ -90,7 +90,7 @@ class TrafficCsvTest {
         refused("a,0,1,1\n\na,0,2,2\n", ", line 3: a-0 is listed twice");
         refused("a,99999999999,1,1\n", ", line 1: partition is \"99999999999\"");
         refused("a b,0,1,1\n", ", line 1: \"a b\" is not a valid topic name");
-        refused("a,0,1,5,2,5\n", ", line 1: \"a,0,1,5,2,5\" has 6 fields");
+        refused("a,0,1,5,2,5\n", ", line 1: \"a,0,1,5,2,5\" has 6 fields; column 5 (\"2\") is one too many");
         refused("a;0;1.234;0\n", ", line 1: bytes_in is \"1.234\", which is ambiguous");
         refused("a,0,\"1,234\",0\n", ", line 1: bytes_in is \"1,234\", which is ambiguous");
         refused(

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -108,11 +109,15 @@ public final class CsvRows {
     }
 
     private String[] fields(List<String> fields, Layout layout) {
-        boolean isTooLong = fields.stream().skip(layout.width()).anyMatch(field -> !field.isEmpty());
+        Optional<String> extra = IntStream.range(layout.width(), fields.size())
+                .filter(index -> !fields.get(index).isEmpty())
+                .mapToObj(index -> "; column " + (index + 1) + " (" + quoted(fields.get(index)) + ") is one too many")
+                .findFirst();
+        boolean isTooLong = extra.isPresent();
         if (isTooLong || fields.size() <= Collections.max(layout.places())) {
             throw invalidRow(quoted(String.join(String.valueOf(separator), fields)) + " has "
                     + Text.count(fields.size(), "field")
-                    + (layout.headerLine() > 0 && isTooLong ? ", more than the header" : ""));
+                    + (layout.headerLine() > 0 && isTooLong ? ", more than the header" : "") + extra.orElse(""));
         }
         return layout.places().stream().map(fields::get).toArray(String[]::new);
     }
