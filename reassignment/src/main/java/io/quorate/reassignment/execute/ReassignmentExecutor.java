@@ -273,7 +273,7 @@ public final class ReassignmentExecutor {
             try {
                 leftovers.restoreAfterEndedRuns(observeBrokers());
             } catch (HaltException | KafkaException e) {
-                throw OperationHaltedException.translate("cleaning up after a reassignment", e);
+                throw OperationHaltedException.translateWithoutPlan("cleaning up after a reassignment", e);
             }
         }
         return unfinished.map(run -> {
@@ -339,7 +339,7 @@ public final class ReassignmentExecutor {
         try (HeldClaim claim = claimToUnregister(broker)) {
             Unregistration.runRetrying(gateway.guarded(() -> {}, claim::requireHeld), newControl(), broker);
         } catch (HaltException | KafkaException e) {
-            throw OperationHaltedException.translate("unregistering broker " + broker, e);
+            throw OperationHaltedException.translateWithoutPlan("unregistering broker " + broker, e);
         }
     }
 

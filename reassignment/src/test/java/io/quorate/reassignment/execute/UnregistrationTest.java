@@ -27,6 +27,7 @@ class UnregistrationTest {
     @Test
     void keepsABrokerThatRunsOrHasReplicas() {
         assertThatThrownBy(() -> executor.unregister(4))
+                .hasMessageEndingWith("fix the cause, and repeat the call.")
                 .isInstanceOf(OperationHaltedException.class)
                 .hasMessageContaining("unregistering broker 4. The broker is running; stop it first");
         cluster.online.remove(2);
