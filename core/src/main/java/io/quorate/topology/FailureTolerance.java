@@ -227,7 +227,8 @@ public final class FailureTolerance {
                         .filter(any -> topology.controllers().size() > 1);
             case DYNAMIC ->
                 Optional.of("Data is safe only if the founding format command is replaced after the first"
-                        + " start, by that of changeFrom(quorate.topology()).topology().");
+                        + " start, by that of changeFrom(quorate.topology()).topology(), or if the controllers run from"
+                        + " Kubernetes manifests that have the format gate.");
             case ZOOKEEPER -> Optional.empty();
         };
     }

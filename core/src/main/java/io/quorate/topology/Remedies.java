@@ -7,8 +7,9 @@ final class Remedies {
             " In a running cluster, topic configs and dynamic defaults override the file, so change those too.";
 
     static final String REPLACE_FOUNDING_FILES = "If a node still has the format command that founded the cluster,"
-            + " an empty disk can erase data. Replace it from this change's topology(), and recreate containers one at"
-            + " a time (docs/topology.md#after-the-first-start).";
+            + " and no gate, an empty disk can erase data. Replace it from this change's topology(), and recreate containers one at"
+            + " a time (docs/topology.md#after-the-first-start). Kubernetes manifests that have the format gate need no"
+            + " replacement (docs/topology.md#founding-on-kubernetes).";
 
     /** The way to add nodes to a cluster whose settings a topology cannot express. */
     static final String COPY_RUNNING_FILE =

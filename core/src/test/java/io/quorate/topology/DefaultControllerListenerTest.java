@@ -155,7 +155,8 @@ class DefaultControllerListenerTest {
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> scram().combined(1, 2, 3).build().changeFrom(running))
-                .withMessageContaining("create the SCRAM user quorate and those of the clients, then stop all nodes");
+                .withMessageContaining("create the SCRAM user quorate and those of the clients, then stop all nodes")
+                .withMessageNotContaining("rolling restart");
     }
 
     private static ClusterTopologyBuilder base() {
