@@ -36,6 +36,10 @@ public final class UpgradeStatus {
         List<String> lines = new ArrayList<>();
         lines.add("Run " + runId + ": " + PlanKeys.describe(plan));
         lines.add("State: " + state(journal));
+        if (outcome.isEmpty() && !finished) {
+            lines.add(
+                    "The journal does not show whether a process is still running it. That process may be waiting for approve().");
+        }
         journal.endReasons().forEach(reason -> lines.add("- " + reason));
         interrupted.forEach(node -> lines.add(
                 "Interrupted restart: " + RunContext.status(lifecycle, node).describe()));
@@ -55,8 +59,7 @@ public final class UpgradeStatus {
 
     /** For example {@code BLOCKED (phase: rolling)}. */
     static String state(RunJournal journal) {
-        String outcome =
-                journal.outcome().map(Outcome::name).orElse("running, waiting for approval, or its process has exited");
+        String outcome = journal.outcome().map(Outcome::name).orElse("started, no end recorded");
         return (journal.isAbandoned() ? "abandoned" : outcome) + " (phase: " + DisplayNames.of(phase(journal)) + ")";
     }
 
