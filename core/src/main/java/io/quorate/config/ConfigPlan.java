@@ -11,6 +11,7 @@ import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.planning.StoredPlanJson;
+import io.quorate.internal.text.ReadableTimes;
 import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
@@ -226,7 +227,7 @@ public final class ConfigPlan implements Plan {
         if (refusals.isEmpty() && !risks().isEmpty()) {
             lines.add("Needs consent to " + risks());
         }
-        return String.join("\n  ", lines);
+        return ReadableTimes.addTo(String.join("\n  ", lines));
     }
 
     static List<String> lines(List<Effect> effects) {

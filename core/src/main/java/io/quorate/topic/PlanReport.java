@@ -3,6 +3,7 @@ package io.quorate.topic;
 
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.text.ReadableTimes;
 import io.quorate.internal.text.Repeats;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -114,7 +115,7 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
             Repeats.same(bySubject.entrySet(), Map.Entry::getKey, one -> "\n" + one.getKey() + one.getValue())
                     .forEach(text::append);
         }
-        return text.toString();
+        return ReadableTimes.addTo(text.toString());
     }
 
     private String inShort() {

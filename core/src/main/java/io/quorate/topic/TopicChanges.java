@@ -7,6 +7,7 @@ import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.internal.planning.PlannedSteps.GrowthWarning;
+import io.quorate.internal.text.ReadableTimes;
 import io.quorate.internal.text.Repeats;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
@@ -78,7 +79,7 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
         }
         List<String> lines = new ArrayList<>(Repeats.same(steps, TopicStep::topic, step -> "will " + text(step)));
         lines.addAll(Repeats.same(leftOut, left -> left.drift().topic(), LeftOut::text));
-        return String.join("\n", lines);
+        return ReadableTimes.addTo(String.join("\n", lines));
     }
 
     private String text(TopicStep step) {

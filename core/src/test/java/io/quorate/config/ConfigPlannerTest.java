@@ -65,7 +65,7 @@ class ConfigPlannerTest {
 
         assertThat(atRisk(plan)).containsExactly("topic both");
         assertThat(plan.describe())
-                .contains("broker 2: log.retention.ms 3600000 (STATIC_BROKER) -> 86400000")
+                .contains("broker 2: log.retention.ms 3600000 (1h) (STATIC_BROKER) -> 86400000 (1d)")
                 .doesNotContain("topic own");
         assertThat(plan.toJson()).contains("\"DATA_LOSS\"", "\"value\": \"604800000\"", "\"clusterId\": \"here\"");
         assertThat(scene.plan(FOREVER).risks()).isEmpty();
@@ -218,7 +218,7 @@ class ConfigPlannerTest {
         ConfigUpdate removal = ConfigUpdate.of(Configs.topic("orders")).remove("retention.ms");
         ConfigPlan plan = scene.plan(removal);
 
-        assertThat(plan.describe()).contains("-> 604800000 (DEFAULT); DATA_LOSS");
+        assertThat(plan.describe()).contains("-> 604800000 (7d) (DEFAULT); DATA_LOSS");
         assertThat(scene.withBroker(1, entry("log.retention.hours", "1", STATIC_BROKER_CONFIG))
                         .objection(plan, Risk.DATA_LOSS))
                 .contains("stale");

@@ -48,7 +48,7 @@ class PlanReportTest {
                           will create topic new with 4 partitions, replication factor 3 [SAFE]
                             reason: topic does not exist
                         orders
-                          not changed: expected retention.ms=10, found 1000 (DYNAMIC_TOPIC) [DATA_LOSS]
+                          not changed: expected retention.ms=10, found 1000 (1s) (DYNAMIC_TOPIC) [DATA_LOSS]
                             -> the fix may delete records that are currently retained; consent to DATA_LOSS is required for this topic
                           will increase topic orders from 2 to 3 partitions [ORDERING]
                             reason: expected 3 partitions, found 2; consumers with auto.offset.reset=latest (the default) skip the records that reach a new partition before they do

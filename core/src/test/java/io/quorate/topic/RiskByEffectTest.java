@@ -67,7 +67,7 @@ class RiskByEffectTest {
                 .contains("default 604800000 applies; the risks are DATA_LOSS and UNKNOWN_OWNER [DATA_LOSS]");
         assertThat(plan(report, Risk.DATA_LOSS).steps()).isEmpty();
         assertThat(plan(report, Risk.DATA_LOSS, Risk.UNKNOWN_OWNER).describe())
-                .isEqualTo("will alter topic a: remove retention.ms (-1 -> 604800000)");
+                .isEqualTo("will alter topic a: remove retention.ms (-1 -> 604800000 (7d))");
     }
 
     @Test
@@ -288,7 +288,7 @@ class RiskByEffectTest {
         TopicChanges now = plan(tenDays(withDefaults(Seen.inherited(-1), "604800000", "-1")), Risk.DATA_LOSS);
         AccessChanges none = new AccessChanges(now.clusterId(), List.of(), List.of());
 
-        assertThat(now.describe()).contains("set retention.ms -1 or 604800000 -> 864000000");
+        assertThat(now.describe()).contains("set retention.ms -1 or 604800000 (7d) -> 864000000 (10d)");
         assertThat(now.toJson()).contains("inherited retention.ms of topic a");
         for (TopicChanges ticket : List.of(plan(filed), plan(filed, Risk.DATA_LOSS))) {
             assertThatNoException().isThrownBy(() -> now.requireSameAs(ticket.toJson()));

@@ -11,6 +11,7 @@ import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.internal.planning.StoredPlanJson;
+import io.quorate.internal.text.ReadableTimes;
 import io.quorate.internal.text.Repeats;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
@@ -255,7 +256,7 @@ public record RestorePlan(
                 .map(outcome -> steps(outcome).size() + " " + outcome.word())
                 .collect(Collectors.joining(", "));
         text.append("  total: ").append(sums);
-        return text.append('\n').toString();
+        return ReadableTimes.addTo(text.append('\n').toString());
     }
 
     /**

@@ -87,7 +87,7 @@ class RestorePlannerTest {
             assertThat(create.configs()).containsExactly(Map.entry("retention.ms", "1000"));
         });
         assertThat(plan.describe())
-                .contains("create topic orders: 2 partitions, replication factor 3, {retention.ms=1000}")
+                .contains("create topic orders: 2 partitions, replication factor 3, {retention.ms=1000 (1s)}")
                 .contains("total: 1 create, 0 change, 2 same, 0 refused, 0 not possible");
     }
 

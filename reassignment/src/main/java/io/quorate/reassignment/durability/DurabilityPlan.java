@@ -8,6 +8,7 @@ import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
+import io.quorate.internal.text.ReadableTimes;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.durability.internal.VoterStatus;
@@ -221,7 +222,7 @@ public final class DurabilityPlan implements Plan {
         Repeats.same(notes).forEach(note -> lines.add("  * Note: " + note));
         lines.addAll(Repeats.same(
                 advice.stream().map(item -> "  * Manual action: " + text(item)).toList()));
-        return String.join("\n", lines) + "\n";
+        return ReadableTimes.addTo(String.join("\n", lines) + "\n");
     }
 
     private static String topic(DurabilityStep step) {

@@ -5,6 +5,7 @@ import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
+import io.quorate.internal.text.ReadableTimes;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.internal.stored.StoredMoves;
 import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
@@ -210,7 +211,7 @@ public final class ReassignmentPlan implements Plan {
      */
     @Override
     public String describe() {
-        return PlanDescription.describe(this);
+        return ReadableTimes.addTo(PlanDescription.describe(this));
     }
 
     /**
@@ -226,7 +227,7 @@ public final class ReassignmentPlan implements Plan {
                                         "kind", warning.kind().name())
                                 .put("text", warning.text())))
                         .put("problems", JsonParts.array(problems(), PlanProblem::describe))
-                        .put("text", describe()));
+                        .put("text", PlanDescription.describe(this)));
     }
 
     @Override

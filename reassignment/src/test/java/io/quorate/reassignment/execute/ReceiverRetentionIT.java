@@ -87,7 +87,7 @@ class ReceiverRetentionIT {
 
             // As a durability run pins a broker's own time on Kafka 2.6 to 3.8.
             setDynamically(cluster, "604800000");
-            assertRefused(quorate, "Set log.retention.ms=2592000000 as its dynamic config");
+            assertRefused(quorate, "Set log.retention.ms=2592000000 ", " as its dynamic config");
             setDynamically(cluster, "2592000000");
             moves.start(moves.plan(MOVE)).await(LIMIT).requireSuccess();
             old.assertKept();
@@ -205,7 +205,7 @@ class ReceiverRetentionIT {
     }
 
     /** Plans from a snapshot have seen no records, so they are refused only when they are restored or started. */
-    private static void assertRefused(Quorate quorate, String remedy) {
+    private static void assertRefused(Quorate quorate, String... remedy) {
         Reassignments moves = Reassignments.of(quorate);
         ReassignmentPlan move = ReassignmentPlanner.plan(quorate.observe(), ReassignmentRequest.of(MOVE));
         DurabilityPlan grow = DurabilityPlanner.targeting(TWO).plan(quorate.observe());
@@ -216,14 +216,14 @@ class ReceiverRetentionIT {
                         moves.restoreDurabilityPlan(grow.toJson())))
                 .allSatisfy(plan -> {
                     assertThat(plan.isExecutable()).isFalse();
-                    assertThat(plan.describe()).contains("Broker 2", remedy);
+                    assertThat(plan.describe()).contains("Broker 2").contains(remedy);
                 });
         assertThatThrownBy(() -> moves.start(move))
                 .isInstanceOf(PlanRejectedException.class)
-                .hasMessageContaining(remedy);
+                .hasMessageContainingAll(remedy);
         assertThatThrownBy(() -> moves.start(grow))
                 .isInstanceOf(PlanRejectedException.class)
-                .hasMessageContaining(remedy);
+                .hasMessageContainingAll(remedy);
     }
 
     private static void setDynamically(TestCluster cluster, String millis) throws Exception {

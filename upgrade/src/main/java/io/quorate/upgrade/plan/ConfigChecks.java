@@ -8,6 +8,7 @@ import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.FindingText;
 import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -44,9 +45,9 @@ import java.util.stream.Stream;
 final class ConfigChecks {
     private static final int SLOW_BACKOFF_MILLIS = 500;
     private static final long DEFAULT_BACKOFF_MILLIS = 1000;
-    private static final String MUST_CHANGE = "change before: ";
-    private static final String SHOULD_CHECK = "check before: ";
-    private static final String AFTER_ROLL = "after: ";
+    private static final String MUST_CHANGE = FindingText.MUST_CHANGE;
+    private static final String SHOULD_CHECK = FindingText.SHOULD_CHECK;
+    private static final String AFTER_ROLL = FindingText.AFTER_ROLL;
 
     /** Matches a list of throttled replicas with an empty entry, or with a {@code *} beside a replica. Kafka ignores trailing commas. */
     private static final Pattern MALFORMED_THROTTLE = Pattern.compile("(^|,),\\d|\\*,|,\\*");

@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.lifecycle.NextStart;
+import io.quorate.upgrade.plan.internal.FindingText;
 import io.quorate.upgrade.plan.internal.MetadataSupport;
 import io.quorate.upgrade.plan.internal.PendingEdits;
 import io.quorate.upgrade.version.DetectedVersion;
@@ -221,7 +222,7 @@ final class NextStartChecks {
             return;
         }
         List<String> lines = new ArrayList<>();
-        losses.forEach((text, topics) -> lines.add(text + PreflightFinding.TOPICS + String.join(", ", topics)));
+        losses.forEach((text, topics) -> lines.add(text + FindingText.TOPICS + String.join(", ", topics)));
         remedies.add("To accept this, add override(PreflightCheck.DATA_LOSS, reason) to the request.");
         // A loss fails the check. The exception is a plan that has to start a stopped node, which only warns. But that
         // plan fails too if the request itself causes a loss, or if it overrides the check: only a failed finding

@@ -6,6 +6,7 @@ import io.quorate.upgrade.internal.DisplayNames;
 import io.quorate.upgrade.plan.internal.Changes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Formats a plan for the operator who reviews it: the path, the preflight findings, the rolls with their waves, the finalization, the point
@@ -14,7 +15,7 @@ import java.util.List;
 final class PlanText {
     private PlanText() {}
 
-    static String describe(UpgradePlan plan) {
+    static String describe(UpgradePlan plan, Function<PreflightFinding, String> findingText) {
         List<String> lines = new ArrayList<>();
         String title = plan.request().target().map(to -> "Upgrade to " + to).orElse("Rolling restart");
         lines.add(title + " of cluster " + plan.clusterId() + " (" + DisplayNames.of(plan.era()) + "), "
@@ -22,7 +23,7 @@ final class PlanText {
         lines.add("Path: " + plan.path().describe());
         lines.add("Policy: " + plan.request().policy().describe());
         lines.add("Preflight: " + (plan.preflight().isPassed() ? "passed" : "BLOCKED"));
-        plan.preflight().findings().forEach(finding -> lines.add("  " + finding.describe()));
+        plan.preflight().findings().forEach(finding -> lines.add("  " + findingText.apply(finding)));
         lines.addAll(Changes.describeScopes(plan.request()));
         lines.addAll(plan.request().describeDroppedKeys());
         for (Roll roll : plan.rolls()) {

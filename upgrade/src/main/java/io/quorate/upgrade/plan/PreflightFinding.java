@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
-import io.quorate.error.ConsentRequiredException;
-import io.quorate.internal.text.Reasons;
-import io.quorate.internal.text.Text;
 import io.quorate.result.Finding;
 import io.quorate.result.Finding.Level;
-import io.quorate.upgrade.plan.internal.TopicRiskFindings;
+import io.quorate.upgrade.plan.internal.FindingText;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -27,10 +24,6 @@ public record PreflightFinding(
      * Precedes the full list of topics at the end of each sentence that needs consent. This is a stored format: a saved plan has the
      * topics only there, and the facts of its ticket are parsed from it.
      */
-    static final String TOPICS = ". Topics: ";
-
-    private static final int SHOWN = 10;
-
     /** The severity of a finding. */
     public enum Severity {
         /**
@@ -57,22 +50,7 @@ public record PreflightFinding(
 
     /** {@return the finding as one or more lines of human-readable text} */
     public String describe() {
-        String verdict = check.id() + " " + severity
-                + override.map(why -> " (overridden: " + why + ")").orElse("");
-        if (check == PreflightCheck.CONFIGS && saw.size() > 1) {
-            // A list of things to do, so none is left out.
-            return verdict + ":\n    - " + String.join("\n    - ", saw) + (remedy.isEmpty() ? "" : "\n    " + remedy);
-        }
-        List<String> lines = saw.stream().map(PreflightFinding::shortened).toList();
-        String found = TopicRiskFindings.namesTopicsAtRisk(check) && saw.size() > SHOWN
-                ? String.join(";\n    ", TopicRiskFindings.mergeSimilarLines(lines))
-                : Text.clauses(lines, SHOWN);
-        String text = verdict
-                + (found.isEmpty() ? "" : ": " + found)
-                + (remedy.isEmpty() ? "" : (found.isEmpty() || found.endsWith(".") ? " " : ". ") + remedy);
-        return check == PreflightCheck.DATA_LOSS
-                ? Reasons.typed(text, ConsentRequiredException::new)
-                : Reasons.from(text, saw.stream());
+        return FindingText.forReader(this);
     }
 
     /** {@return {@code ERROR} if it blocks the plan, {@code INFO} if the check passed, otherwise {@code WARNING}} */
@@ -84,19 +62,5 @@ public record PreflightFinding(
     @Override
     public String message() {
         return check.id() + ": " + (saw.isEmpty() ? severity.name().toLowerCase(Locale.ROOT) : String.join("; ", saw));
-    }
-
-    static List<String> topicsIn(String line) {
-        int at = line.lastIndexOf(TOPICS);
-        return at < 0 ? List.of() : List.of(line.substring(at + TOPICS.length()).split(", ", -1));
-    }
-
-    private static String shortened(String line) {
-        List<String> topics = topicsIn(line);
-        return topics.size() <= TopicRiskFindings.MAX_NAMED_TOPICS
-                ? line
-                : line.substring(0, line.lastIndexOf(TOPICS))
-                        + TOPICS
-                        + Text.list(topics, TopicRiskFindings.MAX_NAMED_TOPICS);
     }
 }

@@ -4,6 +4,7 @@ package io.quorate.upgrade.plan;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.text.ReadableTimes;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -35,7 +36,8 @@ public record PreflightReport(List<PreflightFinding> findings) {
 
     /** {@return the report as human-readable text, with a line for each finding, including passed checks} */
     public String describe() {
-        return findings.stream().map(PreflightFinding::describe).collect(Collectors.joining("\n"));
+        return ReadableTimes.addTo(
+                findings.stream().map(PreflightFinding::describe).collect(Collectors.joining("\n")));
     }
 
     /** {@return the report as a JSON object with {@code passed} and {@code findings}} See {@code docs/json.md}. */

@@ -17,6 +17,7 @@ import io.quorate.internal.text.Text;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.FindingText;
 import io.quorate.upgrade.plan.internal.PendingEdits;
 import io.quorate.upgrade.version.ReleaseLine;
 import java.time.Instant;
@@ -73,7 +74,7 @@ final class SettingRisks {
     /** Returns the topics that the lines of a finding list at their end, as those of {@code DATA_LOSS} do. */
     static Set<String> topicsNamedIn(PreflightFinding finding) {
         Set<String> topics = new TreeSet<>();
-        finding.saw().forEach(line -> topics.addAll(PreflightFinding.topicsIn(line)));
+        finding.saw().forEach(line -> topics.addAll(FindingText.topicsIn(line)));
         return topics;
     }
 

@@ -5,12 +5,14 @@ import com.google.errorprone.annotations.CheckReturnValue;
 import io.quorate.internal.config.BrokerKeys;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.planning.PlanFacts;
+import io.quorate.internal.text.ReadableTimes;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
 import io.quorate.result.PlanChangedException;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.FindingText;
 import io.quorate.upgrade.plan.internal.SafetyFacts;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
@@ -209,7 +211,7 @@ public final class UpgradePlan implements Plan {
     /** {@return the plan as human-readable text: preflight, rolls and their waves, finalization, point of no return and rollbacks} */
     @Override
     public String describe() {
-        return PlanText.describe(this);
+        return ReadableTimes.addTo(PlanText.describe(this, PreflightFinding::describe));
     }
 
     /**
@@ -223,7 +225,7 @@ public final class UpgradePlan implements Plan {
                         .put("clusterId", clusterId())
                         .put("nodes", new TreeSet<>(nodeIds()))
                         .put("preflight", JsonWriter.embedded(preflight().toJson()))
-                        .put("text", describe()));
+                        .put("text", PlanText.describe(this, FindingText::asStored)));
     }
 
     @Override

@@ -30,6 +30,7 @@ import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.FindingText;
 import io.quorate.upgrade.plan.internal.TopicRiskFindings;
 import j2html.tags.DomContent;
 import java.util.ArrayList;
@@ -163,7 +164,7 @@ final class PlanPage {
         List<String> saw = new ArrayList<>(
                 TopicRiskFindings.namesTopicsAtRisk(found.check())
                         ? TopicRiskFindings.mergeSimilarLines(found.saw())
-                        : Text.lines(found.saw(), MAX_LINES_PER_FINDING, ""));
+                        : Text.lines(FindingText.linesForReader(found), MAX_LINES_PER_FINDING, ""));
         found.override().ifPresent(why -> saw.add("overridden: " + why));
         return tr(
                 td(found.check().id()),

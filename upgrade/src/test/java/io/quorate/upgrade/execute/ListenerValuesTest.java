@@ -57,20 +57,20 @@ class ListenerValuesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "true, outer.ssl.keystore.location, old, ssl.keystore.location, change before",
-        "true, outer.ssl.keystore.location, own, ssl.keystore.location, check before",
+        "true, outer.ssl.keystore.location, old, ssl.keystore.location, fix before you start",
+        "true, outer.ssl.keystore.location, own, ssl.keystore.location, check before you start",
         "true, outer.ssl.keystore.location, 7, ssl.keystore.location, ''",
-        "false, outer.ssl.keystore.location, old, ssl.keystore.location, check before",
+        "false, outer.ssl.keystore.location, old, ssl.keystore.location, check before you start",
         "true, plain.ssl.keystore.location, old, ssl.keystore.location, ''",
         "true, gone.ssl.keystore.location, old, ssl.keystore.location, ''",
-        "true, inner.ssl.truststore.location, old, ssl.truststore.location, check before",
+        "true, inner.ssl.truststore.location, old, ssl.truststore.location, check before you start",
         "true, inner.ssl.keystore.location, old, ssl.truststore.location, ''",
-        "true, inner.ssl.keystore.location, own, ssl.truststore.location, change before",
-        "true, quorum.ssl.truststore.location, own, ssl.keystore.location, change before",
-        "false, inner.ssl.keystore.location, own, ssl.truststore.location, check before",
+        "true, inner.ssl.keystore.location, own, ssl.truststore.location, fix before you start",
+        "true, quorum.ssl.truststore.location, own, ssl.keystore.location, fix before you start",
+        "false, inner.ssl.keystore.location, own, ssl.truststore.location, check before you start",
         "true, outer.ssl.keystore.location, own, ssl.truststore.location, ''",
         "true, inner.ssl.keystore.location, own, queued.max.requests, ''",
-        "false, outer.plain.connections.max.reauth.ms, 5, connections.max.reauth.ms, check before",
+        "false, outer.plain.connections.max.reauth.ms, 5, connections.max.reauth.ms, check before you start",
         "false, outer.max.connections, 5, max.connections, ''"
     })
     void aPlanNamesAListenersOwnValueUnlessTheRequestStatesIt(
@@ -90,7 +90,7 @@ class ListenerValuesTest {
             assertThat(text)
                     .contains(verdict + ": node 1 has " + (isDynamic ? "the dynamic value " : "") + own + "=" + value);
         }
-        assertThat(text.contains("configs FAILED")).isEqualTo(verdict.equals("change before"));
+        assertThat(text.contains("configs FAILED")).isEqualTo(verdict.equals("fix before you start"));
         assertThat(plan(Map.of(key, "7", own, value)).describe()).doesNotContain("configs FAILED", "node 1 has");
     }
 

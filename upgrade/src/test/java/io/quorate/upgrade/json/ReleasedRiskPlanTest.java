@@ -27,6 +27,21 @@ class ReleasedRiskPlanTest {
     }
 
     @Test
+    void onlyTheDescriptionOfAStoredPlanGetsReadableTimesAndLabels() throws IOException {
+        try (InputStream in = Files.newInputStream(
+                ReleasedFile.of("a4920b2/upgrade-plan.json").path())) {
+            UpgradePlan plan = UpgradePlanJson.read(in);
+
+            assertThat(plan.describe())
+                    .contains("check before you start: the run", "from 259200000 (3d) to 2592000000 (30d)");
+            assertThat(plan.toJson())
+                    .contains("check before: the run", "from 259200000 to 2592000000")
+                    .doesNotContain("before you start:", "(3d)", "(30d)");
+            plan.requireSameAs(ReleasedFile.of("a4920b2/ticket-restart.json").text());
+        }
+    }
+
+    @Test
     void aPlanWithAnUnparsableEditAcceptsItsTicket() throws IOException {
         try (InputStream in = Files.newInputStream(
                 ReleasedFile.of("e1bf81cc/upgrade-plan.json").path())) {

@@ -67,12 +67,12 @@ class SettingChecksIT {
 
             assertThat(configs(plan(cluster, ConfigChange.NONE)).describe())
                     .contains(
-                            "change before: topic small has segment.bytes=1000000",
-                            "change before: topic ahead has records with timestamps more than an hour in the future",
-                            "change before: broker 1 has delegation.token.master.key",
-                            "change before: broker 1 has remote.log.manager.copier.thread.pool.size=-1",
-                            "check before: broker 1 has metric.reporters without",
-                            "check before: topic ahead has message.format.version",
+                            "fix before you start: topic small has segment.bytes=1000000",
+                            "fix before you start: topic ahead has records with timestamps more than an hour in the future",
+                            "fix before you start: broker 1 has delegation.token.master.key",
+                            "fix before you start: broker 1 has remote.log.manager.copier.thread.pool.size=-1",
+                            "check before you start: broker 1 has metric.reporters without",
+                            "check before you start: topic ahead has message.format.version",
                             "other.oauthbearer.sasl.oauthbearer.expected.audience")
                     .doesNotContain("usual", "exempt", "metadata.log.segment.bytes");
 

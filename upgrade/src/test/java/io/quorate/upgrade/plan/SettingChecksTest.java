@@ -65,7 +65,8 @@ class SettingChecksTest {
         String good = row.getString(2);
         String strict = row.getString(3);
 
-        assertThat(check(bad, to(strict)).describe()).contains(row.getString(5), "before: broker 1 has " + key);
+        assertThat(check(bad, to(strict)).describe())
+                .contains(row.getString(5), "before you start: broker 1 has " + key);
         assertThat(List.of(
                         check(bad, to(row.getString(4))),
                         check(prepared().brokerConfig(1, key, good), to(strict)),
@@ -109,7 +110,7 @@ class SettingChecksTest {
 
         sketch.brokerConfig(1, "delegation.token.secret.key", "[hidden]");
         assertThat(check(sketch, to("4.4.0")).describe())
-                .contains("WARNING", "after: broker 1 has delegation.token.master.key");
+                .contains("WARNING", "after the run: broker 1 has delegation.token.master.key");
     }
 
     @Test
@@ -182,9 +183,9 @@ class SettingChecksTest {
 
         assertThat(check(sketch, to("4.4.0")).describe())
                 .containsSubsequence(
-                        "change before: each of brokers [1, 2] has log.segment.bytes=99",
+                        "fix before you start: each of the brokers [1, 2] has log.segment.bytes=99",
                         "topic t29",
-                        "after: brokers get new defaults",
+                        "after the run: brokers get new defaults",
                         "num.recovery.threads.per.data.dir (1 -> 2)",
                         "producer",
                         "linger.ms (0 -> 5)");

@@ -266,7 +266,8 @@ class SettingRisksTest {
         UpgradePlan plan = plan(setting("log.retention.hours", "1"));
 
         assertThat(blocking(plan)).isEmpty();
-        assertThat(plan.describe()).contains("log.retention.ms=720000000, which overrides the log.retention.hours");
+        assertThat(plan.describe())
+                .contains("log.retention.ms=720000000 (8d 8h), which overrides the log.retention.hours");
         assertThat(plan(setting("log.retention.hours", "200")).describe()).contains("configs PASSED");
     }
 

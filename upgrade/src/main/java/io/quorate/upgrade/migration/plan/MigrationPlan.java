@@ -3,12 +3,15 @@ package io.quorate.upgrade.migration.plan;
 
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.planning.PlanFacts;
+import io.quorate.internal.text.ReadableTimes;
 import io.quorate.result.Finding;
 import io.quorate.result.Plan;
 import io.quorate.result.PlanChangedException;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.migration.state.MigrationPhase;
+import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.PreflightReport;
+import io.quorate.upgrade.plan.internal.FindingText;
 import io.quorate.upgrade.plan.internal.SafetyFacts;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +85,7 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
      */
     @Override
     public String describe() {
-        return MigrationText.of(this);
+        return ReadableTimes.addTo(MigrationText.of(this, PreflightFinding::describe));
     }
 
     /**
@@ -96,7 +99,7 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
                         .put("clusterId", clusterId())
                         .put("nodes", new TreeSet<>(brokerIds()))
                         .put("preflight", JsonWriter.embedded(preflight().toJson()))
-                        .put("text", describe()));
+                        .put("text", MigrationText.of(this, FindingText::asStored)));
     }
 
     @Override

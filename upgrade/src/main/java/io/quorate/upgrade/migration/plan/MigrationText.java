@@ -3,17 +3,19 @@ package io.quorate.upgrade.migration.plan;
 
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.migration.state.MigrationPhase;
+import io.quorate.upgrade.plan.PreflightFinding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /** A plan of a migration as human-readable text. */
 final class MigrationText {
     private MigrationText() {}
 
-    static String of(MigrationPlan plan) {
+    static String of(MigrationPlan plan, Function<PreflightFinding, String> findingText) {
         Optional<MigrationPhase> now = plan.survey().signs().phase();
         List<String> lines = new ArrayList<>();
         lines.add("Migration from ZooKeeper to KRaft: cluster " + plan.clusterId() + ", brokers " + plan.brokerIds()
@@ -22,7 +24,7 @@ final class MigrationText {
                 + now.map(MigrationPhase::describe)
                         .orElse("unknown: " + plan.survey().signs().doubts()));
         lines.add("Preflight: " + (plan.preflight().isPassed() ? "passed" : "BLOCKED"));
-        plan.preflight().findings().forEach(found -> lines.add("  " + found.describe()));
+        plan.preflight().findings().forEach(found -> lines.add("  " + findingText.apply(found)));
         Map<String, String> inherited = new InheritedSettings(plan.survey().settings(), plan.request()).values();
         if (!inherited.isEmpty()) {
             lines.add("Controller settings copied from the brokers: " + inherited);
