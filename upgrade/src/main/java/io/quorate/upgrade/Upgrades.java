@@ -284,10 +284,14 @@ public final class Upgrades {
      *   <li>A log dir that goes away holds the only complete copy of a partition, even if its disk has failed.
      * </ul>
      *
-     * <p>An override of {@code NEXT_START} with a new reason accepts the first case, and one of {@code DATA_LOSS} the others. A broker that
-     * is down is held back only if the running brokers show that the restored values would delete records. Journals of {@code 6597e731} and
-     * earlier have no listeners or logins to compare, which the node script then compares itself. Those of {@code e1bf81cc} and earlier
-     * have no access settings at all, and those before it also lack a template's old values.
+     * <p>An override of {@code NEXT_START} with a new reason accepts the first case, and one of {@code DATA_LOSS} the others.
+     *
+     * <p>A node that is down, or whose change has locked the run out or broken the quorum, is restored at once, because that may be its
+     * repair. A warning names the edits of listeners and logins that you must repeat on that node. A broker that is down is held back only
+     * if the running brokers show that the restored values would delete records.
+     *
+     * <p>Journals of {@code 6597e731} and earlier have no listeners or logins to compare, which the node script then compares itself.
+     * Those of {@code e1bf81cc} and earlier have no access settings at all, and those before it also lack a template's old values.
      *
      * @param plan the plan to roll back
      * @return the run, which continues in a background thread
