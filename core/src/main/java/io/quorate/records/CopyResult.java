@@ -67,7 +67,7 @@ public final class CopyResult implements OperationResult {
 
     /**
      * {@return whether the copies alone may exceed a target's {@code retention.bytes}, so that Kafka deletes some} Check this before you
-     * delete the source, because only a certain loss makes the copy fail. It is also true if the limit cannot be read and a partition
+     * delete the source, because only a likely loss makes the copy fail. It is also true if the limit cannot be read and a partition
      * received more than 1 MiB. With {@code DESCRIBE} on the cluster, the sizes of the logs rule out more cases.
      */
     public boolean mayExceedRetention() {
@@ -105,7 +105,7 @@ public final class CopyResult implements OperationResult {
      * key is the newest, the target may therefore keep an older value. This happens, for example, if a key occurs in several source
      * partitions with the same timestamp. If the target is known to be compacted, the list also reports this risk.
      *
-     * <p>The list also names a target whose {@code retention.bytes} is certain to delete some of the copies, and one that was
+     * <p>The list also names a target whose {@code retention.bytes} is likely to delete some of the copies, and one that was
      * deleted or recreated during the copy. In the latter case, {@link #nextOffsets()} go back to the first records that were sent to it.
      */
     public List<Gap> gaps() {

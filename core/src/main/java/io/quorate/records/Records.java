@@ -236,8 +236,8 @@ public final class Records {
      * {@code DESCRIBE_CONFIGS} on the target, it can only guess which those are. After other failures, records that were in flight may
      * still be written; see {@link CopyResult#copiedAfterFailure()}.
      *
-     * <p>The result is not a success if the copies alone are certain to exceed the target's {@code retention.bytes} so far that Kafka
-     * deletes some. This is checked after writing. If it is only possible, see {@link CopyResult#mayExceedRetention()}.
+     * <p>The result is not a success if the copies alone are likely to exceed the target's {@code retention.bytes} so far that Kafka
+     * deletes some. This is checked after writing, from their compressed size. For smaller doubts, see {@link CopyResult#mayExceedRetention()}.
      *
      * <p>The copy uses gzip, unless the cluster is Azure Event Hubs or the client settings have a {@code compression.type}. For a faster
      * copy, set that config to zstd or lz4. Unless the client settings have a {@code batch.size}, batches are as large as the target topic

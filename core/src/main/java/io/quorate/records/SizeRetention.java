@@ -45,7 +45,7 @@ final class SizeRetention {
         copies.merge(new TopicPartition(topic, at.partition()), new Copies(at.offset(), 1, bytes), Copies::and);
     }
 
-    /** Reports a certain loss as a failure, and a possible one as a warning. Sends no request for copies that are below the limit. */
+    /** Reports a certain or likely loss as a failure, and any other doubt as a warning. Sends no request for copies below the limit. */
     void reportOverflow(Writing.Traffic sent, Consumer<Gap> failure, Consumer<String> warning) {
         if (targets.config(topic, "retention.bytes").isEmpty()
                 && !partitionsWithCopiesAbove(SMALL_COPY).isEmpty()) {
@@ -78,17 +78,41 @@ final class SizeRetention {
                 .sum();
         String excess = "retention.bytes=" + limit + ", which applies to each partition";
         String remedy = " Keep the source. To retain all records, copy them to an empty topic with a higher limit.";
+        boolean overflows = minStoredBytes > maxRetainedBytes || overflowsAlone(sizes, limit, limitPlusSegment);
+        String subject = "the copies in topic " + topic;
         // Compaction may make room in time.
-        if (!targets.configsOf(topic).compacts()
-                && (minStoredBytes > maxRetainedBytes || overflowsAlone(sizes, limit, limitPlusSegment))) {
+        if (overflows && !targets.configsOf(topic).compacts()) {
             failure.accept(new Gap(
-                    "the copies in topic " + topic,
+                    subject,
                     Gap.Kind.FAILED,
                     "they exceed " + excess + ", so Kafka deletes the first of them." + remedy));
+        } else if (overflows || probablyOverflows(sent, sizes, limit, limitPlusSegment)) {
+            failure.accept(new Gap(
+                    subject,
+                    Gap.Kind.FAILED,
+                    "they probably exceed " + excess + ", so Kafka may delete the first of them." + remedy));
         } else {
             warning.accept("the copies in " + Text.list(large) + " may exceed " + excess
                     + ", so Kafka may delete the first of them." + remedy);
         }
+    }
+
+    /**
+     * Whether the copies in some partition exceed the limit if the broker compresses them as well as the producer did. Copies that begin a
+     * log may exceed it by a segment, because they fill the first one. Behind other records, a segment can close after the first copy.
+     */
+    private boolean probablyOverflows(
+            Writing.Traffic sent, Map<TopicPartition, Long> sizes, long limit, long limitPlusSegment) {
+        Copies all = copies.values().stream().reduce(Copies::and).orElseThrow();
+        // The producer's counts include the records that it sent again.
+        double compression = config("compression.type").equals("uncompressed") || sent.records() == 0
+                ? 1
+                : ((double) sent.bytes() / sent.records()) / ((double) all.bytes() / all.count());
+        return copies.entrySet().stream().anyMatch(one -> {
+            double stored = Math.min(
+                    one.getValue().bytes() * compression, (double) sizes.getOrDefault(one.getKey(), Long.MAX_VALUE));
+            return stored > (one.getValue().first() == 0 ? limitPlusSegment : limit);
+        });
     }
 
     private List<TopicPartition> partitionsWithCopiesAbove(long bytes) {

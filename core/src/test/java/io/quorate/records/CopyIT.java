@@ -467,7 +467,7 @@ class CopyIT {
     }
 
     @Test
-    void onlyCopiesThatAreCertainToOverflowTheTargetFail() {
+    void onlyCopiesThatAreLikelyToOverflowTheTargetFail() {
         create("bulk", 1, Map.of());
         send(IntStream.range(0, 4000)
                 .mapToObj(number -> new ProducerRecord<>("bulk", "k" + number, noise(number, 1000)))
@@ -478,13 +478,13 @@ class CopyIT {
 
         assertThat(copyBulk(withoutSizes, "bulk.full", Map.of())).isEqualTo("fails");
         assertThat(copyBulk(records, "bulk.zstd", zstd)).isEqualTo("fails");
-        assertThat(copyBulk(withoutSizes, "bulk.unmeasured", zstd)).isEqualTo("warns");
+        assertThat(copyBulk(withoutSizes, "bulk.unmeasured", zstd)).isEqualTo("fails");
         assertThat(copyBulk(denying("describeConfigs"), "bulk.denied", Map.of()))
                 .isEqualTo("warns");
         assertThat(copyBulk(records, "bulk.segment", Map.of("segment.bytes", "9000000")))
                 .isEqualTo("warns");
         assertThat(copyBulk(records, "bulk.both", Map.of("cleanup.policy", "compact,delete")))
-                .isEqualTo("warns");
+                .isEqualTo("fails");
         assertThat(copyBulk(records, "bulk.compact", COMPACT)).isEqualTo("fits");
         assertThat(copyBulk(withoutSizes, "bulk.gzip", fitsCompressed)).isEqualTo("fits");
         assertThat(size("bulk.gzip")).isLessThan(3_500_000);
@@ -496,6 +496,10 @@ class CopyIT {
                 .isEqualTo("fits");
         assertThat(verdict(records.copy(bulk, raw -> new ProducerRecord<>("bulk.zstd", new byte[1000]))))
                 .isEqualTo("warns");
+
+        // Behind earlier records, a segment can close after the first few copies.
+        assertThat(verdict(records.copy(bulk, "bulk.segment"))).isEqualTo("fails");
+        assertThat(verdict(records.copy(bulk.limit(400), "bulk.segment"))).isEqualTo("fits");
     }
 
     private static String copyBulk(Records client, String topic, Map<String, String> more) {
