@@ -45,7 +45,14 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
         Map<PartitionTime, Observed<Long>> answers = new HashMap<>();
         Map<PartitionTime, Window> unmatched = new HashMap<>();
         Map<String, String> signs = new HashMap<>();
-        logs.atTimes(saved.keySet()).forEach((at, answer) -> {
+        Set<PartitionTime> times = new HashSet<>(saved.keySet());
+        // In a copy with new timestamps, the planner also needs the first record that arrived after the backup began.
+        saved.keySet().stream()
+                .map(PartitionTime::partition)
+                .filter(partition ->
+                        EffectiveConfigs.of(target, partition.topic()).usesLogAppendTime())
+                .forEach(partition -> times.add(new PartitionTime(partition, backup.observedAt())));
+        logs.atTimes(times).forEach((at, answer) -> {
             LogOffsets.Found first = answer.orElse(new LogOffsets.Found(-1, -1));
             answers.put(
                     at,

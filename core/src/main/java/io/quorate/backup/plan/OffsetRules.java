@@ -348,9 +348,18 @@ final class OffsetRules {
                             + (found == null ? "" : ": " + found.gaps().get(0).describe()),
                     "plan again");
         }
+        Observed<Long> bound = new AppendTimeBound(backup, target).find(partition, saved, range);
+        if (bound.value().isEmpty()) {
+            return new Refusal(
+                    "the offset for the time of the backup could not be read: "
+                            + bound.gaps().get(0).describe(),
+                    "plan again");
+        }
         // The lookup returns a negative offset if no record is at or after the timestamp.
         boolean allOlder = found.value().get() < 0;
-        long offset = allOlder ? range.end() : found.value().get();
+        long offset = allOlder
+                ? range.end()
+                : Math.min(found.value().get(), bound.value().get());
         // The saved leader epoch is dropped, because it belongs to another log.
         OffsetDecision decision = decideWithinLog(
                 new CommittedOffset(offset, Optional.empty(), saved.commit().metadata()), range, current);

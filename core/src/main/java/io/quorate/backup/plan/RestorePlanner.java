@@ -122,8 +122,9 @@ public final class RestorePlanner {
                             .isPresent()) {
                 steps.warn(
                         "topic " + name,
-                        "the copy has LogAppendTime, so its groups skip records if the original timestamps were"
-                                + " ahead of the target's clock; run the cutover check, or reset them to an earlier time");
+                        "the copy has LogAppendTime, so its groups may skip records if producers wrote after the backup and"
+                                + " the target's clock is behind that of the backup; run the cutover check, or reset them to an"
+                                + " earlier time");
             }
         }
     }

@@ -18,7 +18,8 @@ import org.apache.kafka.common.TopicPartition;
  * @param logs the log start and end offsets on the target, for each partition that has a committed offset in the backup
  * @param byTime the results of looking up the backup's timestamps on the target; empty unless offsets are restored by timestamp. Each value
  *     is the offset of the first record at or after the timestamp, or -1 if all records are older. An offset with a gap may lie beyond
- *     unread records: committing it needs consent, or causes only a warning if the gap is {@code VANISHED}
+ *     unread records: committing it needs consent, or causes only a warning if the gap is {@code VANISHED}. For a topic with
+ *     {@code LogAppendTime}, the map also has the lookup of {@link ClusterBackup#observedAt()}
  */
 public record RestoreTarget(
         ClusterState state,

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.GroupBackup;
+import io.quorate.backup.OffsetBackup;
 import io.quorate.backup.observe.ClusterExport;
 import io.quorate.backup.plan.OffsetRestore;
 import io.quorate.backup.plan.RestoreOptions;
 import io.quorate.backup.plan.RestorePlan;
 import io.quorate.backup.plan.RestoreSection;
 import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
 import io.quorate.observe.Live;
 import io.quorate.records.Records;
 import io.quorate.testkit.cluster.TestCluster;
@@ -30,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntToLongFunction;
@@ -223,6 +226,40 @@ class RestoreByTimeIT {
         var lagging = options("stamped").only(Set.of(), Set.of("stamped-20", "stamped-40"));
         assertThat(restore(backup, lagging).describe()).doesNotContain("marker");
         List.of(20, 40).forEach(n -> assertThat(committed("stamped", n)).isBetween(0L, (long) n));
+    }
+
+    /** The backup is changed to that of a topic which was mirrored as it was written, by a producer whose clock was ahead. */
+    @Test
+    @Tag("full")
+    void aCopyWithNewTimestampsSkipsNothingIfTheOriginalOnesWereAhead() {
+        fill("ahead", false, n -> past + n);
+        ClusterBackup original = quorate.backup();
+        delete("ahead");
+        live.topic("ahead", List.of(List.of(1)), Map.of("message.timestamp.type", "LogAppendTime"));
+        List<Instant> appended = new ArrayList<>();
+        try (var producer = producer(Map.of())) {
+            for (int n = 0; n < RECORDS + 30; n++) {
+                var sent = Live.get(producer.send(new ProducerRecord<>("ahead", "" + n, "")));
+                appended.add(Instant.ofEpochMilli(sent.timestamp()));
+            }
+        }
+        // The backup was taken after 60 records. Each saved time is as late as the arrival of record 50.
+        var groups = new HashMap<>(original.groups().orElseThrow());
+        groups.replaceAll((id, group) -> withRecordTime(group, appended.get(50)));
+        ClusterBackup backup = ClusterBackup.builder(original.clusterId(), appended.get(RECORDS))
+                .topics(original.topics())
+                .groups(Observed.present(groups))
+                .build();
+
+        assertThat(restore(backup, options("ahead")).writes()).hasSize(READ.size());
+
+        READ.forEach(n -> assertThat(committed("ahead", n)).isBetween(0L, (long) n));
+    }
+
+    private static GroupBackup withRecordTime(GroupBackup group, Instant time) {
+        var offsets = new HashMap<>(group.offsets().orElse(Map.of()));
+        offsets.replaceAll((partition, saved) -> new OffsetBackup(saved.commit(), Optional.of(time), saved.log()));
+        return new GroupBackup(group.typeName(), group.phase(), Observed.present(offsets));
     }
 
     @Test

@@ -153,7 +153,7 @@ final class SimulatedCluster {
                 .build();
     }
 
-    private Map<String, String> set(ConfigScope scope, String name) {
+    Map<String, String> set(ConfigScope scope, String name) {
         return Objects.requireNonNull(configs.get(scope)).computeIfAbsent(name, any -> new TreeMap<>());
     }
 
