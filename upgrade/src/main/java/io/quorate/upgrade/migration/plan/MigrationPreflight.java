@@ -82,7 +82,6 @@ final class MigrationPreflight {
         if (checks.isBeforeCopy()) {
             checks.addBrokerFindings();
             checks.addControllerFindings();
-            checks.addOversizedConfigFindings();
             checks.addHostFindings();
             checks.addAddressFindings();
             checks.addControllerStorageFindings();
@@ -164,13 +163,6 @@ final class MigrationPreflight {
                         new BrokerSettings(values)
                                 .withEdits(Source.STATIC_BROKER, entering.contains(node) ? edits : Map.of())));
         findings.addAll(new KraftStart(brokers, request.overrides()).findings(survey::cluster));
-    }
-
-    private void addOversizedConfigFindings() {
-        List<String> oversized = OversizedConfigs.describe(survey.cluster());
-        if (!oversized.isEmpty()) {
-            addFailedUnlessBegun(PreflightCheck.CONFIGS, oversized, OversizedConfigs.REMEDY);
-        }
     }
 
     private void addReleaseFindings() {

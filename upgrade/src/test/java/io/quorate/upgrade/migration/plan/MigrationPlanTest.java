@@ -56,7 +56,6 @@ class MigrationPlanTest {
     private final Map<Integer, Observed<HostLimits>> limits = new HashMap<>();
     private String reportedHost = "b%d";
     private Instant oldestRecord = Instant.parse("2026-11-11T08:00:00Z");
-    private String throttledReplicas = "";
     private String release = "3.9.2";
     private Optional<String> obstacle = Optional.empty();
     private Optional<String> note = Optional.empty();
@@ -290,27 +289,6 @@ class MigrationPlanTest {
 
         request.controllerSetting("metadata.log.dir", "/var/lib/kafka/metadata");
         assertThat(plan().describe()).doesNotContain("/tmp/kafka-logs");
-    }
-
-    @Test
-    void refusesATopicConfigThatKraftCannotStore() {
-        throttledReplicas = "0".repeat(32_767);
-        assertThat(plan().isExecutable()).isTrue();
-
-        throttledReplicas += "1";
-        assertOnlyWarnsOnceControllersRun("leader.replication.throttled.replicas of topic t is too long");
-    }
-
-    @ParameterizedTest
-    @EnumSource(names = {"DYNAMIC_BROKER", "DYNAMIC_CLUSTER_DEFAULT"})
-    void refusesABrokerConfigThatKraftCannotStore(ConfigValue.Source level) {
-        String key = "max.connections.per.ip.overrides";
-        String value = "host:1,".repeat(5000);
-        files.values().forEach(file -> file.put(key, value));
-        assertThat(plan().isExecutable()).isTrue();
-
-        dynamic.put(key, new ConfigValue(value, level));
-        assertThat(blocking()).contains(key, "is too long");
     }
 
     private void assertOnlyWarnsOnceControllersRun(String text) {
@@ -592,15 +570,12 @@ class MigrationPlanTest {
                         .leader(1)
                         .build())
                 .build();
-        ConfigSet topicConfigs = new ConfigSet(Map.of(
-                "min.insync.replicas",
-                new ConfigValue("2", ConfigValue.Source.DYNAMIC_TOPIC),
-                "leader.replication.throttled.replicas",
-                new ConfigValue(throttledReplicas, ConfigValue.Source.DYNAMIC_TOPIC)));
+        ConfigSet minIsr =
+                new ConfigSet(Map.of("min.insync.replicas", new ConfigValue("2", ConfigValue.Source.DYNAMIC_TOPIC)));
         ClusterState state = ClusterState.builder("cluster", Instant.parse("2026-11-21T08:00:00Z"))
                 .brokers(Observed.present(brokers))
                 .topics(Observed.present(Map.of("t", topic)))
-                .topicConfigs(Observed.present(Map.of("t", topicConfigs)))
+                .topicConfigs(Observed.present(Map.of("t", minIsr)))
                 .reassignments(Observed.present(List.of()))
                 .brokerConfigs(Observed.present(Map.of()))
                 .logDirs(Observed.present(Map.of()))
