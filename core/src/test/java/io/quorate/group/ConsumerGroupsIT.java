@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.ListGroupsResult;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -41,6 +42,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -329,6 +331,31 @@ class ConsumerGroupsIT {
                 });
 
         assertThat(Quorate.using(slow).backup().groups().orElse(Map.of())).containsKey("failed-over");
+    }
+
+    @Test
+    void aBackupHasTheGroupThatAQuickListingMissed() {
+        records("handed-over", 5);
+        TopicPartition partition = new TopicPartition("handed-over", 0);
+        commit(partition, 3);
+        AtomicInteger listings = new AtomicInteger();
+        Admin missing = (Admin) Proxy.newProxyInstance(
+                Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("listGroups") && listings.incrementAndGet() == 1) {
+                        // As during a leader change, the brokers leave the group out, and report no error.
+                        return live.admin()
+                                .listGroups(ListGroupsOptions.forShareGroups().inGroupStates(Set.of(GroupState.DEAD)));
+                    }
+                    return method.invoke(live.admin(), arguments);
+                });
+
+        var groups = Quorate.using(missing).backup().groups().orElse(Map.of());
+
+        assertThat(groups).hasEntrySatisfying("handed-over", group -> assertThat(
+                        group.offsets().orElse(Map.of()))
+                .hasEntrySatisfying(
+                        partition,
+                        offset -> assertThat(offset.commit().offset()).isEqualTo(3)));
     }
 
     @Test

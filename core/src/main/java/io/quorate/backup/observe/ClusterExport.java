@@ -8,9 +8,11 @@ import io.quorate.backup.ConfigScope;
 import io.quorate.backup.GroupBackup;
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.group.ConsumerGroups;
+import io.quorate.group.ListedGroup;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.config.EffectiveConfigs;
@@ -21,15 +23,17 @@ import io.quorate.observe.Section;
 import io.quorate.records.Records;
 import io.quorate.time.Time;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 
@@ -101,19 +105,60 @@ public final class ClusterExport {
         Supplier<AccessBackup> access = SeenAccess.startReading(calls);
         DynamicConfigs configs = new DynamicConfigs(calls);
 
-        try (var listing = new BackgroundRead<>(
-                "groups",
-                ConsumerGroups.builder(calls.admin()).callTimeout(callTimeout).build()::list)) {
+        try (var listing = new BackgroundRead<>("groups", this::listGroups)) {
             ClusterState state = StaleReplicaLists.resolve(observer().build().observe(), calls, time);
             ClusterBackup backup = backup(
                     state,
                     access,
                     configs,
-                    () -> ListedCommits.read(calls, state, listing.get()),
+                    () -> withMissedGroups(state, readGroups(state, listing.get())),
                     groups -> withRecordTimes(state, new OfflineShareOffsets(calls, state).recheck(groups)));
             return DeletedTopics.resolve(
                     backup, () -> calls.topics().listNames().observed("topics"));
         }
+    }
+
+    private Observed<Map<String, ListedGroup>> listGroups() {
+        return ConsumerGroups.builder(calls.admin())
+                .callTimeout(callTimeout)
+                .build()
+                .list();
+    }
+
+    private ClusterBackup readGroups(ClusterState state, Observed<Map<String, ListedGroup>> listing) {
+        return ListedCommits.read(calls, state, listing)
+                .map(groups -> ClusterBackup.of(state, Observed.present(Map.of())).toBuilder()
+                        .groups(Observed.present(groups))
+                        .build())
+                .orElseGet(() -> observeGroupsIntoBackup(state, id -> true));
+    }
+
+    /**
+     * Lists the groups once more, and adds those that the backup lacks. Kafka reports no error for a group whose coordinator moves during
+     * a listing, and after a restore without that group, its consumers could skip records.
+     */
+    private ClusterBackup withMissedGroups(ClusterState state, ClusterBackup backup) {
+        List<Gap> gaps = new ArrayList<>(backup.groups().gaps());
+        // The groups are already known to be incomplete, and more requests would only wait for the same brokers.
+        if (backup.groups().value().isEmpty() || gaps.stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE)) {
+            return backup;
+        }
+        Map<String, GroupBackup> groups = new TreeMap<>(backup.groups().orElse(Map.of()));
+        Set<String> missedIds = listGroups().orElse(Map.of()).values().stream()
+                .filter(ListedCommits::consumesPartitions)
+                .map(ListedGroup::groupId)
+                .filter(id -> !groups.containsKey(id))
+                .collect(Collectors.toSet());
+        if (missedIds.isEmpty()) {
+            return backup;
+        }
+        Observed<Map<String, GroupBackup>> missed =
+                observeGroupsIntoBackup(state, missedIds::contains).groups();
+        groups.putAll(missed.orElse(Map.of()));
+        gaps.addAll(missed.gaps());
+        return backup.toBuilder()
+                .groups(Observed.of(groups, gaps.stream().distinct().toList()))
+                .build();
     }
 
     private Observed<Map<String, GroupBackup>> withRecordTimes(
@@ -184,22 +229,22 @@ public final class ClusterExport {
 
     private ClusterBackup backup(ClusterState state) {
         return backup(
-                state, SeenAccess.startReading(calls), new DynamicConfigs(calls), Optional::empty, groups -> groups);
+                state,
+                SeenAccess.startReading(calls),
+                new DynamicConfigs(calls),
+                () -> observeGroupsIntoBackup(state, id -> true),
+                groups -> groups);
     }
 
     private ClusterBackup backup(
             ClusterState state,
             Supplier<AccessBackup> access,
             DynamicConfigs configs,
-            Supplier<Optional<Map<String, GroupBackup>>> commits,
+            Supplier<ClusterBackup> topicsAndGroups,
             UnaryOperator<Observed<Map<String, GroupBackup>>> completion) {
         var brokers = configs.brokers(state.onlineBrokers(), registered(state));
         var metrics = configs.clientMetrics();
-        ClusterBackup first = commits.get()
-                .map(groups -> ClusterBackup.of(state, Observed.present(Map.of())).toBuilder()
-                        .groups(Observed.present(groups))
-                        .build())
-                .orElseGet(() -> observeGroupsIntoBackup(state, id -> true));
+        ClusterBackup first = topicsAndGroups.get();
         var ofGroups = configs.groups(first.groups().orElse(Map.of()).keySet());
         return first.toBuilder()
                 .configs(ConfigScope.BROKER, brokers.get())

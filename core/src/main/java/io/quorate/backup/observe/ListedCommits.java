@@ -49,8 +49,7 @@ final class ListedCommits {
                         .allMatch(group -> TYPES.contains(group.type().name()))) {
             return Optional.empty();
         }
-        listed.values()
-                .removeIf(group -> !group.type().name().equals("STREAMS") && !PROTOCOLS.contains(group.protocol()));
+        listed.values().removeIf(group -> !consumesPartitions(group));
         Map<String, GroupBackup> groups = new TreeMap<>();
         List<Gap> gaps = calls.withoutRetries()
                 .groups()
@@ -65,6 +64,10 @@ final class ListedCommits {
                 .flatMap(group -> group.offsets().orElse(Map.of()).keySet().stream())
                 .allMatch(partition -> state.topic(partition.topic()).isPresent());
         return gaps.isEmpty() && ofKnownTopics ? Optional.of(groups) : Optional.empty();
+    }
+
+    static boolean consumesPartitions(ListedGroup group) {
+        return Set.of("SHARE", "STREAMS").contains(group.type().name()) || PROTOCOLS.contains(group.protocol());
     }
 
     private static GroupBackup group(ListedGroup group, Map<TopicPartition, OffsetAndMetadata> offsets) {
