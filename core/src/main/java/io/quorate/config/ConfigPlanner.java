@@ -7,6 +7,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.bugs.BlindPin;
+import io.quorate.internal.bugs.DroppedOverrides;
 import io.quorate.internal.bugs.LogDefaultNotes;
 import io.quorate.internal.bugs.MinIsrReplay;
 import io.quorate.internal.bugs.RetentionPins;
@@ -112,7 +113,8 @@ final class ConfigPlanner {
                         Optional.of(OfflineTopics.losingEligibleLeaders(seen.state(), resource)))));
         Set<String> warnings = new LinkedHashSet<>();
         if (Resources.isBrokers(resource)) {
-            seen.brokers().forEach(this::addBrokerEffects);
+            Set<Integer> dropping = DroppedOverrides.brokersAtRisk(basis.pins(), seen.state());
+            seen.brokers().forEach((nodeId, broker) -> addBrokerEffects(nodeId, broker, dropping.contains(nodeId)));
             TopicEffects topics = TopicEffects.ofBrokerChange(seen, basis);
             effects.addAll(topics.effects());
             refusals.addAll(topics.refusals());
@@ -208,7 +210,7 @@ final class ConfigPlanner {
      * Adds the effect of each written key on one broker. If the broker's own value overrides a new cluster default, refuses the change,
      * unless the caller has accepted that. An empty {@code wanted} value is a removal, which gets only a note there.
      */
-    private void addBrokerEffects(int nodeId, BrokerValues broker) {
+    private void addBrokerEffects(int nodeId, BrokerValues broker, boolean mayDropOverrides) {
         BrokerSettings before = broker.settings();
         BrokerSettings after = before.withEdits(Resources.level(resource), basis.redactedWrites());
         basis.change().edits().forEach((key, wanted) -> {
@@ -243,6 +245,9 @@ final class ConfigPlanner {
                                 : ConfigRisk.ofBroker(key, from.map(ConfigValue::value), to.map(ConfigValue::value)));
                 if (key.equals(ControllerElections.CONFIG)) {
                     electionRiskOfUnobservedTopics().ifPresent(risks::add);
+                }
+                if (mayDropOverrides && RetentionReset.isTrigger(key)) {
+                    risks.add(new ConfigRisk(Risk.DATA_LOSS, DroppedOverrides.REASON));
                 }
                 ThreadCounts.lossAtNextStart(
                                 key, before, basis.pins().settingsAfter().getOrDefault(nodeId, after))

@@ -136,6 +136,31 @@ class RetentionPinsTest {
         assertThat(scene.plan(own.set("max.connections", "200")).describe()).doesNotContain("KAFKA-");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "4, true, cleanup.policy, compact, 1, true",
+        "3, true, retention.ms, -1, 1, true",
+        "4, true, retention.ms, 1000, 1, false",
+        "4, true, segment.ms, 1000, 1, false",
+        "4, true, cleanup.policy, compact, 2, false",
+        "4, false, cleanup.policy, compact, 1, false",
+        "5, true, cleanup.policy, compact, 1, false"
+    })
+    void aSecondLogChangeOnAnOldBrokerNeedsConsentIfOneOfItsTopicsKeepsMore(
+            int minor, boolean isSecond, String key, String value, int host, boolean needsConsent) {
+        ConfigSource earlier =
+                isSecond ? ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG : ConfigSource.STATIC_BROKER_CONFIG;
+        scene.withBroker(1, release(2, minor, Scene.entry("log.segment.bytes", "2000000", earlier)))
+                .withTopic("orders", Map.of(key, value), host);
+        ConfigUpdate own = ConfigUpdate.of(Configs.broker(1));
+        ConfigPlan plan = scene.plan(own.set("log.segment.bytes", "3000000"));
+
+        assertThat(scene.objection(plan).contains("no consent to [DATA_LOSS]")).isEqualTo(needsConsent);
+        assertThat(scene.objection(plan, Risk.DATA_LOSS)).isEmpty();
+        assertThat(scene.objection(scene.plan(own.set("max.connections", "200"))))
+                .isEmpty();
+    }
+
     @Test
     void aDefaultThatOneBrokerHasNotSeenYetIsNotOverwritten() {
         scene.withBroker(1, release(3, 8, hours(720)))

@@ -226,6 +226,11 @@ class RetentionResetIT {
                     .requireSuccess();
             configs.apply(configs.plan(LARGER)).requireSuccess();
 
+            ConfigPlan harmless =
+                    configs.plan(ConfigUpdate.of(Configs.cluster()).set(TRIGGER, "3000000"));
+            assertThat(configs.apply(harmless).describe()).contains("no consent to [DATA_LOSS]", "KAFKA-9254");
+            old.assertKept();
+
             ConfigPlan second = configs.plan(ConfigUpdate.of(Configs.cluster()).set(RETENTION, "86400000"));
             assertThat(second.describe()).contains("KAFKA-9254");
             cluster.stop(1);
@@ -233,7 +238,7 @@ class RetentionResetIT {
             configs.apply(second, Risk.DATA_LOSS).requireSuccess();
             old.assertKept();
 
-            assertThat(apply(configs, configs.planUndo(second))).contains("KAFKA-10268");
+            assertThat(apply(configs, configs.planUndo(second), Risk.DATA_LOSS)).contains("KAFKA-10268");
             assertRetentionBetween(cluster, 1, 0, 2);
             cluster.stop(1);
             cluster.start(1);

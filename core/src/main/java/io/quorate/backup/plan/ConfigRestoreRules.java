@@ -7,6 +7,7 @@ import io.quorate.backup.ConfigBackup;
 import io.quorate.backup.ConfigScope;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.bugs.BlindPin;
+import io.quorate.internal.bugs.DroppedOverrides;
 import io.quorate.internal.bugs.LogDefaultNotes;
 import io.quorate.internal.bugs.MinIsrReplay;
 import io.quorate.internal.bugs.RetentionPins;
@@ -114,6 +115,11 @@ final class ConfigRestoreRules {
                 .toList();
     }
 
+    private boolean mayDropTopicOverrides(String name) {
+        return DroppedOverrides.brokersAtRisk(RetentionPins.of(target.state(), brokerWrites()), target.state()).stream()
+                .anyMatch(nodeId -> name.equals(ConfigScope.EVERY_BROKER) || name.equals(nodeId.toString()));
+    }
+
     private void warnOfBrokerConfigs(Steps steps) {
         Map<String, Map<String, String>> ofBrokers = brokerWrites();
         RetentionPins change = RetentionPins.of(target.state(), ofBrokers);
@@ -146,6 +152,9 @@ final class ConfigRestoreRules {
         }
         if (scope == ConfigScope.BROKER) {
             risks.addAll(risksOfKafkaBugs(name, key));
+            if (RetentionReset.isTrigger(key) && mayDropTopicOverrides(name)) {
+                risks.add(new ConfigRisk(Risk.DATA_LOSS, DroppedOverrides.REASON));
+            }
         }
         warnings.put(
                 item, risks.stream().flatMap(risk -> risk.warning().stream()).toList());

@@ -75,7 +75,7 @@ public final class LogDefaultNotes {
     }
 
     /**
-     * Warns of two bugs on the brokers whose log defaults change. Before Kafka 2.4.1, a broker can drop the topics' overrides (KAFKA-9254).
+     * Warns of two bugs on the brokers whose log defaults change. Before Kafka 2.4.1, a broker can drop the topics' overrides (see {@link DroppedOverrides}).
      * Before 2.6, a broker can keep using a dynamic value that was removed (KAFKA-10268).
      */
     private static List<String> describeBugsBefore26(RetentionPins pins) {

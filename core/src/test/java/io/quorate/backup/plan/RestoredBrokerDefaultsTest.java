@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.backup.ConfigScope;
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Observed;
 import io.quorate.topic.Risk;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +37,32 @@ class RestoredBrokerDefaultsTest {
                 .isEqualTo(defaults);
         assertThat(written(BrokerDefaultsBackup.create(defaults, Map.of(1, "336", 2, "2160"))
                         .plan(RestoreOptions.defaults())))
+                .isEqualTo(defaults);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DYNAMIC_BROKER, true", "STATIC_BROKER, false"})
+    void aSecondLogChangeOnKafka24NeedsConsent(ConfigValue.Source earlier, boolean needsConsent) {
+        Map<String, String> defaults = Map.of(INTERVAL, "8192");
+        BrokerDefaultsBackup saved = BrokerDefaultsBackup.create(defaults, Map.of());
+        ConfigSet broker = new ConfigSet(Map.of(
+                "inter.broker.protocol.version", new ConfigValue("2.4-IV1", ConfigValue.Source.DEFAULT),
+                "log.retention.ms", new ConfigValue("86400000", earlier)));
+        ConfigSet unlimited =
+                new ConfigSet(Map.of("retention.ms", new ConfigValue("-1", ConfigValue.Source.DYNAMIC_TOPIC)));
+        ClusterState state = saved.target().state().toBuilder()
+                .brokerConfigs(Observed.present(Map.of(1, broker, 2, broker)))
+                .topicConfigs(Observed.present(Map.of("orders", unlimited)))
+                .build();
+        BrokerDefaultsBackup old = new BrokerDefaultsBackup(
+                saved.backup(), new RestoreTarget(state, saved.target().cluster(), Map.of(), Map.of()));
+        RestoreItem item =
+                new RestoreItem.OfConfigs(ConfigScope.BROKER, ConfigScope.EVERY_BROKER, Optional.of(INTERVAL));
+
+        assertThat(old.plan(RestoreOptions.defaults()).writes().isEmpty()).isEqualTo(needsConsent);
+        assertThat(written(old.plan(RestoreOptions.builder()
+                        .consent(item.subject(), Risk.DATA_LOSS)
+                        .build())))
                 .isEqualTo(defaults);
     }
 

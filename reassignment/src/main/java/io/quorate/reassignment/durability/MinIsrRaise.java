@@ -6,6 +6,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.bugs.BlindPin;
+import io.quorate.internal.bugs.DroppedOverrides;
 import io.quorate.internal.bugs.LogDefaultNotes;
 import io.quorate.internal.bugs.MinIsrReplay;
 import io.quorate.internal.bugs.RetentionPins;
@@ -15,7 +16,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 
 /**
  * The part of a durability plan that raises {@code min.insync.replicas} where it is below the policy.
@@ -52,9 +55,12 @@ record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
             if (!harmed.isEmpty()) {
                 advice.add(new DurabilityAdvice.DefaultMinIsrKept(lowest.getAsInt(), wanted, harmed));
             } else if (ConfigAdvice.whyDefaultMinIsrMustWait(policy, state).isEmpty()) {
-                BlindPin.find(pinsOfDefault(wanted, state), state)
+                RetentionPins change = pinsOfDefault(wanted, state);
+                BlindPin.find(change, state)
+                        .map(MinIsrRaise::adviceToPostpone)
+                        .or(() -> adviceIfOverridesMayBeDropped(change, state))
                         .ifPresentOrElse(
-                                pin -> advice.add(adviceToPostpone(pin)),
+                                advice::add,
                                 () -> steps.add(new DurabilityStep.RaiseDefaultMinIsr(lowest.getAsInt(), wanted)));
             }
         }
@@ -67,6 +73,17 @@ record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
                 Gap.Kind.UNREACHABLE,
                 "the default min.insync.replicas is not raised yet. Otherwise " + pin.describe()
                         + ", and then run a new durability plan"));
+    }
+
+    private static Optional<DurabilityAdvice> adviceIfOverridesMayBeDropped(RetentionPins change, ClusterState state) {
+        Set<Integer> brokers = DroppedOverrides.brokersAtRisk(change, state);
+        return brokers.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new DurabilityAdvice.NotChecked(new Gap(
+                        "the patch release of " + Text.named("broker", brokers),
+                        Gap.Kind.UNSUPPORTED,
+                        "the default min.insync.replicas is not raised. Raise it with quorate.configs(), which asks for"
+                                + " consent to DATA_LOSS, because " + DroppedOverrides.REASON)));
     }
 
     /** Returns the pins that come with raising the default. A run raises a broker's own value on that broker. */

@@ -69,6 +69,38 @@ class MinIsrRaiseTest {
         assertThat(DurabilityPlanner.targeting(POLICY).plan(state).steps()).contains(new RaiseDefaultMinIsr(1, 2));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "2.4-IV1, DYNAMIC_CLUSTER_DEFAULT, false",
+        "2.4-IV1, STATIC_BROKER, true",
+        "2.5-IV0, DYNAMIC_CLUSTER_DEFAULT, true"
+    })
+    void theDefaultIsNotRaisedIfABrokerCouldDropTheRetentionOfATopic(String release, Source earlier, boolean isRaised) {
+        ClusterState state = withTopic(cluster(1, 2, 3), "a", List.of(1, 2, 3));
+        Map<Integer, ConfigSet> brokers = new HashMap<>();
+        state.brokerConfigs().orElse(Map.of()).forEach((nodeId, configs) -> {
+            Map<String, ConfigValue> values = new HashMap<>(configs.values());
+            values.put("inter.broker.protocol.version", new ConfigValue(release, Source.DEFAULT));
+            values.put("log.retention.ms", new ConfigValue("86400000", earlier));
+            brokers.put(nodeId, new ConfigSet(values));
+        });
+        ConfigSet unlimited = new ConfigSet(Map.of(
+                "retention.ms", new ConfigValue("-1", Source.DYNAMIC_TOPIC),
+                "min.insync.replicas", new ConfigValue("1", Source.DEFAULT)));
+
+        MinIsrRaise raise = MinIsrRaise.plan(
+                POLICY,
+                state.toBuilder()
+                        .brokerConfigs(Observed.present(brokers))
+                        .topicConfigs(Observed.present(Map.of("a", unlimited)))
+                        .build());
+
+        assertThat(raise.steps()).contains(new RaiseMinIsr("a", idOf("a"), 1, 2));
+        assertThat(raise.steps().contains(new RaiseDefaultMinIsr(1, 2))).isEqualTo(isRaised);
+        assertThat(raise.advice().stream().noneMatch(advice -> advice.describe().contains("KAFKA-9254")))
+                .isEqualTo(isRaised);
+    }
+
     /** Three brokers before Kafka 3.7, of which the first has one more setting. */
     private static ClusterState oldCluster(String key, String value) {
         ClusterState state = withTopic(cluster(1, 2, 3), "a", List.of(1, 2, 3)).toBuilder()
