@@ -2,6 +2,7 @@
 package io.quorate.topic.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
 import io.quorate.architecture.Await;
@@ -28,6 +29,7 @@ import io.quorate.topic.TopicReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,6 +45,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -183,6 +186,32 @@ class ReplicaDefaultsIT {
     }
 
     @Test
+    void aTicketIsVoidOnceOneBrokersDefaultMakesItDeleteRecords() throws Exception {
+        create("shop.ticket", Map.of());
+        TopicPolicies policies = declare(TopicPolicy.named("shop.ticket").retention(Duration.ofDays(60)));
+        for (Map<String, Object> principal : List.<Map<String, Object>>of(application, cluster.clientConfig())) {
+            try (Quorate quorate = Quorate.connect(principal)) {
+                TopicChanges approved = quorate.topics().plan(policies, Mode.RECONCILE);
+                assertThat(approved.steps()).hasSize(1);
+                for (String broker : List.of("1", "2")) {
+                    alterDefault(broker, new ConfigEntry("log.retention.ms", "-1"), AlterConfigOp.OpType.SET, "-1");
+                    try {
+                        TopicChanges now = quorate.topics().plan(policies, Mode.RECONCILE);
+                        assertThatThrownBy(() -> now.requireSameAs(approved.toJson()))
+                                .hasMessageContaining("shop.ticket");
+                        assertThat(quorate.topics().applyPlan(approved).isSuccess())
+                                .isFalse();
+                        assertThat(overrides("shop.ticket")).isEmpty();
+                    } finally {
+                        alterDefault(
+                                broker, new ConfigEntry("log.retention.ms", ""), AlterConfigOp.OpType.DELETE, null);
+                    }
+                }
+            }
+        }
+    }
+
+    @Test
     void aConfigChangeNeedsConsentForEitherBroker() throws Exception {
         create("shop.config", Map.of());
         ConfigUpdate update = ConfigUpdate.of(Configs.topic("shop.config"));
@@ -315,14 +344,19 @@ class ReplicaDefaultsIT {
 
     private static void alterCleanupPolicy(String broker, AlterConfigOp.OpType operation, String result)
             throws Exception {
+        alterDefault(broker, new ConfigEntry("log.cleanup.policy", result), operation, result);
+    }
+
+    private static void alterDefault(
+            String broker, ConfigEntry config, AlterConfigOp.OpType operation, @Nullable String result)
+            throws Exception {
         var resource = new ConfigResource(ConfigResource.Type.BROKER, broker);
-        var policy = new ConfigEntry("log.cleanup.policy", result);
         cluster.admin()
-                .incrementalAlterConfigs(Map.of(resource, List.of(new AlterConfigOp(policy, operation))))
+                .incrementalAlterConfigs(Map.of(resource, List.of(new AlterConfigOp(config, operation))))
                 .all()
                 .get();
         Await.until(() -> assertThat(describe(resource))
-                .anyMatch(entry -> entry.name().equals(policy.name()) && result.equals(entry.value())));
+                .anyMatch(entry -> entry.name().equals(config.name()) && Objects.equals(result, entry.value())));
     }
 
     private static String explainSafePlan(TopicReport report) {
