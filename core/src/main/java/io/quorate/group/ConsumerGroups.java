@@ -44,9 +44,10 @@ import org.jspecify.annotations.Nullable;
  *       of 0. If a group reads a topic but has no committed offset for one of its partitions, the lag of that partition is
  *       {@link PartitionLag.NoCommit}, because the group's starting offset is unknown.
  *   <li>Kafka omits the groups that the principal is not authorized to describe. It also omits committed offsets in topics that the
- *       principal is not authorized to describe. If Kafka may have omitted anything, the result has a {@code DENIED} gap. However, this
- *       class cannot detect the omission if the principal has an ALLOW ACL on the wildcard resource ({@code *}), and a DENY ACL hides
- *       individual groups or topics.
+ *       principal is not authorized to describe. If Kafka may have omitted anything, the result has a {@code DENIED} gap. There are two
+ *       exceptions, if a DENY ACL overrides an ALLOW ACL on the wildcard resource ({@code *}). Committed offsets in a denied topic are
+ *       omitted without a gap. A denied group is omitted without a gap if the principal lacks {@code DESCRIBE} on the cluster, with which
+ *       brokers list every group.
  * </ol>
  *
  * <p>This class needs Kafka 2.4 or later. On ZooKeeper-based clusters before Kafka 3.8, and on KRaft clusters before 3.3, offsets are

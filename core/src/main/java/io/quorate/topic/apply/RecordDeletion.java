@@ -51,7 +51,9 @@ import org.apache.kafka.common.TopicPartition;
  * <p>A plan is refused if a topic is internal or has {@code cleanup.policy=compact}, or if a partition has no leader. It is also refused if
  * the cutoff time is in the future, or if an offset is beyond the end of the log or inside an open transaction. If ACLs may hide some
  * groups, or groups cannot be read, the plan says so but is not refused. It can miss a share group whose coordinator or leader has only
- * just failed, or whose offline coordinator the principal cannot see for lack of DESCRIBE on {@code __share_group_state}.
+ * just failed, or whose offline coordinator the principal cannot see for lack of DESCRIBE on {@code __share_group_state}. Unless
+ * the principal has DESCRIBE on the cluster, the plan also misses a group that a DENY ACL hides despite an ALLOW ACL for all groups. A group
+ * whose committed offsets cannot be read is not moved, so it may skip the kept records.
  *
  * <p>A deletion succeeds once every live replica has confirmed the new log start offset. After a timeout, apply the same plan again. If the
  * records were deleted but a group's committed offsets could not be moved, make and apply a new plan for the same offsets.

@@ -24,7 +24,8 @@ import org.apache.kafka.clients.admin.Admin;
  * the offsets that consumer groups have committed for it.
  *
  * <p>A plan to delete an internal topic is refused. If the groups or the topic's log offsets cannot be read, the plan says so but is not
- * refused. The plan cannot detect consumers that have no group.
+ * refused. The plan cannot detect consumers that have no group. Unless the principal has DESCRIBE on the cluster, the plan also misses a
+ * group that a DENY ACL hides despite an ALLOW ACL for all groups.
  *
  * <p>This class needs Kafka 3.1 or later. The principal needs DELETE on the topic, and also DESCRIBE on the groups so that the plan can
  * list them. If no broker responds, each method throws {@link io.quorate.observe.ClusterObservationException}. Thread-safe. The caller owns
