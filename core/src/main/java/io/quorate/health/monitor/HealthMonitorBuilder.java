@@ -56,8 +56,9 @@ public final class HealthMonitorBuilder {
 
     /**
      * Sets a supplier of bootstrap servers, which is called at each poll and for each new client. Use it if all broker addresses can
-     * change, as in a failover: once it gives none of its previous addresses, the next poll connects to the new ones. By default,
-     * each new client uses the configured {@code bootstrap.servers} and resolves the host names again.
+     * change, as in a failover: once it gives neither one of its previous addresses nor the advertised address of a monitored broker, the
+     * next poll connects to the new ones. By default, each new client uses the configured {@code bootstrap.servers} and resolves the host
+     * names again.
      *
      * @param addresses supplies a comma-separated list of {@code host:port}
      * @return this builder

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Gap;
 import io.quorate.group.ConsumerGroups;
+import io.quorate.health.bench.WireCluster;
 import io.quorate.time.Time;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -12,19 +13,16 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class AdminSourceTest {
+    private final AtomicReference<String> servers = new AtomicReference<>("");
+
     @Test
     void theDiagnosisFollowsAddressesThatChangeInAnOutage() throws IOException {
-        AtomicReference<String> servers = new AtomicReference<>("");
-        try (AdminSource source = new AdminSource(
-                        () -> Map.of("bootstrap.servers", String.valueOf(servers.get())),
-                        Duration.ofSeconds(10),
-                        ConsumerGroups::builder,
-                        new MonitorScope(Time.system(), null, false, false, ExpectedAbsences.NONE),
-                        null);
+        try (AdminSource source = newSource();
                 Socket first = new Socket();
                 Socket second = new Socket()) {
             for (Socket closed : new Socket[] {first, second}) {
@@ -36,5 +34,45 @@ class AdminSourceTest {
                 assertThat(gap.cause()).contains(servers.get() + ": The connection was refused");
             }
         }
+    }
+
+    @Test
+    void anotherBrokerOfTheSameClusterIsNoFailover() throws IOException {
+        try (WireCluster cluster = new WireCluster(1, 1);
+                AdminSource source = newSource()) {
+            for (String broker : cluster.bootstrapServers().split(",", -1)) {
+                servers.set(broker);
+
+                assertThat(source.checkForNewAddresses()).isFalse();
+                source.observe(Set.of(), topic -> true);
+            }
+        }
+    }
+
+    @Test
+    void aFailoverIsFollowedAndSoIsTheReturnBeforeTheOtherClusterHasAnswered() throws IOException {
+        try (WireCluster first = new WireCluster(1, 1);
+                WireCluster second = new WireCluster(1, 1);
+                AdminSource source = newSource()) {
+            servers.set(first.bootstrapServers());
+            assertThat(source.checkForNewAddresses()).isFalse();
+            source.observe(Set.of(), topic -> true);
+
+            servers.set(second.bootstrapServers());
+            assertThat(source.checkForNewAddresses()).isTrue();
+            assertThat(source.checkForNewAddresses()).isFalse();
+
+            servers.set(first.bootstrapServers());
+            assertThat(source.checkForNewAddresses()).isTrue();
+        }
+    }
+
+    private AdminSource newSource() {
+        return new AdminSource(
+                () -> Map.of("bootstrap.servers", String.valueOf(servers.get())),
+                Duration.ofSeconds(10),
+                ConsumerGroups::builder,
+                new MonitorScope(Time.system(), null, false, false, ExpectedAbsences.NONE),
+                null);
     }
 }
