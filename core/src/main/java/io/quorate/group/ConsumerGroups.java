@@ -266,8 +266,8 @@ public final class ConsumerGroups {
         }
 
         /**
-         * Reports the logs of the partitions in which a group has no committed offset; public only because the health monitor uses it. A
-         * log that cannot be read is left out.
+         * Internal method that sets a listener for the logs of the partitions in which a group has no committed offset. It is public only
+         * because another Quorate package uses it. A log that cannot be read is left out.
          *
          * @param listener gets the group id and the log, on the thread that reads the groups
          * @return this builder

@@ -4,8 +4,8 @@ package io.quorate.group;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The log of a partition in which a group has {@linkplain PartitionLag.NoCommit no committed offset}; public only because the health
- * monitor uses it.
+ * Internal record that describes the log of a partition in which a group has {@linkplain PartitionLag.NoCommit no committed offset}. It is
+ * public only because another Quorate package uses it.
  *
  * @param partition the partition
  * @param assigned whether a member of the group owns the partition

@@ -42,7 +42,8 @@ public final class GroupWindows {
     }
 
     /**
-     * Adds the result of a poll, together with what it knows about the logs.
+     * Internal method that adds the result of a poll, together with what the poll knows about the logs. It is public only because another
+     * Quorate package uses it.
      *
      * @param seen the groups; if the result is partial, missing groups are not yet treated as deleted
      * @param evidence what the poll knows about the logs

@@ -8,8 +8,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What one poll knows about the logs besides the groups' lag; public only because the health monitor passes it to {@link GroupWindows}. By
- * default, nothing is known.
+ * Internal interface that tells {@link GroupWindows} what one poll knows about the logs besides the groups' lag. It is public only because
+ * another Quorate package uses it. By default, nothing is known.
  */
 public interface LogEvidence {
     /** {@return the known topic ids, by topic name} */
