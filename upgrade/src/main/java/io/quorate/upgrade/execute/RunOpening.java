@@ -520,12 +520,12 @@ final class RunOpening {
                     case ROLL ->
                         journal.outcome().equals(Optional.of(Outcome.ROLLED))
                                 ? "Call finalizeUpgrade (finalizeMigration for a migration) or rollBack"
-                                : "Call start with a corrected plan (or the same one, if its settings are not the cause)"
+                                : "Call resume() to continue the run, call start with a corrected plan if its settings are wrong"
                                         + (PlanKeys.isPlainRestart(journal.runValue(PlanKeys.PLAN_KEY))
                                                 ? ""
                                                 : ", call rollBack(plan)");
-                    case FINALIZE -> "Repeat its finalization";
-                    case ROLL_BACK -> "Repeat its rollback";
+                    case FINALIZE -> "Repeat its finalization with resume()";
+                    case ROLL_BACK -> "Repeat its rollback with resume()";
                 };
         return next + ", or call abandon(reason).";
     }

@@ -70,7 +70,7 @@ class UpgradeOutputTest {
         String result = simulation.start(plan).describe();
         assertThat(result).contains("BLOCKED", "repeat the call").doesNotContain("rollBack");
         assertThat(simulation.coordinator().build().status().orElseThrow().describe())
-                .contains("Next: Call start")
+                .contains("Next: Call resume()")
                 .doesNotContain("rollBack");
         assertThat(refusal(() -> simulation.rollBack(plan))).contains("nothing to roll back");
 

@@ -166,7 +166,7 @@ final class PostStopCheck {
             return cause.map(text -> new Loss(
                     text,
                     "Find out which other node failed at the same time. When every node"
-                            + " is back in sync, start the same plan again"
+                            + " is back in sync, call resume()"
                             + (context.isPlainRestart() ? "." : " or roll back.")));
         }
 

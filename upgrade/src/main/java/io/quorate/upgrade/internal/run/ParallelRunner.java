@@ -59,7 +59,7 @@ public final class ParallelRunner implements RunSettings.TaskRunner {
                 throw new RunStoppedException(
                         Outcome.DETACHED,
                         "This process detached from the run. Nodes may be down:"
-                                + " start the same plan again as soon as possible.");
+                                + " call resume() as soon as possible.");
             }
         }
         if (firstFailure != null) {
