@@ -237,7 +237,7 @@ final class Cancellation {
                             "the reassignment completed before it could be cancelled; the replicas are " + replicas));
         } else if (Set.copyOf(replicas).equals(Set.copyOf(originals(move)))) {
             List<Integer> order = orders.getOrDefault(name, replicas);
-            if (replicas.equals(originals(move)) && !replicas.equals(order)) {
+            if (showsCancellation(move, replicas, accepted.contains(name)) && !replicas.equals(order)) {
                 reorders.put(name, Optional.of(new NewPartitionReassignment(order)));
                 unresolved.put(name, AssignmentCheck.failure(name, describeWrongOrder(name)));
             } else {
@@ -250,6 +250,15 @@ final class Cancellation {
                     AssignmentCheck.failure(
                             name, "expected the original replicas " + originals(move) + ", found " + replicas));
         }
+    }
+
+    /**
+     * Whether these replicas are certainly what a cancellation has left. If a move that only removes replicas has completed instead, a
+     * lagging broker shows the same list, and a request for its earlier order would copy the removed replicas again.
+     */
+    static boolean showsCancellation(OngoingReassignment move, List<Integer> replicas, boolean wasAccepted) {
+        return replicas.equals(originals(move))
+                && (wasAccepted || !move.adding().isEmpty());
     }
 
     private ThrottleReport readLeftoverThrottles() {

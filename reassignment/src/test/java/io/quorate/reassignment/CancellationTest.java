@@ -67,6 +67,15 @@ class CancellationTest {
         assertThat(orderAfter(grows, List.of(2, 1))).containsExactly(1, 2);
     }
 
+    @Test
+    void noOrderIsRestoredIfAMoveThatOnlyRemovesReplicasMayHaveCompleted() {
+        assertThat(Cancellation.showsCancellation(SHRINKS, List.of(1, 2), false))
+                .isFalse();
+        assertThat(Cancellation.showsCancellation(SHRINKS, List.of(1, 2), true)).isTrue();
+        assertThat(Cancellation.showsCancellation(REPLACES, List.of(1, 2), false))
+                .isTrue();
+    }
+
     /** The first replica of the ISR leads. */
     private static List<Integer> orderAfter(OngoingReassignment move, List<Integer> isr) {
         return ReplicaOrders.keepingLeader(
