@@ -110,6 +110,20 @@ class ReceiverRetentionTest {
     }
 
     @Test
+    void aPartitionOfUnknownSizeNeedsConsentUnlessItIsEmptyOrThePlanIsFromASnapshot() {
+        var evacuate = ReassignmentRequest.of(new ReassignmentGoal.EvacuateLeadership(Set.of(1)));
+        state = state.toBuilder().logDirs(Observed.present(Map.of())).build();
+        assertFinds(plan(evacuate), 0, 0);
+
+        set(3, "log.retention.bytes=999");
+
+        assertFinds(plan(evacuate), 1, 0);
+        assertThat(plan(evacuate).describe()).contains("size of each partition could not be read");
+        assertFinds(ReassignmentPlanner.plan(state, evacuate, any -> Map.of(AUDIT, OldestRecords.EMPTY)), 0, 1);
+        assertFinds(ReassignmentPlanner.plan(state, evacuate), 0, 1);
+    }
+
+    @Test
     void theLocalSizeOfATieredLogProvesNothing() {
         set(2, "log.retention.bytes=1000");
         tierTheTopic();

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps a run from handing records to a broker that would delete them. It reads the configs of the brokers that it is asked about, and
  * anything else only where they differ. {@code StartCheck} asks it before a new run, and a run and its rollback before each step and
  * election. A loss that cannot be ruled out refuses a new run. Later it only delays the next step or election of its partition, and never
- * a rollback. Not thread-safe.
+ * a rollback; an unknown size delays nothing. Not thread-safe.
  */
 public final class ReceiverGuard implements StepCheck.Receivers {
     /** Settings change and records age during a long run. */
@@ -207,7 +207,11 @@ public final class ReceiverGuard implements StepCheck.Receivers {
 
     private void delayThoseInDoubt(ClusterState state, List<Handover> handovers) {
         Map<TopicPartition, String> doubts = new HashMap<>();
-        judge(state, handovers)
+        // Some steps never read sizes, such as a durability run's reordering, and would wait forever.
+        List<Handover> withSizes = handovers.stream()
+                .map(one -> new Handover(one.partition(), one.leader(), one.receiver(), Math.max(0, one.bytes())))
+                .toList();
+        judge(state, withSizes)
                 .forEach(found -> found.inDoubt().forEach(name -> doubts.putIfAbsent(name, found.describe())));
         handovers.stream()
                 .filter(one -> doubts.containsKey(one.partition()))

@@ -101,6 +101,8 @@ public final class ReceiverRetention {
         CERTAIN(""),
         AGE_UNKNOWN(
                 " The age of the records could not be read, so a loss cannot be ruled out; try again when their leaders answer."),
+        SIZE_UNKNOWN(
+                " The size of each partition could not be read, so a loss cannot be ruled out; try again when their leaders report their log dirs."),
         CONFIGS_UNKNOWN(
                 " The configs of each topic could not be read, which needs DESCRIBE_CONFIGS on it, so a loss cannot be ruled out."),
         RELEASE_UNKNOWN(" Only some patch releases of its Kafka version have the fix, so a loss cannot be ruled out.");
@@ -267,10 +269,11 @@ public final class ReceiverRetention {
         InheritedChange change = suspect.change();
         // Records of unknown age may be of any age.
         Instant oldestRecordTime = oldest.getOrDefault(handover.partition(), Instant.EPOCH);
-        // The lambda compares the partition with retention.bytes. An unknown size is negative, so it never exceeds.
+        // The lambda compares the partition with retention.bytes. One of unknown size may be of any size.
         if (change.key().equals(BATCH_SIZE_KEY)
                 || oldestRecordTime.equals(OldestRecords.EMPTY)
-                || !change.losesRecords(oldestRecordTime, now, limit -> handover.bytes() > limit)) {
+                || !change.losesRecords(
+                        oldestRecordTime, now, limit -> handover.bytes() < 0 || handover.bytes() > limit)) {
             return Loss.NONE;
         }
         if (!change.areOverridesKnown()) {
@@ -278,6 +281,9 @@ public final class ReceiverRetention {
         }
         if (!oldest.containsKey(handover.partition())) {
             return Loss.AGE_UNKNOWN;
+        }
+        if (!change.losesRecords(oldestRecordTime, now, limit -> handover.bytes() > limit)) {
+            return Loss.SIZE_UNKNOWN;
         }
         // Some patch releases of 3.7 and 3.8 have the fix for the reset.
         boolean mayBeFixed = isReset
