@@ -100,9 +100,20 @@ final class FormatGate {
             If an interrupted first run left the others waiting, see 'Founding on Kubernetes' in docs/topology.md of Quorate."; exit 0; fi;
             k exec "$pod" -c %3$s -- test -e %4$s/waiting || late="$late $pod"; done;
             [ -z "$late" ] && break; again "No permit is given before these pods wait for one:$late"; done;
-            for pod in $pods; do until k exec "$pod" -c %3$s -- touch %4$s/permit; do
+            %5$sfor pod in $pods; do until k exec "$pod" -c %3$s -- touch %4$s/permit; do
             formatted "$pod" && break;
             again "Cannot create %4$s/permit in $pod"; done; done; echo "The controllers have their permits.")""";
+
+    /**
+     * A broker is formatted before its cluster is founded, but its metadata log stays empty until then. A broker whose container does not
+     * run is skipped, because at a first start the brokers keep exiting until there is a quorum.
+     */
+    private static final String REQUIRE_NEW_BROKER = """
+            require_new() { [ -z "$(k exec "$1" -c %s -- find "$2/__cluster_metadata-0" -name '*.log' -size +0c 2>/dev/null)" ] ||
+            { echo "No permit is given, because $1 has metadata of a cluster that has run, and founding it again would erase its topics.
+            Follow 'Controller disks are lost' in docs/on-call.md of Quorate.
+            To discard all data instead, delete the volumes and pods of the brokers first." >&2; exit 1; }; };
+            """.formatted(PodManifests.KAFKA_CONTAINER);
 
     private final ClusterTopology topology;
 
@@ -179,7 +190,13 @@ final class FormatGate {
         String pods = topology.controllers().stream()
                 .map(controller -> podNames.get(controller.nodeId()))
                 .collect(Collectors.joining(" "));
-        return Optional.of(FOUNDING_COMMAND.formatted(pods, namespace, CONTAINER, DIRECTORY))
+        String calls = topology.brokers().stream()
+                .filter(broker -> !broker.isController())
+                .map(broker -> "require_new " + podNames.get(broker.nodeId()) + " "
+                        + Shell.word(metadataDirectory(broker)) + "; ")
+                .collect(Collectors.joining());
+        String brokerChecks = calls.isEmpty() ? "" : REQUIRE_NEW_BROKER + calls;
+        return Optional.of(FOUNDING_COMMAND.formatted(pods, namespace, CONTAINER, DIRECTORY, brokerChecks))
                 .map(command -> command.replace('\n', ' '))
                 .filter(command -> topology.isForNewCluster());
     }

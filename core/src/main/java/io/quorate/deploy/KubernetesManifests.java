@@ -103,8 +103,9 @@ public final class KubernetesManifests {
      * POSIX shell, and a {@code kubectl} that may get pods and execute commands in them.
      *
      * <p>The command waits until the pod of every controller waits with an empty volume, and fails if that takes 30 minutes. If a
-     * controller is already formatted, it succeeds without giving a permit. Never run it for a cluster that has lost the volumes of all its
-     * controllers, because it would found that cluster again.
+     * controller is already formatted, it succeeds without giving a permit. It fails without giving one if a running broker has metadata.
+     * Never run it for a cluster that has lost the volumes of all its controllers: unless such a broker runs, it would found that cluster
+     * again.
      *
      * @return one line for a shell, or empty if there is no permit to give: the manifests are for an existing cluster, or have no gate
      */

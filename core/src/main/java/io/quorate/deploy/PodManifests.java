@@ -13,6 +13,8 @@ import java.util.Optional;
 
 /** Builds one StatefulSet, and the ConfigMap with the properties of its nodes, for {@link KubernetesManifests}. */
 final class PodManifests {
+    static final String KAFKA_CONTAINER = "kafka";
+
     private static final String CONFIG = "/etc/quorate";
     private static final int KAFKA_USER = 1000;
     private static final int GRACE_SECONDS = 300;
@@ -206,7 +208,7 @@ final class PodManifests {
         String probed = ServiceManifests.portName(topology.listeners(first).get(0));
         YamlMap tcp = YamlMap.of("port", probed);
         String heap = settings.heapMebibytes() + "m";
-        return baseContainer("kafka")
+        return baseContainer(KAFKA_CONTAINER)
                 .put(
                         "command",
                         List.of(

@@ -231,13 +231,44 @@ class FormatGateTest {
                 .endsWith("status 0\n");
     }
 
-    /** Runs the founding command. All pods wait, unless the given branch of {@code kubectl} differs. Each pause takes five minutes. */
+    @Test
+    void theCommandFailsWithoutAPermitIfABrokerHasMetadata() throws Exception {
+        write("data/__cluster_metadata-0/00000000000000000000.log", "a batch");
+
+        assertThat(foundWithBrokers())
+                .contains("kafka-broker-1 has metadata", "Controller disks are lost")
+                .doesNotContain("permit kafka")
+                .endsWith("status 1\n");
+    }
+
+    @Test
+    void theCommandIsNotHeldUpByBrokersThatWaitForTheFirstQuorum() throws Exception {
+        assertThat(foundWithBrokers()).contains("permit kafka-controller-2").endsWith("status 0\n");
+
+        write("data/meta.properties", "cluster.id=q1Sh-9_ISia_zwGINzRvyQ");
+        write("data/__cluster_metadata-0/00000000000000000000.log", "");
+        write("data/__cluster_metadata-0/quorum-state", "{}");
+        assertThat(foundWithBrokers()).contains("permit kafka-controller-2").endsWith("status 0\n");
+    }
+
+    /** The first broker's pod has not started, and the second has the volume {@code data}. */
+    private String foundWithBrokers() throws Exception {
+        return found(
+                base().controllers(1, 2, 3).brokers(4, 5),
+                "*broker-0*) exit 1;; *broker-1*) shift 8; path=$1; shift; find \".${path#/var/lib/kafka}\" \"$@\";;");
+    }
+
     private String found(String branch) throws Exception {
+        return found(three(), branch);
+    }
+
+    /** Runs the founding command. All pods wait, unless the given branch of {@code kubectl} differs. Each pause takes five minutes. */
+    private String found(ClusterTopologyBuilder topology, String branch) throws Exception {
         write("clock", "0");
         write("kubectl", "case \"$*\" in " + branch + " *touch*) echo permit $4;; esac");
         return run("kubectl() { sh ./kubectl \"$@\"; }; date() { cat clock; };"
                 + " sleep() { echo $(($(cat clock) + 300)) > clock; }; "
-                + manifests(three()).foundingCommand().orElseThrow() + "; echo status $?");
+                + manifests(topology).foundingCommand().orElseThrow() + "; echo status $?");
     }
 
     /** Runs the script of the first StatefulSet's first pod. Each probe runs the next answer, and the run ends when none is left. */
