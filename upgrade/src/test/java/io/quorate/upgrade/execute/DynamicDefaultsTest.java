@@ -99,7 +99,9 @@ class DynamicDefaultsTest {
         UpgradePlan plan = UpgradePlanJson.read(new ByteArrayInputStream(saved.toByteArray()));
         cluster.beforeConfigWrite = () -> assertThat(cluster.rounds).isEmpty();
 
-        assertThat(plan.describe()).contains("from 2592000000 to " + expected).doesNotContain("a rollback returns");
+        assertThat(plan.describe())
+                .contains("from 2592000000 (30d) to " + expected)
+                .doesNotContain("a rollback returns");
         simulation.start(plan).throwIfFailed();
         assertThat(simulation.rollBack(plan).describe()).contains("ROLLED_BACK", "To shorten it");
         assertThat(cluster.dynamic).isEqualTo(Map.of(PIN, expected));
