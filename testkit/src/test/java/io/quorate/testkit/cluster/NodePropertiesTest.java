@@ -92,6 +92,14 @@ class NodePropertiesTest {
     }
 
     @Test
+    void aClusterIdThatBeginsWithADashIsNotPassedAsAnOption() {
+        ClusterSpec spec = TestCluster.builder().nodes(1).spec().withClusterId("-bcdefghijklmnopqrstuA");
+
+        assertThat(properties(spec).toolForStorage(NodeSpec.combined(1), FILE))
+                .contains("--cluster-id=-bcdefghijklmnopqrstuA");
+    }
+
+    @Test
     void theFirstNodesOfADynamicQuorumAreToldItsVotersAndLaterOnesAreNot() {
         TestClusterBuilder builder = TestCluster.builder()
                 .node(NodeSpec.combined(1))

@@ -102,7 +102,8 @@ public final class NodeMain {
             invoke(tool, arguments);
         } catch (ToolEnded e) {
             if (e.status != 0) {
-                System.err.println("Preparing the node failed: " + tool + " "
+                // A rehearsal quotes a line that begins with "Error" as the cause, as it does for the JVM's own.
+                System.err.println("Error: preparing the node failed with exit code " + e.status + ": " + tool + " "
                         + String.join(" ", arguments).replaceAll("password=[^],]*", "password=[hidden]"));
                 System.exit(e.status);
             }

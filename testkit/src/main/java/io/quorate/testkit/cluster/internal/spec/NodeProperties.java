@@ -214,7 +214,8 @@ public final class NodeProperties {
      */
     public List<String> toolForStorage(NodeSpec node, Path properties) {
         List<String> arguments = new ArrayList<>(List.of("kafka.tools.StorageTool", "format"));
-        arguments.addAll(List.of("--config", properties.toString(), "--cluster-id", cluster.clusterId()));
+        // An id from ZooKeeper can begin with a dash, and would be taken for an option if it were a separate argument.
+        arguments.addAll(List.of("--config", properties.toString(), "--cluster-id=" + cluster.clusterId()));
         arguments.add("--ignore-formatted");
         releases.oldestLineIfOlderThan(node.nodeId())
                 .ifPresent(line -> arguments.addAll(List.of("--release-version", line)));
