@@ -8,6 +8,7 @@ import io.quorate.upgrade.journal.MemoryUpgradeJournal;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.MigrationSettings;
 import io.quorate.upgrade.migration.state.BrokerMode;
+import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rollbacks of a migration whose brokers fail in KRaft mode after their restart has succeeded. */
@@ -100,6 +102,22 @@ class MigrationCrashedBrokerTest {
         assertThat(operator.run(plan, Mode.ROLL_BACK, Outcome.BLOCKED).describe())
                 .contains("The offset in /migration stays");
         assertThat(operator.calls).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/config/topics/t0, retention.ms", "/config/brokers/<default>, log.retention.ms"})
+    void brokersThatAreAllDownDoNotStartWithARetentionThatZooKeeperFailedToUpdate(String znode, String key) {
+        List.of(1, 2, 3).forEach(this::crash);
+        migration.outdated.put(znode, Optional.of("{\"config\":{\"" + key + "\":\"5\"}}"));
+
+        UpgradeResult blocked = operator.run(plan, Mode.ROLL_BACK, Outcome.BLOCKED);
+
+        assertThat(brokerStopsAndStarts()).isEmpty();
+        assertThat(blocked.describe()).contains("Config " + key, "but 5 in ZooKeeper", "Restart the active controller");
+
+        migration.outdated.clear();
+
+        assertRollsBackBeginningWith("start 1", "start 2", "start 3");
     }
 
     @Test

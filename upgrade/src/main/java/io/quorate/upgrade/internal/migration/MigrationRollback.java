@@ -131,7 +131,14 @@ final class MigrationRollback {
         if (!steps().controllers().hasRunningMajority()) {
             steps().controllers().startStoppedWithExistingStorage();
         }
-        steps().zooKeeperSync().awaitWriteWithoutBrokers();
+        steps().zooKeeperSync()
+                .requireMatchWithoutBrokers(scope.plan()
+                        .survey()
+                        .cluster()
+                        .state()
+                        .topics()
+                        .orElse(Map.of())
+                        .keySet());
         scope = checks.withZooKeeperConnect(scope);
         failedBrokers.restore(failed, () -> steps().restoreFailedKraftBrokers(failed));
     }

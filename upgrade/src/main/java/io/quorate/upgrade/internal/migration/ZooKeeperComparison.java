@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -75,7 +76,18 @@ record ZooKeeperComparison(RunContext context, ZooKeeperNodes zooKeeper, Migrati
      * those that every read shows. So a cluster that keeps changing is not refused.
      */
     List<Difference> lastingDifferences() {
-        List<Difference> lasting = readAndCompare(this::configDifferences);
+        return keepLasting(() -> readAndCompare(this::configDifferences));
+    }
+
+    /** Returns the lasting differences in the configs of the cluster and of these topics. Does not need the brokers. */
+    List<Difference> lastingConfigDifferences(Set<String> topics) {
+        Set<String> paths = new TreeSet<>(Set.of(CLUSTER_DEFAULTS_PATH));
+        topics.forEach(name -> paths.add(TOPIC_CONFIGS_PATH + name));
+        return keepLasting(() -> configDifferences(readZnodes(paths)));
+    }
+
+    private List<Difference> keepLasting(Supplier<List<Difference>> compare) {
+        List<Difference> lasting = compare.get();
         return lasting.isEmpty()
                 ? lasting
                 : context.poller()
@@ -83,7 +95,7 @@ record ZooKeeperComparison(RunContext context, ZooKeeperNodes zooKeeper, Migrati
                         .until(
                                 "ZooKeeper to match KRaft",
                                 () -> {
-                                    lasting.retainAll(new HashSet<>(readAndCompare(this::configDifferences)));
+                                    lasting.retainAll(new HashSet<>(compare.get()));
                                     return lasting;
                                 },
                                 List::isEmpty)
@@ -103,9 +115,7 @@ record ZooKeeperComparison(RunContext context, ZooKeeperNodes zooKeeper, Migrati
                 .read("the topics", () -> context.gateway().observeReplicas().topics()));
         Set<String> paths = new TreeSet<>(Set.of(CLUSTER_DEFAULTS_PATH));
         topics.keySet().forEach(name -> paths.addAll(List.of(TOPICS_PATH + name, TOPIC_CONFIGS_PATH + name)));
-        Map<String, Optional<String>> znodes = zooKeeper.readAll(Set.copyOf(paths));
-        paths.removeAll(znodes.keySet());
-        warnOfUncomparedZnodes(paths, "ZooKeeper's ACLs hide them, or this ZooKeeperNodes does not implement readAll");
+        Map<String, Optional<String>> znodes = readZnodes(paths);
         Set<TopicPartition> allPartitions = topics.values().stream()
                 .flatMap(topic -> knownPartitions(topic, znodes))
                 .collect(Collectors.toSet());
@@ -119,6 +129,14 @@ record ZooKeeperComparison(RunContext context, ZooKeeperNodes zooKeeper, Migrati
         }
         found.addAll(compareConfigs.apply(znodes));
         return found;
+    }
+
+    private Map<String, Optional<String>> readZnodes(Set<String> paths) {
+        Map<String, Optional<String>> znodes = zooKeeper.readAll(Set.copyOf(paths));
+        Set<String> unread = new TreeSet<>(paths);
+        unread.removeAll(znodes.keySet());
+        warnOfUncomparedZnodes(unread, "ZooKeeper's ACLs hide them, or this ZooKeeperNodes does not implement readAll");
+        return znodes;
     }
 
     /**

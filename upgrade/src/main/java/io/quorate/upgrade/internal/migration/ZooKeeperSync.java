@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 
 /**
@@ -123,8 +124,13 @@ record ZooKeeperSync(
         comparison.topicDifferences().forEach(difference -> context.tracker().warn(difference.text()));
     }
 
-    /** Replaces the sync if no broker runs. It sees the quorum write to ZooKeeper, which proves that the migration is not finalized. */
-    void awaitWriteWithoutBrokers() {
+    /**
+     * Replaces the sync if no broker runs. It sees the quorum write to ZooKeeper, which proves that the migration is not finalized. Ends
+     * the run if ZooKeeper has another retention than the controllers, because a broker would apply it before the sync.
+     *
+     * @param topics the topics to compare, which only a broker could list
+     */
+    void requireMatchWithoutBrokers(Set<String> topics) {
         long offset = readWrittenOffset();
         context.await(
                 "the quorum to write its changes to ZooKeeper",
@@ -134,9 +140,18 @@ record ZooKeeperSync(
                         : List.of("The offset in /migration stays at " + offset + ". Check that the controllers have a"
                                 + " leader, that its log has no error of KRaftMigrationDriver, and that they run without "
                                 + IDLE_INTERVAL_CONFIG + "=0"));
+        List<Difference> found = comparison.lastingConfigDifferences(topics);
+        if (!found.isEmpty()) {
+            throw blockedByDifferences(
+                    found,
+                    "No broker was started, because it would apply ZooKeeper's values. Restart the active controller,"
+                            + " which then writes all metadata again, or correct these values in the ZooKeeper shell."
+                            + " Then repeat the call.");
+        }
         context.tracker()
-                .warn("No broker was running, so ZooKeeper could not be compared with KRaft before the brokers started"
-                        + " with its configs. " + MANUAL_CHECK_ADVICE);
+                .warn(
+                        "No broker was running, so only the retention of the cluster and of the plan's topics was compared"
+                                + " before the brokers started with ZooKeeper's configs. " + MANUAL_CHECK_ADVICE);
     }
 
     /** Restarts the active controller, waits until the quorum writes to ZooKeeper again, and returns the differences that remain. */
