@@ -93,7 +93,8 @@ public final class KubernetesLifecycleBuilder {
      * name and any tag suffix, such as {@code -jammy}, are kept. If a run has installed a wrong image, correct the function and repeat the call.
      * The function is needed if a digest pins the image, or if its tag is no Kafka release.
      *
-     * @param newImage a function that returns the image for a release. A rollback restores the previous image without calling the function
+     * @param newImage a function that returns the image for a release. A rollback restores an image that a run has replaced
+     *     without calling the function. Otherwise it calls the function for the previous release
      * @return this builder
      */
     public KubernetesLifecycleBuilder image(Function<KafkaVersion, String> newImage) {
