@@ -13,6 +13,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.TopicDefaultsReader;
+import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.records.Records;
 import io.quorate.time.Time;
 import io.quorate.topic.ConfigRisk;
@@ -109,17 +110,32 @@ public final class RestoreObserver {
                 ? calls.configs().readBrokerValuesInto(seen.state(), key -> true)
                 : seen.state();
         return new RestoreTarget(
-                restoresConfigs ? withDescribedDefaults(state, backup) : state,
+                withDescribedDefaults(state, backup, options),
                 seen.backup(),
                 ranges,
                 options.offsets() == OffsetRestore.BY_TIMESTAMP ? times.find(logs, offsets, ranges) : Map.of());
     }
 
-    /** Asks the brokers whose configs were not read for their defaults, if a saved value could delete records of an existing topic. */
-    private ClusterState withDescribedDefaults(ClusterState state, ClusterBackup backup) {
-        Map<String, Map<String, String>> values = new HashMap<>();
-        backup.configs(ConfigScope.TOPIC).orElse(Map.of()).forEach((topic, saved) -> values.put(topic, saved.values()));
-        return new TopicDefaultsReader(calls).readInto(state, ReplicaDefaults.topicsAtRisk(state, values));
+    /**
+     * Asks the brokers whose configs were not read for their defaults, if a saved value could delete records of an existing topic, or if a
+     * topic that lacks partitions could be compacted on one of them.
+     */
+    private ClusterState withDescribedDefaults(ClusterState state, ClusterBackup backup, RestoreOptions options) {
+        Set<Topic> atRisk = new HashSet<>();
+        if (options.sections().contains(RestoreSection.CONFIGS)) {
+            Map<String, Map<String, String>> values = new HashMap<>();
+            backup.configs(ConfigScope.TOPIC)
+                    .orElse(Map.of())
+                    .forEach((topic, saved) -> values.put(topic, saved.values()));
+            atRisk.addAll(ReplicaDefaults.topicsAtRisk(state, values));
+        }
+        if (options.sections().contains(RestoreSection.TOPICS)) {
+            backup.topics().orElse(Map.of()).forEach((name, saved) -> state.topic(name)
+                    .filter(topic -> topic.partitionCount() < saved.replicas().size())
+                    .filter(topic -> InheritedConfigs.mayInheritCompactionElsewhere(state, name))
+                    .ifPresent(atRisk::add));
+        }
+        return new TopicDefaultsReader(calls).readInto(state, atRisk);
     }
 
     /** Returns the saved offsets of all groups, for the partitions that exist at the target. */

@@ -275,6 +275,15 @@ public final class InheritedConfigs {
                         || (policy.source() != ConfigValue.Source.DYNAMIC_TOPIC && hasCompactingDefault));
     }
 
+    /** Returns whether a topic inherits no compaction from the broker that described it, but may from another. */
+    public static boolean mayInheritCompactionElsewhere(ClusterState state, String topic) {
+        return Optional.ofNullable(state.topicConfigs().orElse(Map.of()).get(topic))
+                .filter(configs -> !EffectiveConfigs.of(configs).compacts())
+                .map(configs -> configs.values().get(EffectiveConfigs.CLEANUP_POLICY))
+                .filter(policy -> policy.source() != ConfigValue.Source.DYNAMIC_TOPIC)
+                .isPresent();
+    }
+
     /** Returns the value that a topic config has without an override, given one of the {@link #possibleDefaults}; empty if it is unknown. */
     public static Optional<String> valueWithoutOverride(Map<String, String> defaults, String key) {
         return OFF_UNLESS_SET.contains(key) ? Optional.of("false") : Optional.ofNullable(defaults.get(key));

@@ -2,8 +2,6 @@
 package io.quorate.topic.apply;
 
 import io.quorate.cluster.ClusterState;
-import io.quorate.cluster.ConfigSet;
-import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
@@ -11,7 +9,6 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.TopicDefaultsReader;
 import io.quorate.internal.config.ControllerElections;
-import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.internal.poll.Poller;
@@ -152,15 +149,10 @@ final class TopicReads {
 
     /** The topics that lack partitions, and that inherit no compaction from the broker that described them, but may from another. */
     private static List<Topic> growingTopicsThatMayBeCompacted(TopicReport report) {
-        Map<String, ConfigSet> configs = report.state().topicConfigs().orElse(Map.of());
         return report.violations().stream()
                 .filter(drift -> drift instanceof TopicDrift.TooFewPartitions && drift.isFixableOnline())
                 .map(TopicDrift::topic)
-                .filter(topic -> Optional.ofNullable(configs.get(topic))
-                        .map(described -> described.values().get("cleanup.policy"))
-                        .filter(policy -> policy.source() != ConfigValue.Source.DYNAMIC_TOPIC
-                                && !EffectiveConfigs.of(report.state(), topic).compacts())
-                        .isPresent())
+                .filter(topic -> InheritedConfigs.mayInheritCompactionElsewhere(report.state(), topic))
                 .flatMap(topic -> report.state().topic(topic).stream())
                 .toList();
     }

@@ -70,7 +70,7 @@ class ReplicaDefaultsIT {
                         .withProperty("log.retention.hours", "720")
                         .withProperty("log.retention.bytes", "1000000000"))
                 .node(NodeSpec.broker(2))
-                .security(Security.saslScram().withAuthorizer())
+                .security(Security.saslScram().overTls().withAuthorizer())
                 .property("broker.session.timeout.ms", "60000")
                 .start();
         cluster.admin()
@@ -256,6 +256,43 @@ class ReplicaDefaultsIT {
 
             assertThat(plan.writes()).isEmpty();
             assertThat(plan.describe()).contains("DATA_LOSS", "where the topic inherits");
+        }
+    }
+
+    @Test
+    void aRestoreAddsPartitionsWithoutConsentToDataLossOnlyIfNoBrokerCompactsTheTopic() throws Exception {
+        String topic = "shop.regrown";
+        cluster.admin()
+                .createTopics(List.of(new NewTopic(topic, 2, (short) 2)))
+                .all()
+                .get();
+        awaitMetadata(topic + " with two partitions", 0);
+        try (Quorate quorate = Quorate.connect(cluster.clientConfig())) {
+            ClusterBackup backup = quorate.backup();
+            cluster.admin().deleteTopics(List.of(topic)).all().get();
+            create(topic, Map.of());
+            RestoreOptions options = RestoreOptions.builder()
+                    .sections(Set.of(RestoreSection.TOPICS))
+                    .only(Set.of(topic), Set.of())
+                    .addPartitions()
+                    .build();
+            RestoreOptions withConsent = options.toBuilder()
+                    .consent("topic " + topic, Risk.ORDERING, Risk.DATA_LOSS)
+                    .build();
+            assertThat(quorate.restore().plan(backup, options).writes()).hasSize(1);
+
+            for (String broker : List.of("1", "2")) {
+                alterCleanupPolicy(broker, AlterConfigOp.OpType.SET, "compact");
+                try {
+                    RestorePlan plan = quorate.restore().plan(backup, options);
+                    assertThat(plan.writes()).as("broker %s compacts", broker).isEmpty();
+                    assertThat(plan.describe()).contains("it is compacted", "DATA_LOSS");
+                    assertThat(quorate.restore().plan(backup, withConsent).writes())
+                            .hasSize(1);
+                } finally {
+                    alterCleanupPolicy(broker, AlterConfigOp.OpType.DELETE, "delete");
+                }
+            }
         }
     }
 
