@@ -91,7 +91,7 @@ public final class Reassignments {
 
     /**
      * Sets the maximum rate at which each broker may send and receive data for the moves. If not set, nothing is throttled. The text of
-     * each plan from this instance names the rate, and warns if {@code start} will refuse it.
+     * each plan from this instance names the rate.
      *
      * @param rate the throttle rate, which must be at least 1 MB/s. Traffic to in-sync followers also uses up the leader's throttle. So
      *     choose a rate above the total write rate of the moving partitions on any one broker, multiplied by their replication factor.
@@ -159,6 +159,7 @@ public final class Reassignments {
      *
      * @param goal the goal, for example {@link ReassignmentGoal.AddBrokers}
      * @return the moves and their reasons; a plan that cannot be executed has {@link ReassignmentPlan#problems}
+     * @throws IllegalArgumentException if there is something to do, and a throttle is below 1 MB/s
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -171,6 +172,7 @@ public final class Reassignments {
      *
      * @param request the goal, the topics that may move, and the constraints
      * @return the moves and their reasons; a plan that cannot be executed has {@link ReassignmentPlan#problems}
+     * @throws IllegalArgumentException if there is something to do, and a throttle is below 1 MB/s
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -190,17 +192,13 @@ public final class Reassignments {
                 .orElse(plan);
     }
 
-    /** A rate that {@code start} refuses is no error here, because the plan may only be printed, or run by another executor. */
+    /** Building the executor refuses the same rates as {@code start} does, before anybody approves the plan. */
     private Optional<String> throttleText(boolean hasWork) {
         if (!hasWork) {
             return Optional.empty();
         }
-        try {
-            var unused = executor();
-            return planThrottle.describe();
-        } catch (IllegalArgumentException tooLow) {
-            return Optional.of("Warning: Reassignments.start will refuse this plan. " + tooLow.getMessage());
-        }
+        var unused = executor();
+        return planThrottle.describe();
     }
 
     private Map<TopicPartition, Instant> oldestRecords(Set<TopicPartition> partitions) {
@@ -215,6 +213,7 @@ public final class Reassignments {
      *
      * @param policy how durable the cluster should be; the defaults are 3 replicas, 2 of them in sync, and 3 controllers
      * @return the steps; a plan that cannot be executed has {@link DurabilityPlan#problems}
+     * @throws IllegalArgumentException if there is something to do, and a throttle is below 1 MB/s
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
@@ -245,7 +244,8 @@ public final class Reassignments {
      *     could not be read completely, or if the plan fails the {@linkplain Reassignments retention check}
      * @throws io.quorate.result.PlanChangedException if a partition or a receiving broker has changed, or the moves no longer reach the
      *     goal
-     * @throws IllegalArgumentException if {@code json} is not the JSON of an executable reassignment plan
+     * @throws IllegalArgumentException if {@code json} is not the JSON of an executable reassignment plan, or a throttle is below
+     *     1 MB/s
      */
     public ReassignmentPlan restorePlan(String json) {
         return withThrottle(StoredPlan.restore(json, quorate.observe(), this::oldestRecords));
@@ -258,7 +258,7 @@ public final class Reassignments {
      * @return the plan, which has problems if it cannot be run. A plan without problems keeps its fingerprint, unless one of its topics was
      *     deleted
      * @throws io.quorate.result.PlanChangedException if the policy now needs different steps from those in the stored plan
-     * @throws IllegalArgumentException if {@code json} is not the JSON of an executable durability plan
+     * @throws IllegalArgumentException if {@code json} is not the JSON of an executable durability plan, or a throttle is below 1 MB/s
      */
     public DurabilityPlan restoreDurabilityPlan(String json) {
         DurabilityPlan plan = DurabilityPlanner.following(json).plan(quorate.observe(), this::oldestRecords);

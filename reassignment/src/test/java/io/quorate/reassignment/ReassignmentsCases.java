@@ -225,7 +225,7 @@ abstract class ReassignmentsCases {
     }
 
     @Test
-    void aPlanNamesItsThrottleAndWarnsOfOneThatTheStartRefuses() throws Exception {
+    void aPlanNamesItsThrottleAndATooLowOneIsRefusedBeforeTheApproval() throws Exception {
         create("named", 0, List.of(List.of(1)));
         Reassignments plain = Reassignments.of(Quorate.using(admin()));
         Reassignments throttled = plain.throttle(DataRate.ofMegabytesPerSecond(16));
@@ -248,12 +248,8 @@ abstract class ReassignmentsCases {
 
         DataRate crawl = DataRate.ofBytesPerSecond(500_000);
         for (Reassignments slow : List.of(plain.throttle(crawl), plain.window(night().throttleOutside(crawl)))) {
-            var slowMove = slow.plan(goal);
-            assertThat(List.of(slowMove.describe(), slow.plan(policy).describe()))
-                    .allSatisfy(
-                            text -> assertThat(text).contains("start will refuse", "500 kB/s is below the minimum"));
-            assertThat(slowMove.fingerprint()).isEqualTo(move.fingerprint());
-            assertThatThrownBy(() -> slow.start(slowMove)).hasMessageContaining("500 kB/s is below the minimum");
+            assertThatThrownBy(() -> slow.plan(goal)).hasMessageContaining("500 kB/s is below the minimum");
+            assertThatThrownBy(() -> slow.plan(policy)).hasMessageContaining("500 kB/s is below the minimum");
             assertThat(slow.plan(ReassignmentGoal.moveTopics(Set.of("named"), 1))
                             .isEmpty())
                     .isTrue();

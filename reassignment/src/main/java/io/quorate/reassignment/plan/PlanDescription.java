@@ -61,8 +61,8 @@ final class PlanDescription {
             lines.add("Load before and after:");
             lines.addAll(LoadTable.formatLines(plan));
             lines.addAll(plan.copyAdvice());
+            plan.throttleText().ifPresent(lines::add);
         }
-        plan.throttleText().ifPresent(lines::add);
         lines.addAll(Repeats.same(plan.warnings(), one -> Repeats.nameIn(one.text()), one -> "Warning: " + one.text()));
         return String.join("\n", lines);
     }

@@ -269,7 +269,7 @@ public final class ReassignmentPlan implements Plan {
     }
 
     /**
-     * {@return a copy whose {@linkplain #describe() text} names a throttle} {@code Reassignments} calls this method
+     * {@return a copy whose {@linkplain #describe() text} names a throttle, if the plan has moves} {@code Reassignments} calls this method
      * for its plans. It throttles nothing, and changes neither the facts nor the fingerprint.
      *
      * @param text the sentence that names the throttle
