@@ -169,6 +169,16 @@ class FollowerCheckTest {
     }
 
     @Test
+    void commitsThatWaitInAnInternalTopicDoNotHoldBackTheRevert() {
+        cluster.hasEligibleReplicas = true;
+        cluster.partitions.forEach(partition -> partition.isInternal = true);
+        isWriting = () -> true;
+
+        assertThat(simulation.start(simulation.restart(KEYSTORE, "wrong")).describe())
+                .contains("Followers cannot fetch from broker 2", "Node 2 runs with its previous settings");
+    }
+
+    @Test
     void aLeaderWithUnreplicatedRecordsIsRestoredOnceItIsDown() {
         cluster.hasEligibleReplicas = true;
         isWriting = () -> true;

@@ -258,9 +258,10 @@ final class SimulatedCluster implements PartialGateway, Time {
         Map<String, Topic> topics = new TreeMap<>();
         Map<String, ConfigSet> configs = new TreeMap<>();
         for (SimulatedPartition partition : partitions) {
+            Topic.Builder topic = Topic.builder(partition.topic);
             topics.put(
                     partition.topic,
-                    Topic.builder(partition.topic)
+                    (partition.isInternal ? topic.internal() : topic)
                             .id(new Uuid(partition.incarnation, partition.topic.hashCode()))
                             .partition(Partition.builder(0)
                                     .leader(partition.leader)

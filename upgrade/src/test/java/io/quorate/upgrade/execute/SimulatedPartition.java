@@ -20,6 +20,7 @@ final class SimulatedPartition {
     final SimulatedEpochs epochs = new SimulatedEpochs();
 
     int leader;
+    boolean isInternal;
 
     /** Part of the topic id. */
     int incarnation = 7;

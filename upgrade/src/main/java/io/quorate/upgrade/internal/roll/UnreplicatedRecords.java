@@ -2,6 +2,7 @@
 package io.quorate.upgrade.internal.roll;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Topic;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
@@ -19,7 +20,8 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <p>Such a partition is under its min ISR, so it rejects writes with {@code acks=all}. If its log grows all the same, producers with
  * {@code acks=1} or {@code acks=0} are writing. Records from before the followers left the ISR are no evidence, because they may be
- * unacknowledged writes with {@code acks=all}, whose producers need the repair.
+ * unacknowledged writes with {@code acks=all}, whose producers need the repair. Nor is the growth of an internal topic: Kafka's
+ * coordinators append to it under the min ISR too, but acknowledge only what has been replicated.
  *
  * <p>The first log sizes are kept in the journal's doubt about the broker, so that a later call also sees what was written in between.
  *
@@ -77,13 +79,18 @@ record UnreplicatedRecords(RunContext context, int leader) {
                 + consent.adviceOnNewReason());
     }
 
-    /** The partitions in which the broker is the only in-sync replica, and another replica is eligible to succeed it. */
+    /** The partitions of clients' topics in which the broker is the only in-sync replica, and another replica is eligible to succeed it. */
     private Set<TopicPartition> exposedPartitions(ClusterState state) {
+        Set<String> internalTopics = state.topics().orElse(Map.of()).values().stream()
+                .filter(Topic::isInternal)
+                .map(Topic::name)
+                .collect(Collectors.toSet());
         return new LostFollowers(context, leader)
                 .ledPartitions(state).entrySet().stream()
                         .filter(led -> led.getValue().isr().size() == 1
                                 && !led.getValue().elr().isEmpty())
                         .map(Map.Entry::getKey)
+                        .filter(partition -> !internalTopics.contains(partition.topic()))
                         .collect(Collectors.toSet());
     }
 
