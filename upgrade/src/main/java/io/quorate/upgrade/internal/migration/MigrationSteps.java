@@ -199,7 +199,8 @@ final class MigrationSteps {
             rollContext
                     .nodeUpdate()
                     .undoRollFor(rollContext, forwardRoll)
-                    .ifPresent(undoRoll -> NodeRoller.revertNodesThatRefuseClient(rollContext, undoRoll, verifier));
+                    .ifPresent(undoRoll ->
+                            NodeRoller.revertNodesThatRefuseClient(rollContext, undoRoll, verifier, () -> {}));
         }
     }
 

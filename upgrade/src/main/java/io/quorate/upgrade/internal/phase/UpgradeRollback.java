@@ -213,7 +213,8 @@ public final class UpgradeRollback {
             undoRollOf(rollbackBeforeFinalization(context.plan(), journal)).ifPresent(undoRoll -> {
                 NodeRoller.revertUntilQuorumReturns(
                         context, undoRoll, verifier, () -> requireSafeWithoutQuorum(undoRoll));
-                NodeRoller.revertNodesThatRefuseClient(context, undoRoll, verifier);
+                NodeRoller.revertNodesThatRefuseClient(
+                        context, undoRoll, verifier, new KeptRetention(context, undoRoll)::keepValuesThatHoldRecords);
             });
         }
     }
