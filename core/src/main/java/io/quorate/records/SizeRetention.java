@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks, at the end of a copy, whether the records copied to one topic fit its {@code retention.bytes}. Kafka deletes a segment if the
@@ -27,10 +28,15 @@ final class SizeRetention {
     private final String topic;
     private final Map<TopicPartition, Copies> copies = new ConcurrentHashMap<>();
 
-    /** The copies in one partition: their first offset, their number, and their size before compression. */
-    private record Copies(long first, long count, long bytes) {
+    /** The copies in one partition: their first offset, their number, their size before compression, and their first and highest timestamp. */
+    private record Copies(long first, long count, long bytes, long firstTime, long highestTime) {
         Copies and(Copies later) {
-            return new Copies(first, count + later.count, bytes + later.bytes);
+            return new Copies(
+                    first,
+                    count + later.count,
+                    bytes + later.bytes,
+                    firstTime,
+                    Math.max(highestTime, later.highestTime));
         }
     }
 
@@ -42,7 +48,10 @@ final class SizeRetention {
 
     /** Counts an acknowledged record. Any thread may call this. */
     void add(RecordMetadata at, long bytes) {
-        copies.merge(new TopicPartition(topic, at.partition()), new Copies(at.offset(), 1, bytes), Copies::and);
+        copies.merge(
+                new TopicPartition(topic, at.partition()),
+                new Copies(at.offset(), 1, bytes, at.timestamp(), at.timestamp()),
+                Copies::and);
     }
 
     /** Reports a certain or likely loss as a failure, and any other doubt as a warning. Sends no request for copies below the limit. */
@@ -78,7 +87,8 @@ final class SizeRetention {
                 .sum();
         String excess = "retention.bytes=" + limit + ", which applies to each partition";
         String remedy = " Keep the source. To retain all records, copy them to an empty topic with a higher limit.";
-        boolean overflows = minStoredBytes > maxRetainedBytes || overflowsAlone(sizes, limit, limitPlusSegment);
+        Map<TopicPartition, Long> starts = offsets(OffsetQuery.START, sizes.keySet());
+        boolean overflows = minStoredBytes > maxRetainedBytes || overflowsAlone(sizes, starts, limit, limitPlusSegment);
         String subject = "the copies in topic " + topic;
         // Compaction may make room in time.
         if (overflows && !targets.configsOf(topic).compacts()) {
@@ -86,7 +96,7 @@ final class SizeRetention {
                     subject,
                     Gap.Kind.FAILED,
                     "they exceed " + excess + ", so Kafka deletes the first of them." + remedy));
-        } else if (overflows || probablyOverflows(sent, sizes, limit, limitPlusSegment)) {
+        } else if (overflows || probablyOverflows(sent, sizes, starts, limit, limitPlusSegment)) {
             failure.accept(new Gap(
                     subject,
                     Gap.Kind.FAILED,
@@ -98,11 +108,15 @@ final class SizeRetention {
     }
 
     /**
-     * Whether the copies in some partition exceed the limit if the broker compresses them as well as the producer did. Copies that begin a
-     * log may exceed it by a segment, because they fill the first one. Behind other records, a segment can close after the first copy.
+     * Whether the copies in some partition exceed the limit if the broker compresses them as well as the producer did. They may exceed
+     * it by a segment, unless a segment can have closed after the first few of them.
      */
     private boolean probablyOverflows(
-            Writing.Traffic sent, Map<TopicPartition, Long> sizes, long limit, long limitPlusSegment) {
+            Writing.Traffic sent,
+            Map<TopicPartition, Long> sizes,
+            Map<TopicPartition, Long> starts,
+            long limit,
+            long limitPlusSegment) {
         Copies all = copies.values().stream().reduce(Copies::and).orElseThrow();
         // The producer's counts include the records that it sent again.
         double compression = config("compression.type").equals("uncompressed") || sent.records() == 0
@@ -111,8 +125,25 @@ final class SizeRetention {
         return copies.entrySet().stream().anyMatch(one -> {
             double stored = Math.min(
                     one.getValue().bytes() * compression, (double) sizes.getOrDefault(one.getKey(), Long.MAX_VALUE));
-            return stored > (one.getValue().first() == 0 ? limitPlusSegment : limit);
+            return stored
+                    > (mayCloseSegmentEarly(one.getValue(), sizes.get(one.getKey()), starts.get(one.getKey()))
+                            ? limit
+                            : limitPlusSegment);
         });
+    }
+
+    /**
+     * A segment closes when its timestamps span {@code segment.ms}, or when it is full, to which earlier records contribute. No segment has
+     * become full if the whole log, which still has the first copy, is smaller than one.
+     */
+    private boolean mayCloseSegmentEarly(Copies written, @Nullable Long logSize, @Nullable Long logStart) {
+        long segmentMillis = targets.configsOf(topic).limit("segment.ms").orElse(Long.MAX_VALUE);
+        boolean isBelowOneSegment = logSize != null
+                && logSize <= WriteSizes.numberOrZero(config("segment.bytes"))
+                && logStart != null
+                && logStart <= written.first();
+        return written.highestTime() - written.firstTime() > segmentMillis
+                || (written.first() > 0 && !isBelowOneSegment);
     }
 
     private List<TopicPartition> partitionsWithCopiesAbove(long bytes) {
@@ -142,8 +173,8 @@ final class SizeRetention {
     }
 
     /** Whether a log of nothing but copies is too large, or is full and has lost some. This holds however the broker compresses. */
-    private boolean overflowsAlone(Map<TopicPartition, Long> sizes, long limit, long limitPlusSegment) {
-        Map<TopicPartition, Long> starts = offsets(OffsetQuery.START, sizes.keySet());
+    private boolean overflowsAlone(
+            Map<TopicPartition, Long> sizes, Map<TopicPartition, Long> starts, long limit, long limitPlusSegment) {
         Map<TopicPartition, Long> ends = offsets(OffsetQuery.END, sizes.keySet());
         return copies.entrySet().stream().anyMatch(one -> {
             long first = one.getValue().first();

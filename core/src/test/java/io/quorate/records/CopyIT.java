@@ -497,9 +497,19 @@ class CopyIT {
         assertThat(verdict(records.copy(bulk, raw -> new ProducerRecord<>("bulk.zstd", new byte[1000]))))
                 .isEqualTo("warns");
 
-        // Behind earlier records, a segment can close after the first few copies.
+        // Behind earlier records, a segment can close after the first few copies, but not while the log is smaller.
+        assertThat(verdict(records.copy(bulk, "bulk.segment"))).isEqualTo("warns");
         assertThat(verdict(records.copy(bulk, "bulk.segment"))).isEqualTo("fails");
         assertThat(verdict(records.copy(bulk.limit(400), "bulk.segment"))).isEqualTo("fits");
+
+        // Copies that keep the timestamps of a long history close segments by time.
+        create("bulk.history", 1, Map.of("retention.bytes", "500000", "retention.ms", "-1"));
+        long quarterHour = 900_000;
+        assertThat(verdict(records.copy(
+                        bulk,
+                        raw -> new ProducerRecord<>(
+                                "bulk.history", 0, NOW - (4000 - raw.offset()) * quarterHour, raw.key(), raw.value()))))
+                .isEqualTo("fails");
     }
 
     private static String copyBulk(Records client, String topic, Map<String, String> more) {
