@@ -359,6 +359,31 @@ class ConsumerGroupsIT {
     }
 
     @Test
+    void aGroupThatComesAndGoesDuringABackupLeavesNoGap() {
+        records("short-lived", 5);
+        AtomicInteger listings = new AtomicInteger();
+        Admin busy = (Admin) Proxy.newProxyInstance(
+                Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (proxy, method, arguments) -> {
+                    if (!method.getName().equals("listGroups") || listings.incrementAndGet() == 1) {
+                        return method.invoke(live.admin(), arguments);
+                    }
+                    commit(new TopicPartition("short-lived", 0), 3);
+                    ListGroupsResult listing = (ListGroupsResult) method.invoke(live.admin(), arguments);
+                    Live.get(listing.all());
+                    Live.get(live.admin()
+                            .deleteConsumerGroups(Set.of("short-lived"))
+                            .all());
+                    return listing;
+                });
+
+        var backup = Quorate.using(busy).backup();
+
+        assertThat(listings).hasValueGreaterThan(1);
+        assertThat(backup.gaps()).noneMatch(gap -> gap.subject().contains("short-lived"));
+        assertThat(backup.groups().orElseThrow()).doesNotContainKey("short-lived");
+    }
+
+    @Test
     void aCutoverCheckSeesTheCommitThatPrecededAPurge() {
         var seen = CutoverObserver.builder(purging("moved", 2, 15).admin())
                 .topics("moved"::equals)

@@ -155,10 +155,23 @@ public final class ClusterExport {
         Observed<Map<String, GroupBackup>> missed =
                 observeGroupsIntoBackup(state, missedIds::contains).groups();
         groups.putAll(missed.orElse(Map.of()));
-        gaps.addAll(missed.gaps());
+        for (Gap gap : missed.gaps()) {
+            String id = gap.subject().replaceFirst("^group ", "");
+            // A short-lived group that is already deleted leaves nothing to save. One that has changed its type still
+            // has offsets.
+            if (gap.kind() == Gap.Kind.VANISHED && missedIds.contains(id) && !hasOffsets(groups.get(id))) {
+                groups.remove(id);
+            } else {
+                gaps.add(gap);
+            }
+        }
         return backup.toBuilder()
                 .groups(Observed.of(groups, gaps.stream().distinct().toList()))
                 .build();
+    }
+
+    private static boolean hasOffsets(@Nullable GroupBackup group) {
+        return group != null && !group.offsets().orElse(Map.of()).isEmpty();
     }
 
     private Observed<Map<String, GroupBackup>> withRecordTimes(
