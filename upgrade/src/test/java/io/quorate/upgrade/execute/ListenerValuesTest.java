@@ -133,7 +133,10 @@ class ListenerValuesTest {
                 .anyMatch(text -> text.contains("TLS listener PLAIN"));
     }
 
+    /** Omits the warning that every roll gets here, because the simulated quorum reports no endpoints. {@link LostQuorumTest} covers it. */
     private List<String> warnings(String key, String value) {
-        return simulation.start(simulation.restart(key, value)).throwIfFailed().warnings();
+        return simulation.start(simulation.restart(key, value)).throwIfFailed().warnings().stream()
+                .filter(text -> !text.contains("the quorum does not report its endpoints"))
+                .toList();
     }
 }
