@@ -147,7 +147,7 @@ public final class RunSignals {
         if (detached) {
             throw new RunStoppedException(
                     Outcome.DETACHED,
-                    "This process detached from the run. Nodes may be down:" + " call resume() as soon as possible.");
+                    "This process detached from the run. Nodes may be down: call resume() as soon as possible.");
         }
     }
 
