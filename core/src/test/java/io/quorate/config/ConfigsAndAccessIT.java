@@ -162,14 +162,14 @@ class ConfigsAndAccessIT {
 
         ConfigPlan plan = configs.plan(shorter);
         assertThat(plan.describe())
-                .contains("topic inherits", "172800000 (STATIC_BROKER) -> 3600000")
+                .contains("topic inherits", "172800000 (2d) (STATIC_BROKER) -> 3600000 (1h)")
                 .doesNotContain("topic own");
         assertThat(configs.apply(plan).describe()).contains("no consent to [DATA_LOSS]");
         configs.apply(plan, Risk.DATA_LOSS).throwIfFailed();
         assertThat(configCommand.run("--topic inherits --describe --all")).contains(" retention.ms=3600000 ");
 
         ConfigPlan undo = configs.planUndo(plan);
-        assertThat(undo.describe()).contains("-> 172800000 (STATIC_BROKER)");
+        assertThat(undo.describe()).contains("-> 172800000 (2d) (STATIC_BROKER)");
         configs.apply(undo).throwIfFailed();
         await(() -> configCommand.run("--topic inherits --describe --all").contains(" retention.ms=172800000 "));
     }

@@ -86,7 +86,8 @@ class RetentionResetIT {
             assertThat(declared.difference(quorate.observe()).describe()).contains("log.retention.ms=-1");
 
             ConfigPlan undo = configs.planUndo(raise);
-            assertThat(undo.describe()).contains("replaces the removal", "-> " + MONTH + " (DYNAMIC_CLUSTER_DEFAULT)");
+            assertThat(undo.describe())
+                    .contains("replaces the removal", "-> " + MONTH + " (30d) (DYNAMIC_CLUSTER_DEFAULT)");
             configs.apply(undo, Risk.DATA_LOSS).requireSuccess();
             assertThat(apply(configs, undo))
                     .startsWith("Nothing to change")
@@ -172,7 +173,7 @@ class RetentionResetIT {
             assertRetentionBetween(cluster, 1, 11, 40);
 
             RestorePlan plan = quorate.restore().plan(backup, RestoreOptions.defaults());
-            assertThat(plan.describe()).containsOnlyOnce(BUG).contains("172800000 on broker 2");
+            assertThat(plan.describe()).containsOnlyOnce(BUG).contains("172800000 (2d) on broker 2");
             quorate.restore().apply(plan).requireSuccess();
 
             Await.until(() -> assertThat(value(cluster, 1, TRIGGER)).contains("3000000"));
