@@ -11,6 +11,8 @@ import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.ListenerCertificate;
+import io.quorate.upgrade.journal.JournalSession;
+import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.NodeRole;
@@ -148,6 +150,42 @@ class LostQuorumTest {
         assertThat(scene.run(coordinator -> coordinator.rollBack(plan)).outcome())
                 .isEqualTo(Outcome.BLOCKED);
         assertThat(scene.cluster.node(2).running).isFalse();
+    }
+
+    /** The run was killed before the stop, so the crashed pod is still the one with the metadata. */
+    @ParameterizedTest
+    @CsvSource({"CONTROLLER,false", "CONTROLLER,true", "COMBINED,false", "COMBINED,true"})
+    void withoutAQuorumAnInterruptedControllerKeepsItsMetadata(NodeRole role, boolean rollsBack) {
+        Scene scene = new Scene(role, 3);
+        UpgradePlan plan = scene.interruptBeforeStopOfEphemeralNode2();
+        Function<RollingUpgradeCoordinator, UpgradeExecution> call =
+                coordinator -> rollsBack ? coordinator.rollBack(plan) : coordinator.start(plan);
+        scene.crash(2);
+        scene.crash(3);
+        scene.outage = "no quorum";
+
+        UpgradeResult result = scene.run(call);
+
+        assertThat(scene.cluster.violations).isEmpty();
+        assertThat(scene.cluster.node(2).running).isFalse();
+        assertThat(result.describe()).contains("BLOCKED", "Node 2 was not restarted", "metadata");
+
+        scene.cluster.node(2).start(scene.cluster.nanos());
+        scene.cluster.node(3).start(scene.cluster.nanos());
+        scene.outage = "";
+        scene.run(call).requireSuccess();
+        assertThat(scene.cluster.violations).isEmpty();
+    }
+
+    @Test
+    void withAQuorumAnInterruptedControllerIsReplaced() {
+        Scene scene = new Scene(NodeRole.CONTROLLER, 3);
+        UpgradePlan plan = scene.interruptBeforeStopOfEphemeralNode2();
+        scene.crash(2);
+
+        scene.run(coordinator -> coordinator.start(plan)).requireSuccess();
+
+        assertThat(scene.cluster.violations).isEmpty();
     }
 
     @Test
@@ -352,6 +390,34 @@ class LostQuorumTest {
                             keystore.equals("expired") ? Instant.EPOCH : Instant.MAX,
                             !keystore.endsWith("name")))
                     .filter(shown -> reachesControllers);
+        }
+
+        UpgradePlan interruptBeforeStopOfEphemeralNode2() {
+            simulation.lifecycle().ephemeral.add("/tmp");
+            UpgradePlan plan = simulation.restart("num.io.threads", "9");
+            Simulation whole = simulation;
+            simulation = whole.with(new FaultyJournal(whole.journal()) {
+                @Override
+                void append(JournalSession session, UpgradeRecord record) {
+                    session.append(record);
+                    if (record.value("action").equals("STOP")) {
+                        throw new KillingJournal.Killed();
+                    }
+                }
+            });
+            assertThat(catchThrowable(() -> assertThat(run(coordinator -> coordinator.start(plan)))
+                            .isNotNull()))
+                    .isNotNull();
+            simulation = whole;
+            assertThat(cluster.nodes.values()).allMatch(node -> node.running && node.starts == 1);
+            return plan;
+        }
+
+        /** The pod keeps its data, and its container is not restarted for a day. */
+        void crash(int nodeId) {
+            cluster.node(nodeId).running = false;
+            cluster.node(nodeId).lostUntil =
+                    Optional.of(cluster.nanos() + Duration.ofDays(1).toNanos());
         }
 
         UpgradeResult start(String keystore) {

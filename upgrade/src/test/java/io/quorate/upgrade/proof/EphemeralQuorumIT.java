@@ -3,6 +3,7 @@ package io.quorate.upgrade.proof;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.architecture.Await;
 import io.quorate.testkit.cluster.NodeSpec;
@@ -24,13 +25,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.DescribeMetadataQuorumOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The three voters of a dynamic quorum, each on an {@code emptyDir}, get a certificate that no node trusts. */
+/** The three voters of a dynamic quorum, each on an {@code emptyDir}, lose their quorum to an untrusted certificate or to crashes. */
 @Tag("full")
 class EphemeralQuorumIT {
     private static final Duration LIMIT = Duration.ofMinutes(8);
@@ -50,6 +53,47 @@ class EphemeralQuorumIT {
     @Test
     void combinedNodesKeepTheirDataAndAreRepairedByHand() throws Exception {
         loseAndRepairQuorum(VOTERS.stream().map(NodeSpec::combined).toList(), VOTERS);
+    }
+
+    @Test
+    void aResumedRunLeavesACrashedControllerAloneUntilTheQuorumIsBack() throws Exception {
+        var builder = TestCluster.builder().quorum(Quorum.DYNAMIC).node(NodeSpec.broker(4));
+        VOTERS.forEach(voter -> builder.node(NodeSpec.controller(voter)));
+        try (TestCluster cluster = builder.start()) {
+            cluster.admin()
+                    .createTopics(List.of(new NewTopic(AcknowledgedRecords.PARTITION.topic(), Map.of(0, List.of(4)))))
+                    .all()
+                    .get();
+            Recovery.of(cluster).await(LIMIT);
+            AcknowledgedRecords records = new AcknowledgedRecords(cluster);
+            records.write("all");
+            ImitatedPods pods = new ImitatedPods(cluster, Set.copyOf(VOTERS), () -> {});
+            Upgrades upgrades = pods.upgrades().canarySoak(Duration.ZERO);
+            UpgradePlan plan =
+                    upgrades.plan(UpgradeRequest.restart().onlyNodes(Set.of(2)).build());
+            pods.failBeforeNextStop();
+            assertThatThrownBy(() -> upgrades.start(plan).await(LIMIT).requireSuccess())
+                    .hasStackTraceContaining("has crashed");
+            cluster.kill(2);
+            cluster.kill(3);
+            Await.until(() -> assertThatThrownBy(() -> cluster.admin()
+                            .describeMetadataQuorum(new DescribeMetadataQuorumOptions().timeoutMs(3_000))
+                            .quorumInfo()
+                            .get())
+                    .isInstanceOf(ExecutionException.class));
+
+            String blocked = upgrades.start(plan).await(LIMIT).describe();
+
+            assertThat(blocked).contains("BLOCKED", "Node 2 was not restarted", "the cluster's metadata");
+            assertThat(cluster.node(2).dataDirectory()).isNotEmptyDirectory();
+
+            // What the kubelet does.
+            cluster.launch(2);
+            cluster.launch(3);
+            Recovery.of(cluster).await(LIMIT);
+            upgrades.start(plan).await(LIMIT).requireSuccess();
+            records.assertAllKept();
+        }
     }
 
     private void loseAndRepairQuorum(List<NodeSpec> nodes, List<Integer> replicas) throws Exception {

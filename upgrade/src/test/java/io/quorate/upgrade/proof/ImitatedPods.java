@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A lifecycle whose nodes on an {@code emptyDir} lose their data when it stops them, or starts them after a crash. */
 final class ImitatedPods implements InvocationHandler {
@@ -28,6 +29,7 @@ final class ImitatedPods implements InvocationHandler {
     private final Set<Integer> onEmptyDir;
     private final Runnable afterFirstStop;
     private final List<Integer> stops = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean failsBeforeNextStop = new AtomicBoolean();
 
     ImitatedPods(TestCluster cluster, Set<Integer> onEmptyDir, Runnable afterFirstStop) {
         this.cluster = cluster;
@@ -40,6 +42,11 @@ final class ImitatedPods implements InvocationHandler {
         return List.copyOf(stops);
     }
 
+    /** Ends the run as a crash of its process would: the stop is in the journal, but the pod is untouched. */
+    void failBeforeNextStop() {
+        failsBeforeNextStop.set(true);
+    }
+
     Upgrades upgrades() {
         BrokerLifecycle lifecycle = (BrokerLifecycle) Proxy.newProxyInstance(
                 BrokerLifecycle.class.getClassLoader(), new Class<?>[] {BrokerLifecycle.class}, this);
@@ -50,6 +57,9 @@ final class ImitatedPods implements InvocationHandler {
 
     @Override
     public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+        if (method.getName().equals("stop") && failsBeforeNextStop.getAndSet(false)) {
+            throw new IllegalStateException("The coordinator has crashed.");
+        }
         if (method.getName().equals("nextStart") && arguments[0] instanceof Integer node && onEmptyDir.contains(node)) {
             NextStart.Builder next = NextStart.builder().ephemeral("/");
             Map<String, String> file = new HashMap<>(cluster.properties(node));

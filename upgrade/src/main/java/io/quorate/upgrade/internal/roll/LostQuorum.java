@@ -120,6 +120,14 @@ record LostQuorum(RunContext context) {
         }
     }
 
+    /** Polls once. A quorum that cannot be described, for whatever reason, has no known leader. */
+    boolean isLeaderKnown() {
+        return RequiredReads.tryOnce(() -> context.gateway().observeReplicas().quorum())
+                .value()
+                .filter(quorum -> quorum.leadership().leaderId() >= 0)
+                .isPresent();
+    }
+
     /**
      * A list of reassignments counts as a sign of an active controller, even if the quorum cannot be described, because brokers forward
      * that request to the controller that they take for active. A former leader that still runs also answers it, until the broker learns

@@ -2,7 +2,6 @@
 package io.quorate.upgrade.internal.roll;
 
 import io.quorate.upgrade.internal.run.NodeUpdate;
-import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Action;
@@ -155,11 +154,7 @@ record RestartHistory(RunContext context, Roll roll) {
                 && new StorageCheck(context, step.nodeId())
                         .obstacleToStop(StorageCheck.Basis.NO_QUORUM)
                         .isPresent()
-                && RequiredReads.tryOnce(
-                                () -> context.gateway().observeReplicas().quorum())
-                        .value()
-                        .filter(quorum -> quorum.leadership().leaderId() >= 0)
-                        .isEmpty();
+                && !new LostQuorum(context).isLeaderKnown();
     }
 
     /**
