@@ -4,6 +4,8 @@ package io.quorate.upgrade.execute;
 import io.quorate.upgrade.internal.phase.PreviousSettings;
 import io.quorate.upgrade.internal.run.FoundReleases;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.lifecycle.NodeStatus;
+import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -35,6 +37,28 @@ record RollbackRefusals(RunContext context, boolean isSamePlan) {
             if (other.isPresent() && !isOverruledByKafka(node, other.get(), List.of(previous, target))) {
                 throw refusal("This plan upgrades from " + previous + " to " + target + ", but node " + node + " has "
                         + other.get() + "." + remedy);
+            }
+        }
+    }
+
+    /**
+     * For a plan of which the journal has no run. Only the user's function could then name the previous image, and one that ignores its
+     * argument names the new one. Kafka reports no patch number, so the run would install that image and report a rollback.
+     */
+    void requireKnownPatchReleaseOfImages(KafkaVersion previous) {
+        KafkaVersion target = context.plan().request().target().orElse(previous);
+        if (context.lifecycle().swapOrder() != SwapOrder.INSTALL_STOP_START
+                || target.equals(previous)
+                || !target.line().equals(previous.line())) {
+            return;
+        }
+        for (int node : context.plan().nodeIds()) {
+            NodeStatus status = context.status(node);
+            if (status.isRunning() && status.version().isEmpty()) {
+                throw refusal("The journal has no run of this plan, and nothing shows whether node " + node + " runs "
+                        + previous + " or " + target + ". If nobody has upgraded it, there is nothing to roll back."
+                        + " Otherwise start a plan of UpgradeRequest.to(" + previous + ").source(" + target
+                        + "), with a lifecycle that names the image of " + previous + ".");
             }
         }
     }

@@ -287,6 +287,9 @@ final class RunOpening {
         Optional<KafkaVersion> previous = UpgradeRollback.undoRollOf(rollback).flatMap(Roll::version);
         RollbackRefusals refusals = new RollbackRefusals(context, isSamePlan);
         previous.ifPresent(refusals::requireOnlyThisPlansReleases);
+        if (!isSamePlan && earlier.isEmpty()) {
+            previous.ifPresent(refusals::requireKnownPatchReleaseOfImages);
+        }
         previous.flatMap(release -> new MetadataInUse(context).protocolObstacleToRollback(release, isRunUnfinished))
                 .ifPresent(obstacle -> {
                     throw refusal(

@@ -159,6 +159,35 @@ class ImageReleasesIT {
         assertRollsBack(plan(Tag.CONFLUENT.image.apply("4.3.1"), "4.3.1"), Tag.CONFLUENT);
     }
 
+    /** Kafka reports no patch number, so nothing would show that the rollback had installed the new image. */
+    @ParameterizedTest
+    @EnumSource(names = {"DIGEST", "CONFLUENT"})
+    void theRollbackOfAPatchUpgradeThatWasNeverStartedIsRefusedIfTheImagesNameNoRelease(Tag tag) {
+        createCluster(tag);
+        UpgradePlan plan = plan(tag.image.apply("4.2.2"), "4.2.2");
+
+        assertThatThrownBy(() -> await(coordinator().rollBack(plan)).requireSuccess())
+                .isInstanceOf(UpgradeRefusedException.class)
+                .hasMessageContaining("source(");
+
+        assertThat(sets.imagesOfPods.values()).containsOnly(tag.image.apply("4.2.1"));
+        assertThat(sets.stops).isZero();
+    }
+
+    @Test
+    void aPatchUpgradeByHandIsUndoneAsTheRefusalAdvises() {
+        createCluster(Tag.DIGEST);
+        sets.newImage = Tag.DIGEST.image.apply("4.2.0");
+        sets.contents.put(sets.newImage, KafkaVersion.of("4.2.0"));
+
+        startUntil(
+                UpgradePlanner.targeting(Simulation.careless(UpgradeRequest.to(KafkaVersion.of("4.2.0")))
+                                .source(KafkaVersion.of("4.2.1"))
+                                .build())
+                        .plan(simulation.survey()),
+                NEVER);
+    }
+
     @Test
     void theRollbackWritesNothingToAStatefulSetThatOnlyAnEarlierUpgradeChanged() {
         createCluster(Tag.RELEASE);
