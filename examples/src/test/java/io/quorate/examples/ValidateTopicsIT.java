@@ -58,6 +58,8 @@ class ValidateTopicsIT {
         try (TestCluster cluster = TestCluster.builder().nodes(1).start()) {
             String servers = String.valueOf(cluster.clientConfig().get("bootstrap.servers"));
 
+            assertThatAnEmptyExportReplacesNoTopics(servers, policies);
+
             Examples.Ended missing = validate(servers, policies, "validate");
             Examples.Ended planned =
                     validate(servers, policies, "create-missing", "--plan", "--json", "--detailed-exitcode");
@@ -107,6 +109,19 @@ class ValidateTopicsIT {
             assertThat(Files.readString(exported).replaceFirst("rules:\n( .*\n)+", ""))
                     .isEqualTo(Files.readString(saved));
             assertThat(exported).content().contains("rules:");
+        }
+    }
+
+    private void assertThatAnEmptyExportReplacesNoTopics(String servers, Path policies) throws IOException {
+        String declared = Files.readString(policies);
+        Examples.Ended refused = Examples.call("export-topics", "--bootstrap-servers=" + servers, "--out=" + policies);
+        assertThat(refused.exitCode()).as(refused.out()).isEqualTo(1);
+        assertThat(policies).hasContent(declared);
+
+        for (int export = 0; export < 2; export++) {
+            Examples.Ended empty = Examples.call(
+                    "export-topics", "--bootstrap-servers=" + servers, "--out=" + directory.resolve("empty.yaml"));
+            assertThat(empty.exitCode()).as(empty.out()).isZero();
         }
     }
 

@@ -12,11 +12,13 @@ import io.quorate.internal.file.TextFile;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.topic.ExistingTopics;
 import io.quorate.topic.yaml.ClusterPolicyFile;
+import io.quorate.topic.yaml.TopicPolicyFileException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +40,7 @@ import picocli.CommandLine.Option;
         exitCodeListHeading = "%nExit code:%n",
         exitCodeList = {
             "0:everything was exported",
-            "1:something was omitted; standard error lists it",
+            "1:something was omitted, or the output file was left unchanged; standard error says why",
             "2:bad arguments"
         })
 public final class ExportTopics implements Callable<Integer> {
@@ -60,7 +62,7 @@ public final class ExportTopics implements Callable<Integer> {
             names = "--out",
             paramLabel = "FILE.yaml",
             description =
-                    "the output file; a partial export goes to FILE.yaml.partial if this file is complete (default: standard output)")
+                    "the output file; a partial or empty export goes to FILE.yaml.partial if this file is complete (default: standard output)")
     private @Nullable Path out;
 
     @Option(
@@ -96,14 +98,17 @@ public final class ExportTopics implements Callable<Integer> {
         ClusterPolicy policy = new ClusterPolicy(topics.policies(), access.policy());
         boolean isComplete = topics.leftOut().isEmpty() && access.leftOut().isEmpty();
         String text = (isComplete ? "" : PARTIAL) + ClusterPolicyFile.format(policy);
+        // After a loss of the cluster's metadata, the old file is what the topics can be created from.
+        boolean wouldDropAllTopics = out != null && topics.policies().policies().isEmpty() && mayDeclareTopics(out);
         if (out == null) {
             System.out.print(text);
         } else {
             Path file = out;
             try {
-                if (!isComplete && mayBeComplete(out)) {
+                if (wouldDropAllTopics || (!isComplete && mayBeComplete(out))) {
                     file = PartialOutput.prepareBeside(out);
-                    System.err.println("Left " + out + " unchanged, because the new export is partial.");
+                    System.err.println("Left " + out + " unchanged, because the new export "
+                            + (isComplete ? "has no topics. If that is right, delete the old file." : "is partial."));
                 }
                 Files.writeString(file, text);
             } catch (IOException e) {
@@ -115,7 +120,19 @@ public final class ExportTopics implements Callable<Integer> {
         }
         topics.leftOut().forEach(System.err::println);
         access.leftOut().forEach(System.err::println);
-        return isComplete ? 0 : 1;
+        return isComplete && !wouldDropAllTopics ? 0 : 1;
+    }
+
+    private static boolean mayDeclareTopics(Path file) {
+        try {
+            return mayBeComplete(file)
+                    && !ClusterPolicyFile.read(List.of(file))
+                            .topics()
+                            .policies()
+                            .isEmpty();
+        } catch (TopicPolicyFileException e) {
+            return true;
+        }
     }
 
     /** Returns whether the file has any content other than a partial export, such as a complete one or policies written by hand. */
