@@ -4,7 +4,6 @@ package io.quorate.upgrade.execute;
 import io.quorate.upgrade.internal.phase.PreviousSettings;
 import io.quorate.upgrade.internal.run.FoundReleases;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.version.DetectedVersion;
@@ -42,7 +41,7 @@ record RollbackRefusals(RunContext context, boolean isSamePlan) {
     }
 
     /**
-     * For a plan of which the journal has no run. Only the user's function could then name the previous image, and one that ignores its
+     * For a plan that no run has started. Only the user's function could then name the previous image, and one that ignores its
      * argument names the new one. Kafka reports no patch number, so the run would install that image and report a rollback.
      */
     void requireKnownPatchReleaseOfImages(KafkaVersion previous) {
@@ -53,11 +52,16 @@ record RollbackRefusals(RunContext context, boolean isSamePlan) {
             return;
         }
         for (int node : context.plan().nodeIds()) {
-            NodeStatus status = context.status(node);
-            if (status.isRunning() && status.version().isEmpty()) {
-                throw refusal("The journal has no run of this plan, and nothing shows whether node " + node + " runs "
+            boolean isReleaseKnown = context.status(node)
+                    .version()
+                    .filter(reported -> reported.equals(previous) || reported.equals(target))
+                    .isPresent();
+            if (!isReleaseKnown) {
+                throw refusal("No run has started this plan, and the lifecycle cannot tell whether node " + node
+                        + " has "
                         + previous + " or " + target + ". If nobody has upgraded it, there is nothing to roll back."
-                        + " Otherwise start a plan of UpgradeRequest.to(" + previous + ").source(" + target
+                        + " Otherwise restore its image by hand, or start a plan of UpgradeRequest.to(" + previous
+                        + ").source(" + target
                         + "), with a lifecycle that names the image of " + previous + ".");
             }
         }

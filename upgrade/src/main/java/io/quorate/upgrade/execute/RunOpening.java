@@ -287,7 +287,8 @@ final class RunOpening {
         Optional<KafkaVersion> previous = UpgradeRollback.undoRollOf(rollback).flatMap(Roll::version);
         RollbackRefusals refusals = new RollbackRefusals(context, isSamePlan);
         previous.ifPresent(refusals::requireOnlyThisPlansReleases);
-        if (!isSamePlan && earlier.isEmpty()) {
+        RunJournal upgradeRun = earlier.map(EarlierUpgrade::run).orElse(journalOfPlan);
+        if (!upgradeRun.wasStarted() && upgradeRun.nodesWithStopIntent().isEmpty()) {
             previous.ifPresent(refusals::requireKnownPatchReleaseOfImages);
         }
         previous.flatMap(release -> new MetadataInUse(context).protocolObstacleToRollback(release, isRunUnfinished))

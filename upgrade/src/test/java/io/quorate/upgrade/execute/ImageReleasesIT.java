@@ -161,7 +161,7 @@ class ImageReleasesIT {
 
     /** Kafka reports no patch number, so nothing would show that the rollback had installed the new image. */
     @ParameterizedTest
-    @EnumSource(names = {"DIGEST", "CONFLUENT"})
+    @EnumSource(names = {"DIGEST", "CONFLUENT", "COMPANY"})
     void theRollbackOfAPatchUpgradeThatWasNeverStartedIsRefusedIfTheImagesNameNoRelease(Tag tag) {
         createCluster(tag);
         UpgradePlan plan = plan(tag.image.apply("4.2.2"), "4.2.2");

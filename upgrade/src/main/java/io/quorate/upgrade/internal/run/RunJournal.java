@@ -455,7 +455,7 @@ public final class RunJournal {
     }
 
     /** Whether the run has had a call of {@code start}. A finalization or a rollback can begin a run too. */
-    synchronized boolean wasStarted() {
+    public synchronized boolean wasStarted() {
         return wasStarted;
     }
 
