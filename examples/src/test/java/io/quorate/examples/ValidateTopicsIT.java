@@ -113,10 +113,14 @@ class ValidateTopicsIT {
     }
 
     private void assertThatAnEmptyExportReplacesNoTopics(String servers, Path policies) throws IOException {
-        String declared = Files.readString(policies);
-        Examples.Ended refused = Examples.call("export-topics", "--bootstrap-servers=" + servers, "--out=" + policies);
-        assertThat(refused.exitCode()).as(refused.out()).isEqualTo(1);
-        assertThat(policies).hasContent(declared);
+        Path partial =
+                Files.writeString(directory.resolve("partial.yaml"), "# PARTIAL EXPORT\n" + Files.readString(policies));
+        for (Path file : List.of(policies, partial)) {
+            String declared = Files.readString(file);
+            Examples.Ended refused = Examples.call("export-topics", "--bootstrap-servers=" + servers, "--out=" + file);
+            assertThat(refused.exitCode()).as(refused.out()).isEqualTo(1);
+            assertThat(file).hasContent(declared);
+        }
 
         for (int export = 0; export < 2; export++) {
             Examples.Ended empty = Examples.call(

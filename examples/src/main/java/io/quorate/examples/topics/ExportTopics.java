@@ -62,7 +62,7 @@ public final class ExportTopics implements Callable<Integer> {
             names = "--out",
             paramLabel = "FILE.yaml",
             description =
-                    "the output file; a partial or empty export goes to FILE.yaml.partial if this file is complete (default: standard output)")
+                    "the output file; a partial export goes to FILE.yaml.partial if this file is complete, as does one without topics if this file has some (default: standard output)")
     private @Nullable Path out;
 
     @Option(
@@ -123,15 +123,16 @@ public final class ExportTopics implements Callable<Integer> {
         return isComplete && !wouldDropAllTopics ? 0 : 1;
     }
 
+    /** A file that is no valid policy may be one with a typo, so it counts unless it is empty. */
     private static boolean mayDeclareTopics(Path file) {
         try {
-            return mayBeComplete(file)
+            return Files.isRegularFile(file)
                     && !ClusterPolicyFile.read(List.of(file))
                             .topics()
                             .policies()
                             .isEmpty();
         } catch (TopicPolicyFileException e) {
-            return true;
+            return mayBeComplete(file);
         }
     }
 
