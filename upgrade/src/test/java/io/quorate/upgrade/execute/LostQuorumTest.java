@@ -17,6 +17,8 @@ import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.PreflightCheck;
+import io.quorate.upgrade.plan.RestartPolicy;
+import io.quorate.upgrade.plan.SafetyLevel;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
@@ -42,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Controllers that can call the others, and that nobody can call. An election needs a majority of sound ones. */
 class LostQuorumTest {
     private static final String KEYSTORE = "ssl.keystore.location";
+    private static final String HOURS = "log.retention.hours";
     private static final Set<String> REJECTED = Set.of("untrusted", "wrong-name", "expired");
 
     @ParameterizedTest
@@ -175,6 +178,69 @@ class LostQuorumTest {
         scene.outage = "";
         scene.run(call).requireSuccess();
         assertThat(scene.cluster.violations).isEmpty();
+    }
+
+    /** The replacement may have been a voter for long, and the journal cannot tell. */
+    @Test
+    void withoutAQuorumAControllerThatCrashedAfterItsRestartKeepsItsMetadata() {
+        Scene scene = new Scene(NodeRole.CONTROLLER, 3);
+        scene.simulation.lifecycle().ephemeral.add("/tmp");
+        UpgradePlan plan = scene.simulation.restart("num.io.threads", "9");
+        scene.startAndKillAfter(plan, UpgradeRecord.Kind.RESULT, "START");
+        scene.cluster.sleep(Duration.ofHours(1));
+        scene.crash(2);
+        scene.crash(3);
+        scene.outage = "no quorum";
+
+        assertThat(scene.run(coordinator -> coordinator.start(plan)).describe()).contains("Node 2 was not restarted");
+
+        assertThat(scene.cluster.node(2).running).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void aControllerThatTheRunBrokeIsRestoredWithoutAKnownLeaderIfTheOthersRun(int voters) {
+        Scene scene = new Scene(NodeRole.CONTROLLER, voters);
+        scene.simulation.lifecycle().ephemeral.add("/tmp");
+        UpgradePlan plan = UpgradePlanner.targeting(Simulation.careless(UpgradeRequest.restart())
+                        .policy(new RestartPolicy(SafetyLevel.NONE, 0, RestartPolicy.QuorumRule.MAY_BE_LOST, Set.of()))
+                        .change(ConfigChange.setting("plugin.mode", SimulatedLifecycle.FATAL))
+                        .build())
+                .plan(scene.simulation.survey());
+        scene.startAndKillAfter(plan, UpgradeRecord.Kind.RESULT, "START");
+        assertThat(scene.cluster.node(2).running).isFalse();
+        scene.outage = "no description";
+
+        UpgradeResult result = scene.run(coordinator -> coordinator.rollBack(plan));
+
+        assertThat(scene.cluster.node(2).running).as(result.describe()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRollbackWithoutAQuorumUndoesNoLaterEditThatHoldsRecords(boolean isNodeDown) {
+        Scene scene = new Scene(NodeRole.COMBINED, 3);
+        scene.simulation.lifecycle().hasTemplates = true;
+        Map.of(HOURS, "168", KEYSTORE, "old", "plugin.mode", "old").forEach(scene::set);
+        UpgradePlan plan = UpgradePlanner.targeting(Simulation.careless(UpgradeRequest.restart())
+                        .change(ConfigChange.of(Map.of(KEYSTORE, "same-authority", "plugin.mode", "new"), Set.of()))
+                        .build())
+                .plan(scene.simulation.survey());
+        if (isNodeDown) {
+            scene.startAndKillAfter(plan, UpgradeRecord.Kind.RESULT, "START");
+            scene.cluster.sleep(Duration.ofMinutes(1));
+            scene.voters.forEach(node -> node.running = node.starts == 1);
+        } else {
+            scene.run(coordinator -> coordinator.start(plan)).requireSuccess();
+        }
+        scene.set(HOURS, "720");
+        scene.cluster.oldestRecords.put("t0", scene.cluster.now().minus(Duration.ofDays(10)));
+        scene.outage = "no quorum";
+
+        UpgradeResult result = scene.run(coordinator -> coordinator.rollBack(plan));
+
+        assertThat(result.describe()).contains("BLOCKED", "would lose records", "DATA_LOSS");
+        assertThat(scene.voters).allMatch(node -> "720".equals(node.files.get(HOURS)));
     }
 
     @Test
@@ -395,12 +461,18 @@ class LostQuorumTest {
         UpgradePlan interruptBeforeStopOfEphemeralNode2() {
             simulation.lifecycle().ephemeral.add("/tmp");
             UpgradePlan plan = simulation.restart("num.io.threads", "9");
+            startAndKillAfter(plan, UpgradeRecord.Kind.INTENT, "STOP");
+            assertThat(cluster.nodes.values()).allMatch(node -> node.running && node.starts == 1);
+            return plan;
+        }
+
+        void startAndKillAfter(UpgradePlan plan, UpgradeRecord.Kind kind, String action) {
             Simulation whole = simulation;
             simulation = whole.with(new FaultyJournal(whole.journal()) {
                 @Override
                 void append(JournalSession session, UpgradeRecord record) {
                     session.append(record);
-                    if (record.value("action").equals("STOP")) {
+                    if (record.kind() == kind && record.value("action").equals(action)) {
                         throw new KillingJournal.Killed();
                     }
                 }
@@ -409,8 +481,6 @@ class LostQuorumTest {
                             .isNotNull()))
                     .isNotNull();
             simulation = whole;
-            assertThat(cluster.nodes.values()).allMatch(node -> node.running && node.starts == 1);
-            return plan;
         }
 
         /** The pod keeps its data, and its container is not restarted for a day. */
