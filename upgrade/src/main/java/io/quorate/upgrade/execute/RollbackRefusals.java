@@ -57,12 +57,10 @@ record RollbackRefusals(RunContext context, boolean isSamePlan) {
                     .filter(reported -> reported.equals(previous) || reported.equals(target))
                     .isPresent();
             if (!isReleaseKnown) {
-                throw refusal("No run has started this plan, and the lifecycle cannot tell whether node " + node
-                        + " has "
-                        + previous + " or " + target + ". If nobody has upgraded it, there is nothing to roll back."
+                throw refusal("No run has started this plan, and the lifecycle cannot tell the release of node " + node
+                        + ". If nobody has upgraded it, there is nothing to roll back."
                         + " Otherwise restore its image by hand, or start a plan of UpgradeRequest.to(" + previous
-                        + ").source(" + target
-                        + "), with a lifecycle that names the image of " + previous + ".");
+                        + ").source(" + target + "), with a lifecycle that names the image of " + previous + ".");
             }
         }
     }
