@@ -246,7 +246,10 @@
  *     blocks</td><td>{@code BadSettingsTest.aCorrectedPasswordBringsUpANodeThatCouldNotBeReverted}</td></tr>
  * <tr><td>A crashed pod may have the only in-sync copy</td><td>{@link StorageCheck}</td>
  *     <td>blocks, and leaves the pod to the kubelet</td><td>{@code RollMatrixTest.nothingIsLostAndOnlyAHarmfulConditionBlocks}</td></tr>
- * <tr><td>There is no quorum, and the controller would return empty</td><td>{@link StorageCheck}</td>
+ * <tr><td>A crashed pod may have the only complete copy of the metadata</td><td>{@link StorageCheck}</td>
+ *     <td>blocks, and leaves the pod to the
+ *     kubelet</td><td>{@code LostQuorumTest.withoutAQuorumAnInterruptedControllerKeepsItsMetadata}</td></tr>
+ * <tr><td>There is no quorum, and a running controller would return empty</td><td>{@link StorageCheck}</td>
  *     <td>blocks, even with an
  *     override</td><td>{@code LostQuorumTest.withoutAQuorumNoConsentStopsAControllerThatWouldReturnEmpty}</td></tr>
  * <tr><td>There is no quorum, and a reverted broker or the next one would delete records</td><td>{@link NextStartCheck}</td>
