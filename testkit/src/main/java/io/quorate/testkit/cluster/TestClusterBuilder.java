@@ -257,7 +257,8 @@ public final class TestClusterBuilder {
 
     /**
      * Sets the JDK that runs the nodes. Kafka releases 2.1 to 4.3 start on Java 17 and 25, but releases before 3.9.1 do not support SASL on
-     * Java 24 and later. Default: the JDK of this process.
+     * Java 24 and later. Default: the JDK of this process, or, if the nodes need an older one for SASL, the newest suitable
+     * JDK beside it or in {@code /usr/lib/jvm}.
      *
      * @param home the directory of a JDK or JRE, Java 17 or later
      * @return this builder
@@ -340,11 +341,13 @@ public final class TestClusterBuilder {
                     "Image " + image + " is set, but the nodes are child processes: add backEnd(BackEnd.CONTAINERS)");
         }
         QuorateCache cache = QuorateCache.ofUser();
-        return SharedClusters.start(cache, spec, settings(cache), shared, clusterId);
+        return SharedClusters.start(cache, spec, settings(cache, spec), shared, clusterId);
     }
 
-    ProcessSettings settings(QuorateCache cache) {
-        NodeJava java = javaHome == null ? NodeJava.current() : NodeJava.of(javaHome);
+    ProcessSettings settings(QuorateCache cache, ClusterSpec spec) {
+        NodeJava java = javaHome == null
+                ? NodeJava.current().orInstalledOneWithSaslFor(spec.releasesWithSasl())
+                : NodeJava.of(javaHome);
         return ProcessSettings.withClassData(
                         cache, new NodeJvm(java, NodeJar.in(cache), jvmArguments), directory, startTimeout, wiring)
                 .withLogDirs(logDirs);

@@ -58,7 +58,7 @@ class SharedClusterIT {
 
     private static TestCluster take(TestClusterBuilder builder, Path registry, Duration kept) {
         return new SharedClusters(QuorateCache.in(registry), kept)
-                .take(builder.spec(), builder.settings(QuorateCache.ofUser()));
+                .take(builder.spec(), builder.settings(QuorateCache.ofUser(), builder.spec()));
     }
 
     private static List<OptionalLong> processes(TestCluster cluster) {

@@ -7,9 +7,14 @@ import io.quorate.testkit.distribution.KafkaRelease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The JDK that runs the nodes: its home, its feature release (such as 17), and a text that identifies its exact build. */
 public record NodeJava(Path home, int feature, String buildId) {
@@ -50,6 +55,44 @@ public record NodeJava(Path home, int feature, String buildId) {
                     "Nodes require Java " + OLDEST + " or later, but " + home + " is Java " + feature);
         }
         return new NodeJava(home, feature, build);
+    }
+
+    /**
+     * Returns a JDK on which all these releases can use SASL: this one if they can, else the newest suitable one beside it or in
+     * {@code /usr/lib/jvm}. If none is installed it returns this one, whose {@link #saslProblem} tells the user what to do.
+     */
+    public NodeJava orInstalledOneWithSaslFor(Collection<KafkaRelease> releases) {
+        return orOneWithSaslFor(releases, List.of(home.resolveSibling("."), Path.of("/usr/lib/jvm")));
+    }
+
+    NodeJava orOneWithSaslFor(Collection<KafkaRelease> releases, List<Path> directories) {
+        Predicate<NodeJava> supportsAll = java ->
+                releases.stream().allMatch(release -> java.saslProblem(release).isEmpty());
+        if (supportsAll.test(this)) {
+            return this;
+        }
+        return directories.stream()
+                .flatMap(directory -> installedIn(directory).stream())
+                .filter(supportsAll)
+                .max(Comparator.comparingInt(NodeJava::feature))
+                .orElse(this);
+    }
+
+    /** Sorted by path, so that every JVM on this machine chooses the same one for a shared cluster. */
+    private static List<NodeJava> installedIn(Path directory) {
+        try (Stream<Path> homes = Files.list(directory)) {
+            return homes.sorted().flatMap(home -> tryDescribe(home).stream()).toList();
+        } catch (IOException e) {
+            return List.of();
+        }
+    }
+
+    private static Optional<NodeJava> tryDescribe(Path home) {
+        try {
+            return Optional.of(of(home));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 
     /**

@@ -65,6 +65,13 @@ public record ClusterSpec(
         return nodes.stream().filter(NodeSpec::isBroker).count();
     }
 
+    /** The releases that nodes start with, if the cluster uses SASL; else none. */
+    public List<KafkaRelease> releasesWithSasl() {
+        return security.flatMap(Security::saslMechanism).isPresent()
+                ? nodes.stream().map(node -> distributionOf(node).release()).toList()
+                : List.of();
+    }
+
     /** Throws, with all reasons, if any of these distributions cannot run in this cluster or on this Java. */
     public void failIfIncompatible(Collection<KafkaDistribution> distributions, NodeJava java) {
         List<String> problems = problems(distributions, java);

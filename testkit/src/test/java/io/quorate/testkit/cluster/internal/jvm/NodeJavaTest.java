@@ -8,6 +8,7 @@ import io.quorate.testkit.distribution.KafkaRelease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,24 @@ class NodeJavaTest {
         assertThatThrownBy(() -> NodeJava.of(home)).hasMessageContaining("is Java 8");
         Files.writeString(home.resolve("release"), "JAVA_VERSION=\"21.0.1\"\n");
         assertThat(NodeJava.of(home).feature()).isEqualTo(21);
+    }
+
+    @Test
+    void theNewestJavaWithSaslIsChosenOnlyIfAReleaseNeedsIt() throws IOException {
+        for (String version : List.of("11", "17", "21", "24")) {
+            Path bin = Files.createDirectories(home.resolve(version).resolve("bin"));
+            assertThat(Files.createFile(bin.resolve("java")).toFile().setExecutable(true))
+                    .isTrue();
+            Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"" + version + ".0.1\"\n");
+        }
+        NodeJava java25 = new NodeJava(home, 25, "any");
+        List<KafkaRelease> mixed = List.of(KafkaRelease.of("3.9.0"), KafkaRelease.of("3.9.1"));
+        Path missing = home.resolve("missing");
+
+        assertThat(java25.orOneWithSaslFor(mixed, List.of(missing, home)).home())
+                .isEqualTo(home.resolve("21"));
+        assertThat(java25.orOneWithSaslFor(mixed, List.of(missing))).isEqualTo(java25);
+        assertThat(java25.orOneWithSaslFor(mixed.subList(1, 2), List.of(home))).isEqualTo(java25);
     }
 
     @Test
