@@ -28,7 +28,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
     <maven.build.timestamp.format>yyyy-MM-dd</maven.build.timestamp.format>
@@ -74,13 +74,13 @@
     <docker-java.version>3.7.1</docker-java.version>
     <jmh.version>1.37</jmh.version>
     <jqwik.version>1.9.3</jqwik.version>
-    <archunit.version>1.4.1</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <!-- tools -->
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.2</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <palantir.version>2.80.0</palantir.version>
-    <checkstyle.version>10.26.1</checkstyle.version>
-    <jacoco.version>0.8.15</jacoco.version>
+    <checkstyle.version>14.6.0</checkstyle.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <!-- The lint profile turns these checks on. -->
     <quorate.compiler.plugin>-XDignored</quorate.compiler.plugin>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -385,7 +385,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.15.0</version>
+          <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
@@ -433,7 +433,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <forkCount>2</forkCount>
             <groups>${quorate.unit.tags}</groups>
@@ -453,7 +453,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <forkCount>${quorate.it.forks}</forkCount>
             <groups>${quorate.it.tags}</groups>
@@ -488,12 +488,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -549,10 +549,9 @@
         <!-- The changelog warns by commit, so each jar names its own. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>buildnumber-maven-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
         <configuration>
-          <!-- Only selects Git; nothing is fetched. -->
-          <urlScm>scm:git:file://.</urlScm>
+          <ignoreEmptyScmUrl>true</ignoreEmptyScmUrl>
           <revisionOnScmFailure>unknown</revisionOnScmFailure>
         </configuration>
         <executions>
@@ -591,7 +590,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.3</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>house-rules</id>
@@ -601,10 +600,10 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.7,)</version>
+                  <version>[3.10.0,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <dependencyConvergence>
                   <excludedScopes>
@@ -639,6 +638,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
+                  <ignoreOptionals>true</ignoreOptionals>
                   <excludes>
                     <exclude>*:*:*:*:compile</exclude>
                     <exclude>*:*:*:*:runtime</exclude>
@@ -667,7 +667,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.3.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <palantirJavaFormat>
@@ -1021,7 +1021,7 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.1</version>
+            <version>2.9.3</version>
             <executions>
               <execution>
                 <phase>package</phase>

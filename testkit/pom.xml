@@ -13,6 +13,8 @@
   <description>JUnit 5 tests against real Apache Kafka brokers without Docker, with fault injection and checks for lost, duplicated and reordered records</description>
 
   <properties>
+    <!-- Some of its classes run inside the nodes, and Kafka before 3.9.1 has no SASL on Java 24 or later. -->
+    <maven.compiler.release>17</maven.compiler.release>
     <quorate.module.name>io.quorate.testkit</quorate.module.name>
     <quorate.it.order>alphabetical</quorate.it.order>
   </properties>

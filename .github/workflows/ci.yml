@@ -23,8 +23,16 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 17
+          # The last one is the default. Kafka before 3.9.1 needs the older one for SASL.
+          java-version: |
+            17
+            25
           cache: maven
+      # The runner's own Maven may be older than the build requires.
+      - run: |
+          cd "$RUNNER_TEMP"
+          mvn -B -q dependency:unpack -Dartifact=org.apache.maven:apache-maven:3.10.3:tar.gz:bin -DoutputDirectory=.
+          echo "$RUNNER_TEMP/apache-maven-3.10.3/bin" >>"$GITHUB_PATH"
       # .ci/install downloads a package without root, which needs current lists.
       - run: sudo apt-get update -qq
       - run: .ci/run
