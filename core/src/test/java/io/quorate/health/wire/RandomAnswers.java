@@ -173,7 +173,6 @@ record RandomAnswers(RandomCluster cluster) {
         return answer;
     }
 
-    /** Half of the records after an even start offset are acknowledged; after an odd one the brokers do not say. */
     /** Like Kafka, answers for each partition that the request names, with -1 where the group has not begun. */
     private DescribeShareGroupOffsetsResponseGroup starts(DescribeShareGroupOffsetsRequestGroup asked) {
         var answer = new DescribeShareGroupOffsetsResponseGroup().setGroupId(asked.groupId());
@@ -189,6 +188,7 @@ record RandomAnswers(RandomCluster cluster) {
                         .toList();
         for (TopicPartition partition : partitions) {
             long offset = commits.getOrDefault(partition, -1L);
+            // Half of the records after an even start offset are acknowledged; after an odd one the brokers do not say.
             long lag = offset % 2 == 0 ? Math.max(0, cluster.log(partition).end() - offset) / 2 : -1;
             answer.topics()
                     .add(new DescribeShareGroupOffsetsResponseTopic()

@@ -20,10 +20,6 @@ import java.util.Optional;
 public record PreflightFinding(
         PreflightCheck check, Severity severity, List<String> saw, String remedy, Optional<String> override)
         implements Finding {
-    /**
-     * Precedes the full list of topics at the end of each sentence that needs consent. This is a stored format: a saved plan has the
-     * topics only there, and the facts of its ticket are parsed from it.
-     */
     /** The severity of a finding. */
     public enum Severity {
         /**

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A configuration tool has dropped the retention of 30 days from the brokers' files. */
 /** A roll that installs a release judges the edits in a node's file as a restart does. */
 @Tag("full")
 @Timeout(600)

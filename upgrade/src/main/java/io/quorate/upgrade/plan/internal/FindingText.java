@@ -20,6 +20,10 @@ public final class FindingText {
     public static final String SHOULD_CHECK = "check before: ";
     public static final String AFTER_ROLL = "after: ";
 
+    /**
+     * Precedes the full list of topics at the end of each sentence that needs consent. This is a stored format: a saved plan has the
+     * topics only there, and the facts of its ticket are parsed from it.
+     */
     public static final String TOPICS = ". Topics: ";
 
     private static final int SHOWN = 10;
