@@ -34,16 +34,16 @@
     <maven.build.timestamp.format>yyyy-MM-dd</maven.build.timestamp.format>
 
     <!-- API dependencies -->
-    <kafka.version>4.3.1</kafka.version>
+    <kafka.version>4.4.0</kafka.version>
     <slf4j.version>2.0.20</slf4j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <!-- implementation dependencies -->
-    <kubernetes-client.version>7.8.0</kubernetes-client.version>
+    <kubernetes-client.version>8.0.0</kubernetes-client.version>
     <resilience4j.version>2.4.0</resilience4j.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <!-- that of micrometer-registry-prometheus -->
-    <prometheus.version>1.7.0</prometheus.version>
-    <jackson.version>2.22.4</jackson.version>
+    <prometheus.version>1.10.0</prometheus.version>
+    <jackson.version>2.23.1</jackson.version>
     <mima.version>2.4.48</mima.version>
     <maven.resolver.version>1.9.27</maven.resolver.version>
     <maven.libraries.version>3.9.16</maven.libraries.version>
@@ -409,6 +409,13 @@
             </annotationProcessorPaths>
           </configuration>
           <executions>
+            <execution>
+              <!-- The plugin would otherwise find the module-info that an earlier build has left in the classes. -->
+              <id>default-testCompile</id>
+              <configuration>
+                <useModulePath>false</useModulePath>
+              </configuration>
+            </execution>
             <execution>
               <!-- By itself, and where only the jar has it: everything is compiled and tested on the class path. -->
               <id>module-info</id>

@@ -25,7 +25,7 @@
       <dependency>
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-annotations</artifactId>
-        <version>2.21</version>
+        <version>2.23</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -191,7 +191,7 @@
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
-      <version>2.3.232</version>
+      <version>2.6.260</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -22,10 +22,10 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
-        <!-- What kubernetes-client was built with. Core has 2.10: 3.x hides the package with line numbers from modules. -->
+        <!-- What kubernetes-client was built with. Core has 2.10: 3.x has another module name, which would break modular applications. -->
         <groupId>org.snakeyaml</groupId>
         <artifactId>snakeyaml-engine</artifactId>
-        <version>3.0.1</version>
+        <version>3.1.1</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

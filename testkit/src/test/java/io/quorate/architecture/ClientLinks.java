@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  */
 public final class ClientLinks {
     /** The newest release of each line that is supported, beside the one that the build compiles with. */
-    private static final List<String> SUPPORTED = List.of("3.9.2", "4.0.2", "4.1.2", "4.2.2", "4.4.0");
+    private static final List<String> SUPPORTED = List.of("3.9.2", "4.0.2", "4.1.2", "4.2.2", "4.3.1");
 
     @ArchTest
     static final ArchRule WHAT_A_SUPPORTED_CLIENT_LACKS_IS_ASKED_FOR_FIRST = classes()

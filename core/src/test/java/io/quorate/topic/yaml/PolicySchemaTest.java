@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.networknt.schema.InputFormat;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import io.quorate.architecture.ReleasedFile;
 import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.json.JsonWriter;
@@ -40,8 +40,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PolicySchemaTest {
     private static final String TEXT = schema();
     private static final JsonTree SCHEMA = parse(TEXT);
-    private static final JsonSchema VALIDATOR =
-            JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V7).getSchema(TEXT);
+    private static final Schema VALIDATOR =
+            SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_7).getSchema(TEXT);
 
     @Test
     void theSchemaHasTheWordsOfTheReader() {
