@@ -62,7 +62,7 @@ final class SpringStartFailures {
             return Optional.empty();
         }
         try {
-            String unused = type.convert(setting, text);
+            var _ = type.convert(setting, text);
             return Optional.empty();
         } catch (IllegalArgumentException e) {
             return Optional.of(error(setting.name(), text, String.valueOf(e.getMessage()), type.fix(text)));

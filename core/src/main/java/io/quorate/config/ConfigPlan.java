@@ -302,7 +302,7 @@ public final class ConfigPlan implements Plan {
         // Read the approved risks from the effects, because the tickets of every release contain those.
         Map<String, Set<String>> shown = new HashMap<>();
         List<String> added = new ArrayList<>();
-        var unused = StoredPlanJson.read(
+        var _ = StoredPlanJson.read(
                 approvedJson,
                 stored -> stored.list("effects", String.class, effect -> {
                     String key = effect.get("key").text();

@@ -42,17 +42,15 @@ public record LagSum(long offsets, long lost, int withoutCommit, int unknown, in
         int unknown = 0;
         int beyondEnd = 0;
         for (GroupPartition partition : partitions) {
-            if (partition.lag() instanceof PartitionLag.Lag lag) {
-                offsets += lag.offsets();
-            } else if (partition.lag() instanceof PartitionLag.BelowLogStart below) {
-                offsets += below.remaining();
-                lost += below.lost();
-            } else if (partition.lag() instanceof PartitionLag.NoCommit) {
-                withoutCommit++;
-            } else if (partition.lag() instanceof PartitionLag.BeyondLogEnd) {
-                beyondEnd++;
-            } else {
-                unknown++;
+            switch (partition.lag()) {
+                case PartitionLag.Lag lag -> offsets += lag.offsets();
+                case PartitionLag.BelowLogStart below -> {
+                    offsets += below.remaining();
+                    lost += below.lost();
+                }
+                case PartitionLag.NoCommit _ -> withoutCommit++;
+                case PartitionLag.BeyondLogEnd _ -> beyondEnd++;
+                default -> unknown++;
             }
         }
         return new LagSum(offsets, lost, withoutCommit, unknown, beyondEnd);

@@ -295,21 +295,15 @@ final class ResetDecision {
 
     /** Returns the offset that the target asks for, which may be outside the log. If there is none, adds a problem and returns empty. */
     private Optional<Long> resolveTarget(TopicPartition partition, OptionalLong from, ResetObservation.Range range) {
-        ResetTarget target = request.target();
-        if (target instanceof ResetTarget.Earliest) {
-            return Optional.of(range.start());
-        } else if (target instanceof ResetTarget.Latest) {
-            return Optional.of(range.end());
-        } else if (target instanceof ResetTarget.Offset one) {
-            return Optional.of(one.offset());
-        } else if (target instanceof ResetTarget.Offsets each) {
-            return resolveListedOffset(partition, each);
-        } else if (target instanceof ResetTarget.Shift shift) {
-            return resolveShift(partition, from, shift.by());
-        } else if (target instanceof ResetTarget.Current) {
-            return resolveShift(partition, from, 0);
-        }
-        return resolveTime(partition, from, range);
+        return switch (request.target()) {
+            case ResetTarget.Earliest _ -> Optional.of(range.start());
+            case ResetTarget.Latest _ -> Optional.of(range.end());
+            case ResetTarget.Offset one -> Optional.of(one.offset());
+            case ResetTarget.Offsets each -> resolveListedOffset(partition, each);
+            case ResetTarget.Shift shift -> resolveShift(partition, from, shift.by());
+            case ResetTarget.Current _ -> resolveShift(partition, from, 0);
+            default -> resolveTime(partition, from, range);
+        };
     }
 
     private Optional<Long> resolveListedOffset(TopicPartition partition, ResetTarget.Offsets each) {

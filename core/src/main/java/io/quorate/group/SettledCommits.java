@@ -75,7 +75,7 @@ final class SettledCommits {
             }
             stable.orElse(Map.of()).forEach((partition, one) -> accept(id, partition, one));
         });
-        var unused = Poller.every(Duration.ofMillis(50), Time.system())
+        var _ = Poller.every(Duration.ofMillis(50), Time.system())
                 .timeout(Collections.min(List.of(MARKER_WAIT, calls.callTimeout())))
                 .until("transactional commits", () -> doubtful.isEmpty() || acceptChanges(), done -> done);
         doubtful.forEach((id, partitions) -> partitions.forEach(

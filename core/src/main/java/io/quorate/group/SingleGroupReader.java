@@ -121,13 +121,12 @@ final class SingleGroupReader {
     }
 
     private static String lag(PartitionLag lag) {
-        if (lag instanceof PartitionLag.Lag known) {
-            return String.valueOf(known.offsets());
-        } else if (lag instanceof PartitionLag.BelowLogStart below) {
-            return below.remaining() + " (" + below.lost() + " lost)";
-        } else if (lag instanceof PartitionLag.BeyondLogEnd beyond) {
-            return "-" + beyond.missing();
-        }
-        return lag instanceof PartitionLag.NoCommit ? "-" : "?";
+        return switch (lag) {
+            case PartitionLag.Lag known -> String.valueOf(known.offsets());
+            case PartitionLag.BelowLogStart below -> below.remaining() + " (" + below.lost() + " lost)";
+            case PartitionLag.BeyondLogEnd beyond -> "-" + beyond.missing();
+            case PartitionLag.NoCommit _ -> "-";
+            default -> "?";
+        };
     }
 }

@@ -182,7 +182,7 @@ public sealed interface QuorumFinding extends HealthFinding {
         @Override
         public String remedy() {
             List<Integer> down = new ArrayList<>(behind);
-            replaced.forEach(voter -> down.remove((Integer) voter.nodeId()));
+            replaced.forEach(voter -> down.removeIf(node -> node == voter.nodeId()));
             String repair = down.isEmpty()
                     ? ""
                     : "Start or repair " + Text.named("controller", down) + ". " + LostNodeRemedies.REPLACE_VOTER + " ";

@@ -156,6 +156,7 @@ final class ConfigReader {
      * Keeps the entries that are set explicitly or are among {@code keys}. Sensitive entries are dropped, except that known secrets of a
      * broker are kept without their value. Pass {@code BROKER_KEYS} itself for broker configs: it is compared by identity.
      */
+    @SuppressWarnings("ReferenceEquality") // the constant stands for the kind of resource
     private static ConfigSet relevant(Config config, Set<String> keys) {
         Map<String, ConfigValue> values = new HashMap<>();
         for (ConfigEntry entry : config.entries()) {

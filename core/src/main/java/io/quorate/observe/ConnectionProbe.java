@@ -91,7 +91,7 @@ final class ConnectionProbe {
             try (ChannelBuilder transport = settings.transport();
                     SharedLogin login = new SharedLogin()) {
                 if (settings.usesSasl()) {
-                    var unused = inParallel(
+                    var _ = inParallel(
                             List.of(settings), login::obtain, Collections.max(List.of(LOGIN_TIMEOUT, timeout)));
                 }
                 return diagnose(settings, bootstrap, address -> new AddressProbe(settings, address, timeout)
@@ -139,7 +139,7 @@ final class ConnectionProbe {
             ProbeSettings settings, MetadataResponseData metadata, Function<InetSocketAddress, Outcome> probe)
             throws ConnectionFailure {
         var brokers = metadata.brokers().stream()
-                .sorted(Comparator.comparing(broker -> broker.nodeId()))
+                .sorted(Comparator.comparingInt(broker -> broker.nodeId()))
                 .toList();
         testEndpoints(
                 settings,
@@ -311,7 +311,7 @@ final class ConnectionProbe {
 
     private static Comparator<Outcome> furthest() {
         return Comparator.comparing((Outcome outcome) -> outcome.failure() == null)
-                .thenComparing(outcome -> outcome.passed().size());
+                .thenComparingInt(outcome -> outcome.passed().size());
     }
 
     private void addPassedSteps(String name, Outcome outcome) {

@@ -59,7 +59,7 @@ final class LiveTopology {
                 .durability(durability(anyBrokerConfigs));
         Map<Integer, TopologyNode.Builder> nodes = new TreeMap<>();
         int port = brokers.stream()
-                .min(Comparator.comparing(Broker::nodeId))
+                .min(Comparator.comparingInt(Broker::nodeId))
                 .map(broker -> broker.endpoint().port())
                 .orElse(9092);
         Listener client = Listener.clients("CLIENT", port, SecurityProtocol.PLAINTEXT);

@@ -84,7 +84,7 @@ final class RackSpread {
                             .sum());
         }
         List<String> worstRacks = brokersPerRack.keySet().stream()
-                .sorted(Comparator.comparing((String rack) ->
+                .sorted(Comparator.comparingInt((String rack) ->
                                 maxReplicasOnLostBrokers(Map.of(rack, brokersPerRack.getOrDefault(rack, 0))))
                         .reversed())
                 .limit(lostRackCount)

@@ -30,15 +30,14 @@ public final class OptionsCallbackHandler implements AuthenticateCallbackHandler
         String who = String.valueOf(options.get("who"));
         String proof = String.valueOf(options.get("proof"));
         for (Callback callback : callbacks) {
-            if (callback instanceof NameCallback name) {
-                name.setName(who);
-            } else if (callback instanceof PasswordCallback password) {
-                password.setPassword(proof.toCharArray());
-            } else if (callback instanceof OAuthBearerTokenCallback token) {
-                long now = System.currentTimeMillis();
-                token.token(new Token(proof, Set.of(), now + 600_000, who, now));
-            } else {
-                throw new UnsupportedCallbackException(callback);
+            switch (callback) {
+                case NameCallback name -> name.setName(who);
+                case PasswordCallback password -> password.setPassword(proof.toCharArray());
+                case OAuthBearerTokenCallback token -> {
+                    long now = System.currentTimeMillis();
+                    token.token(new Token(proof, Set.of(), now + 600_000, who, now));
+                }
+                default -> throw new UnsupportedCallbackException(callback);
             }
         }
     }

@@ -58,7 +58,7 @@ class SurvivalIT {
             long outage = System.nanoTime();
             Future<?> patient = producer(cluster, PATIENT).send(ORDER);
             transactional.beginTransaction();
-            var unused = transactional.send(ORDER);
+            var _ = transactional.send(ORDER);
             Map<String, Future<Duration>> failures = new HashMap<>();
             IMPATIENT.forEach(settings -> failures.put(settings, failure(producer(cluster, settings))));
 
@@ -83,7 +83,7 @@ class SurvivalIT {
         producer.partitionsFor(TOPIC);
         CompletableFuture<Duration> failed = new CompletableFuture<>();
         long sent = System.nanoTime();
-        var unused = producer.send(ORDER, (written, error) -> {
+        var _ = producer.send(ORDER, (written, error) -> {
             if (error == null) {
                 failed.completeExceptionally(new AssertionError("written below min.insync.replicas"));
             } else {

@@ -110,7 +110,7 @@ class KerberosAndOAuthIT {
         assertThat(diagnosis.remedy()).contains(remedy).doesNotContain("password");
         assertThatThrownBy(() -> {
                     try (Quorate quorate = Quorate.connect(settings)) {
-                        var unused = quorate.observe();
+                        var _ = quorate.observe();
                     }
                 })
                 .hasMessageContaining(reason)

@@ -39,7 +39,7 @@ final class Route implements AutoCloseable {
     void open(int target, Map<Integer, Integer> advertised) throws IOException {
         ServerSocket server = new ServerSocket(port(), 50, InetAddress.getLoopbackAddress());
         open.add(server);
-        var unused = threads.submit(() -> {
+        var _ = threads.submit(() -> {
             for (int number = 0; !server.isClosed(); number++) {
                 Socket client = server.accept();
                 if (drops.test(number)) {

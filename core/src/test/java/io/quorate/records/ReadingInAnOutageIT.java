@@ -70,7 +70,7 @@ class ReadingInAnOutageIT {
     private void sendAt(String topic, int partition, long... times) {
         try (KafkaProducer<String, String> producer = kafka.producer(Map.of("linger.ms", 20_000))) {
             for (long time : times) {
-                var unused = producer.send(new ProducerRecord<>(topic, partition, "k", "" + time) {
+                var _ = producer.send(new ProducerRecord<>(topic, partition, "k", "" + time) {
                     @Override
                     public Long timestamp() {
                         return time;

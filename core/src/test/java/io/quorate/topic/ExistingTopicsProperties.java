@@ -27,7 +27,7 @@ import net.jqwik.api.Provide;
 
 /** Whatever a cluster has: its topics as a file, read again and applied at once, change nothing. */
 class ExistingTopicsProperties {
-    private record Made(int partitions, int replicas, Map<String, String> configs) {}
+    record Made(int partitions, int replicas, Map<String, String> configs) {}
 
     @Provide
     Arbitrary<Map<String, Made>> topics() {

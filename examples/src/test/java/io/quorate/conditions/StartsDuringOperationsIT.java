@@ -85,7 +85,7 @@ class StartsDuringOperationsIT {
         try (var producer =
                 new KafkaProducer<>(cluster.clientConfig(), new ByteArraySerializer(), new ByteArraySerializer())) {
             for (int record = 0; record < 64; record++) {
-                var unused = producer.send(new ProducerRecord<>(TOPIC, record % 4, null, new byte[250_000]));
+                var _ = producer.send(new ProducerRecord<>(TOPIC, record % 4, null, new byte[250_000]));
             }
         }
     }

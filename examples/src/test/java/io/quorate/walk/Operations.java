@@ -327,9 +327,10 @@ final class Operations {
                         ReassignmentGoal.replaceBroker(broker, broker <= 2 ? broker + 3 : Math.max(1, broker - 3)),
                         broker);
             case 3 -> {
-                int emptiest = Collections.min(World.BROKERS, Comparator.comparing(id -> step.replicas.values().stream()
-                        .filter(on -> on.contains(id))
-                        .count()));
+                int emptiest =
+                        Collections.min(World.BROKERS, Comparator.comparingLong(id -> step.replicas.values().stream()
+                                .filter(on -> on.contains(id))
+                                .count()));
                 yield atRest(
                         ReassignmentGoal.addBrokers(emptiest),
                         () -> assertThat(world.replicas().values()).anyMatch(on -> on.contains(emptiest)));

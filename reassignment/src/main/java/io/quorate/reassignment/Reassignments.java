@@ -197,7 +197,7 @@ public final class Reassignments {
         if (!hasWork) {
             return Optional.empty();
         }
-        var unused = executor();
+        var _ = executor();
         return planThrottle.describe();
     }
 

@@ -7,6 +7,7 @@ import io.quorate.reassignment.journal.FileJournal;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.throttle.DataRate;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -39,7 +40,7 @@ public final class AddBrokerTool {
             return Optional.empty();
         }
         System.out.println("Type yes to apply this plan:");
-        Scanner answers = new Scanner(System.in, "UTF-8");
+        Scanner answers = new Scanner(System.in, StandardCharsets.UTF_8);
         boolean approved = answers.hasNextLine() && answers.nextLine().equals("yes");
         return approved ? Optional.of(moves.start(plan)) : Optional.empty();
     }

@@ -373,7 +373,7 @@ class TwoInstancesIT {
         try (var producer =
                 new KafkaProducer<>(cluster.clientConfig(), new ByteArraySerializer(), new ByteArraySerializer())) {
             for (int i = 0; i < megabytes * 10; i++) {
-                var unused = producer.send(new ProducerRecord<>(topic, 0, null, new byte[100_000]));
+                var _ = producer.send(new ProducerRecord<>(topic, 0, null, new byte[100_000]));
             }
         }
     }

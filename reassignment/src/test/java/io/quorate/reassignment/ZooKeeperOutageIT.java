@@ -412,7 +412,7 @@ class ZooKeeperOutageIT {
 
     /** Writes to each partition twice a second, and fails at the first record that is not acknowledged. */
     private static void write(KafkaProducer<String, String> producer, Duration duration) {
-        var unused = poll(duration, () -> {
+        var _ = poll(duration, () -> {
             for (var partition : producer.partitionsFor("orders")) {
                 producer.send(new ProducerRecord<>("orders", partition.partition(), "", "a book"))
                         .get(15, TimeUnit.SECONDS);

@@ -192,6 +192,7 @@ final class Arguments {
         return type.isInterface() ? standIn(type) : built.apply(type).orElseGet(() -> constructed(type));
     }
 
+    @SuppressWarnings("ReferenceEquality") // equals would call this handler again
     static Object standIn(Class<?> type) {
         return Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> switch (method.getName()) {
@@ -205,7 +206,7 @@ final class Arguments {
     private Object constructed(Class<?> type) {
         if (type.isRecord()) {
             Constructor<?> widest = Stream.of(type.getDeclaredConstructors())
-                    .max(Comparator.comparing(Constructor::getParameterCount))
+                    .max(Comparator.comparingInt(Constructor::getParameterCount))
                     .orElseThrow();
             for (int left = TRIES; ; left--) {
                 try {

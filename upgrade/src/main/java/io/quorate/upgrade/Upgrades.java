@@ -171,7 +171,7 @@ public final class Upgrades {
 
     private Upgrades with(UnaryOperator<RollingUpgradeCoordinator.Builder> setting) {
         Supplier<RollingUpgradeCoordinator.Builder> changed = () -> setting.apply(builder.get());
-        var unused = changed.get(); // rejects an invalid value now
+        var _ = changed.get(); // rejects an invalid value now
         return new Upgrades(quorate, lifecycle, changed, sockets);
     }
 

@@ -150,6 +150,7 @@ final class ClientPresetsPostProcessor implements BeanPostProcessor, PriorityOrd
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // only this very object is meant
     private Set<String> keysOfPreset(Map<String, Object> config) {
         Set<String> keys = new HashSet<>();
         handedOut.forEach((setting, instance) -> {

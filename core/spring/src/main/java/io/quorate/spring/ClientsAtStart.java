@@ -41,6 +41,7 @@ final class ClientsAtStart implements ApplicationListener<ContextRefreshedEvent>
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // a context also gets the events of its children
     public void onApplicationEvent(ContextRefreshedEvent event) {
         if (event.getApplicationContext() != context) {
             return;

@@ -102,6 +102,7 @@ final class ClusterTopics {
     }
 
     /** Each cluster of the application, the primary one first. */
+    @SuppressWarnings("ReferenceEquality") // beans are compared by identity
     static List<ClusterTopics> of(QuorateProperties properties, ConfigurableApplicationContext context) {
         List<NewTopic> beans =
                 properties.startup().newTopics() ? NewTopicBeans.find(context.getBeanFactory()) : List.of();

@@ -107,7 +107,7 @@ final class Connections implements AutoCloseable {
      */
     private void awaitHost(Map<String, Object> configs, Duration limit) {
         long start = Time.system().nanos();
-        var unused = Poller.every(SHORTEST, Time.system()) // after a timeout, creating the client reports the host
+        var _ = Poller.every(SHORTEST, Time.system()) // after a timeout, creating the client reports the host
                 .timeout(limit.minus(spent))
                 .until("a bootstrap host", ClientSettings.of(configs)::hasOnlyUnknownHosts, unknown -> !unknown);
         spend(Time.system().nanos() - start);

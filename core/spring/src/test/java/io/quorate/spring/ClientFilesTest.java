@@ -49,7 +49,7 @@ class ClientFilesTest {
     private Path directory = Path.of("");
 
     /** An application: its files, each after a line with its name, the profiles and the variables it is started with. */
-    private record Application(String name, String files, List<String> profiles, Map<String, Object> variables) {
+    record Application(String name, String files, List<String> profiles, Map<String, Object> variables) {
         @Override
         public String toString() {
             return name;

@@ -124,7 +124,7 @@ public final class ManifestLint {
                         .distinct()
                         .sorted(Comparator.comparing(
                                         (LintFinding finding) -> finding.place().file())
-                                .thenComparing(finding -> finding.place().line())
+                                .thenComparingInt(finding -> finding.place().line())
                                 .thenComparing(LintFinding::rule))
                         .toList(),
                 List.copyOf(found.notRead),

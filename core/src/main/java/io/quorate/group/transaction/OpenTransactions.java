@@ -162,8 +162,8 @@ public final class OpenTransactions {
         }
         found.sort(
                 Comparator.comparing((OpenTransaction open) -> open.partition().topic())
-                        .thenComparing(open -> open.partition().partition())
-                        .thenComparing(OpenTransaction::firstOffset));
+                        .thenComparingInt(open -> open.partition().partition())
+                        .thenComparingLong(OpenTransaction::firstOffset));
         return Observed.of(List.copyOf(found), gaps);
     }
 

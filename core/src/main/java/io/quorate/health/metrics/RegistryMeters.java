@@ -35,6 +35,7 @@ final class RegistryMeters {
         gauges.change(() -> table.publish(last));
     }
 
+    @SuppressWarnings("ReferenceEquality") // meters belong to one instance of a registry
     boolean isOf(MeterRegistry other) {
         return registry == other;
     }

@@ -94,7 +94,7 @@ final class ProbeClients implements AutoCloseable {
         byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(now).array();
         try {
             // The callback tells how it ended.
-            Future<RecordMetadata> unused = producer.send(
+            Future<RecordMetadata> _ = producer.send(
                     new ProducerRecord<>(topic, partition, null, value),
                     (at, failure) -> acknowledged.add(new Sent(nodeId, now, time.nanos() - now, at, failure)));
         } catch (InterruptException e) {

@@ -84,7 +84,7 @@ final class AppInfoGuard implements NotificationListener {
     }
 
     void closeGuarded(Runnable closing) {
-        var unused = runGuarded(() -> {
+        var _ = runGuarded(() -> {
             closing.run();
             return true;
         });

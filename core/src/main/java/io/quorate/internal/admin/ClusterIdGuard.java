@@ -44,7 +44,7 @@ final class ClusterIdGuard {
 
     /** Records the id from a description of the cluster that has just been requested. */
     void learnFrom(KafkaFuture<String> clusterId) {
-        var unused = record(clusterId);
+        var _ = record(clusterId);
     }
 
     private KafkaFuture<Sighting> record(KafkaFuture<String> clusterId) {

@@ -144,37 +144,37 @@ public final class LoginWait {
      * failure, so a new return type that can carry one must be added here.
      */
     public static Optional<String> failedLoginIn(@Nullable Object result) {
-        if (result instanceof String reason) {
-            return Optional.of(reason).filter(Reasons::isOfFailedLogin);
-        } else if (result instanceof Throwable error) {
-            return ClientFailures.causeChain(error)
-                    .filter(AdminErrors::isFailedLogin)
-                    .findFirst()
-                    .map(AdminErrors::reason)
-                    .or(() -> failedLoginIn(error.getMessage()));
-        } else if (result instanceof Observed<?> read) {
-            return read.gaps().stream()
-                    .filter(FailedLogins::isFailedLogin)
-                    .findFirst()
-                    .map(gap -> gap.cause());
-        } else if (result instanceof ClusterState state) {
-            return failedLoginIn(List.of(
-                    state.brokers(),
-                    state.topics(),
-                    state.topicConfigs(),
-                    state.brokerConfigs(),
-                    state.clusterDefaults(),
-                    state.logDirs(),
-                    state.reassignments(),
-                    state.quorum(),
-                    state.features(),
-                    state.topicVisibility().gap().map(gap -> gap.cause())));
-        } else if (result instanceof Optional<?> optional) {
-            return optional.flatMap(LoginWait::failedLoginIn);
-        } else if (result instanceof Collection<?> all) {
-            return all.stream().flatMap(one -> failedLoginIn(one).stream()).findFirst();
-        }
-        return result instanceof Map<?, ?> map ? failedLoginIn(map.values()) : Optional.empty();
+        return switch (result) {
+            case String reason -> Optional.of(reason).filter(Reasons::isOfFailedLogin);
+            case Throwable error ->
+                ClientFailures.causeChain(error)
+                        .filter(AdminErrors::isFailedLogin)
+                        .findFirst()
+                        .map(AdminErrors::reason)
+                        .or(() -> failedLoginIn(error.getMessage()));
+            case Observed<?> read ->
+                read.gaps().stream()
+                        .filter(FailedLogins::isFailedLogin)
+                        .findFirst()
+                        .map(gap -> gap.cause());
+            case ClusterState state ->
+                failedLoginIn(List.of(
+                        state.brokers(),
+                        state.topics(),
+                        state.topicConfigs(),
+                        state.brokerConfigs(),
+                        state.clusterDefaults(),
+                        state.logDirs(),
+                        state.reassignments(),
+                        state.quorum(),
+                        state.features(),
+                        state.topicVisibility().gap().map(gap -> gap.cause())));
+            case Optional<?> optional -> optional.flatMap(LoginWait::failedLoginIn);
+            case Collection<?> all ->
+                all.stream().flatMap(one -> failedLoginIn(one).stream()).findFirst();
+            case Map<?, ?> map -> failedLoginIn(map.values());
+            case null, default -> Optional.empty();
+        };
     }
 
     /** Invokes a method on the real gateway. The caller supplies it, because only the gateway's own module has reflective access to it. */

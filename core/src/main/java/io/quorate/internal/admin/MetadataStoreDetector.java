@@ -72,7 +72,7 @@ final class MetadataStoreDetector {
         }
         // An outdated "ZooKeeper" only keeps the guard on, so that answer is returned without a wait.
         if (kind != Kind.ZOOKEEPER) {
-            var unused = SharedWork.endsWithin(latestQuery, wait);
+            var _ = SharedWork.endsWithin(latestQuery, wait);
         }
         Kind known = kind;
         return known == Kind.UNKNOWN || known == Kind.ZOOKEEPER;

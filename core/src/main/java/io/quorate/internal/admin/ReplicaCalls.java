@@ -120,7 +120,7 @@ public final class ReplicaCalls {
             // Admin would send the caller's next attempts to the former controller too, until its metadata expires.
             // Listing a reassignment makes Admin find the new controller. The listing needs DESCRIBE on the cluster,
             // which the election's ALTER implies.
-            var unused = listReassignments(Set.of(partitions.iterator().next())).error();
+            var _ = listReassignments(Set.of(partitions.iterator().next())).error();
         }
         return failures;
     }

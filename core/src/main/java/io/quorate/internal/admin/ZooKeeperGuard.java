@@ -71,7 +71,7 @@ final class ZooKeeperGuard {
         }
         Batch<K, V> batch = new Batch<>(call, keys, due);
         // Keys that do not need ZooKeeper are sent at once.
-        var unused = batch.send(
+        var _ = batch.send(
                 keys.stream().filter(key -> !call.needsZooKeeper(key)).toList(), due.timeLeft());
         // Fails the remaining keys just after the timeout, even if the batch is still queued behind another one.
         CompletableFuture.delayedExecutor(
@@ -130,7 +130,7 @@ final class ZooKeeperGuard {
             if (probe.isClosed() || !checkNeededElseRelease(Duration.ZERO)) {
                 // There is nothing to guard any more: the closed client will reject the request, or the cluster uses
                 // KRaft.
-                var unused = send(keys, due.timeLeft());
+                var _ = send(keys, due.timeLeft());
                 return true;
             }
             if (!probe.allowRequestOrStartProbe()) {

@@ -162,7 +162,7 @@ final class ZooKeeperProbe {
             round = CompletableFuture.completedFuture(true);
             last.join();
             round = new CompletableFuture<>();
-            var unused = round.completeAsync(() -> runRound(request), roundExecutor);
+            var _ = round.completeAsync(() -> runRound(request), roundExecutor);
         }
         return request == null;
     }

@@ -218,7 +218,7 @@ public final class ClaimLog implements AutoCloseable {
         if (found.isPresent()) {
             Producer<String, String> producer = newProducer(callTimeout);
             try {
-                var unused = sendAndWait(producer, breakMarkKey(id), found.get().toJson());
+                var _ = sendAndWait(producer, breakMarkKey(id), found.get().toJson());
             } finally {
                 producer.close(Duration.ZERO);
             }
@@ -273,7 +273,7 @@ public final class ClaimLog implements AutoCloseable {
      * with a new consumer until the call timeout.
      */
     private void catchUp(long minEndOffset) {
-        var unused = CompactedTopic.retryWithGrowingTimeout(callTimeout, timeout -> {
+        var _ = CompactedTopic.retryWithGrowingTimeout(callTimeout, timeout -> {
             try {
                 boolean complete = false;
                 while (!complete) {

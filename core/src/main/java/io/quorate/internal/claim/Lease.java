@@ -108,7 +108,7 @@ public final class Lease implements AutoCloseable {
         }
         Lease lease = new Lease(log, claim, expiry, isRival);
         try {
-            var unused = log.awaitLeaderKnownTo(lease.producer); // connecting does not count against the expiry
+            var _ = log.awaitLeaderKnownTo(lease.producer); // connecting does not count against the expiry
             lease.termStart = Moment.now();
             ClaimLog.Position written = lease.appendClaim();
             rivals = lease.readBackAndStartTerm(written, lease.termStart);
@@ -297,7 +297,7 @@ public final class Lease implements AutoCloseable {
                 failedProducer.close(Duration.ZERO);
             }
             Moment beforeWrite = Moment.now();
-            var unused = readBackAndStartTerm(appendClaim(), beforeWrite);
+            var _ = readBackAndStartTerm(appendClaim(), beforeWrite);
             renewalFailure = null;
         } catch (KafkaException e) {
             if (renewalFailure == null) {
@@ -311,7 +311,7 @@ public final class Lease implements AutoCloseable {
 
     private void tryWriteTombstone(String key) {
         try {
-            var unused = log.sendAndWait(producer, key, null);
+            var _ = log.sendAndWait(producer, key, null);
         } catch (KafkaException | IllegalStateException e) { // a failed login closes the producer
             LOGGER.debug("Could not remove claim {}, which will expire", key, e);
         }

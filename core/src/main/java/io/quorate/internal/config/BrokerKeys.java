@@ -230,7 +230,7 @@ public final class BrokerKeys {
 
     private static Optional<String> expectedIfNotDecimal(String text) {
         try {
-            var unused = Double.parseDouble(text);
+            var _ = Double.parseDouble(text);
             return Optional.empty();
         } catch (NumberFormatException e) {
             return Optional.of("a number");

@@ -108,27 +108,25 @@ public final class JsonWriter {
 
     /** Writes a value in the form that the generator is set to. */
     public static void write(JsonGenerator json, Object value) throws IOException {
-        if (value instanceof Fields object) {
-            write(json, object.fields());
-        } else if (value instanceof Embedded document) {
-            try (JsonParser parser = JSON.createParser(document.json())) {
-                parser.nextToken();
-                json.copyCurrentStructure(parser);
+        switch (value) {
+            case Fields object -> write(json, object.fields());
+            case Embedded document -> {
+                try (JsonParser parser = JSON.createParser(document.json())) {
+                    parser.nextToken();
+                    json.copyCurrentStructure(parser);
+                }
             }
-        } else if (value instanceof Map<?, ?> fields) {
-            writeObject(json, fields);
-        } else if (value instanceof Collection<?> elements) {
-            json.writeStartArray();
-            for (Object element : elements) {
-                write(json, element);
+            case Map<?, ?> fields -> writeObject(json, fields);
+            case Collection<?> elements -> {
+                json.writeStartArray();
+                for (Object element : elements) {
+                    write(json, element);
+                }
+                json.writeEndArray();
             }
-            json.writeEndArray();
-        } else if (value instanceof Integer || value instanceof Long) {
-            json.writeNumber(((Number) value).longValue());
-        } else if (value instanceof Boolean truth) {
-            json.writeBoolean(truth);
-        } else {
-            json.writeString(String.valueOf(value));
+            case Integer _, Long _ -> json.writeNumber(((Number) value).longValue());
+            case Boolean truth -> json.writeBoolean(truth);
+            case null, default -> json.writeString(String.valueOf(value));
         }
     }
 

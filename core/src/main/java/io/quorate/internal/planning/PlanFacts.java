@@ -99,18 +99,15 @@ public final class PlanFacts {
 
     /** Formats a value so that equal values give equal text: sets and maps are sorted, and an absent value is "none". */
     private static String formatValue(@Nullable Object value) {
-        if (value instanceof Optional<?> optional) {
-            return formatValue(optional.orElse(null));
-        } else if (value instanceof OptionalLong number) {
-            return number.isPresent() ? String.valueOf(number.getAsLong()) : NONE;
-        } else if (value instanceof Double number) {
-            return formatDecimal(number);
-        } else if (value instanceof Set<?> set) {
-            return new TreeSet<>(set).toString();
-        } else if (value instanceof Map<?, ?> map) {
-            return new TreeMap<>(map).toString();
-        }
-        return value == null ? NONE : value.toString();
+        return switch (value) {
+            case null -> NONE;
+            case Optional<?> optional -> formatValue(optional.orElse(null));
+            case OptionalLong number -> number.isPresent() ? String.valueOf(number.getAsLong()) : NONE;
+            case Double number -> formatDecimal(number);
+            case Set<?> set -> new TreeSet<>(set).toString();
+            case Map<?, ?> map -> new TreeMap<>(map).toString();
+            default -> value.toString();
+        };
     }
 
     /** Formats a number with up to 15 significant digits, alike on every JDK. The text of {@code Double.toString} changed with JDK 19. */

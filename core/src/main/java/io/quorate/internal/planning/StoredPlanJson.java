@@ -216,7 +216,7 @@ public final class StoredPlanJson {
     /** Opens a new parser at the start of the text, after the byte order mark if there is one. */
     JsonParser newParser() throws IOException {
         StringReader text = new StringReader(json);
-        var unused = text.skip(json.startsWith("\uFEFF") ? 1 : 0);
+        var _ = text.skip(json.startsWith("\uFEFF") ? 1 : 0);
         return PARSER_FACTORY.createParser(text);
     }
 

@@ -111,7 +111,7 @@ public final class Repeats {
     /** Merges entries of equal kinds. */
     public static <T> List<String> byKind(
             Collection<T> all, Function<T, ?> kind, Function<T, ?> name, Function<T, String> text) {
-        return merge(all, kind, name, text, (unused, line) -> line);
+        return merge(all, kind, name, text, (_, line) -> line);
     }
 
     /** The first partition, topic or group that a sentence names, or an empty string. */

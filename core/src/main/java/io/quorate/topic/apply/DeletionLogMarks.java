@@ -46,7 +46,7 @@ record DeletionLogMarks(Map<TopicPartition, Integer> leaderEpochs, Map<TopicPart
     static DeletionLogMarks read(StoredPlanJson json) {
         Map<TopicPartition, Integer> epochs = new HashMap<>();
         Map<TopicPartition, Long> timestamps = new HashMap<>();
-        var unused = json.list("cuts", TopicPartition.class, cut -> {
+        var _ = json.list("cuts", TopicPartition.class, cut -> {
             TopicPartition partition = StoredPlanJson.toPartition(cut);
             cut.optional("leaderEpoch", field -> field.integer()).ifPresent(epoch -> epochs.put(partition, epoch));
             cut.optional("highestTimestamp", field -> field.number())

@@ -103,7 +103,7 @@ record DeletionMoves(Choice choice, Map<List<Object>, Obstacle> obstacles) {
 
     static DeletionMoves read(StoredPlanJson json, boolean movesGroups) {
         Map<List<Object>, Obstacle> obstacles = new HashMap<>();
-        var unused = json.list("groups", String.class, group -> {
+        var _ = json.list("groups", String.class, group -> {
             String groupId = group.get("groupId").text();
             group.optional(OBSTACLE_FIELD, field -> field.enumConstant(Obstacle.class))
                     .ifPresent(found -> obstacles.put(List.of(groupId, StoredPlanJson.toPartition(group)), found));

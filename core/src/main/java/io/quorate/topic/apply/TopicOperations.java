@@ -239,7 +239,7 @@ public final class TopicOperations {
                 .build());
         if (report.state().topic(topic).isEmpty()) {
             // Throws if the topic is denied or unreadable, and not missing.
-            var unused = lookup.read(topic, "add partitions to topic " + topic);
+            var _ = lookup.read(topic, "add partitions to topic " + topic);
             throw lookup.missingTopicError("add partitions to", topic);
         }
         return reconciler.plan(

@@ -258,7 +258,7 @@ class AccessReconcilerIT {
         assertThat(access.applyPlan(saved).describe()).contains("REFUSED_STALE", "it waits for the DENY ACL");
         assertThat(acls()).doesNotContain(wide);
 
-        var unused = access.apply(policy, Mode.RECONCILE, Set.of(new AccessConsent("User:*", Risk.AVAILABILITY)));
+        var _ = access.apply(policy, Mode.RECONCILE, Set.of(new AccessConsent("User:*", Risk.AVAILABILITY)));
         awaitAcls(acls -> acls.containsAll(List.of(wide, exception)));
     }
 

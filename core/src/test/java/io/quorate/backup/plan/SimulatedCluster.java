@@ -215,33 +215,33 @@ final class SimulatedCluster {
     }
 
     private void apply(RestoreStep step) {
-        if (step instanceof RestoreStep.CreateTopic create) {
-            if (topics.containsKey(create.topic())) {
-                throw new IllegalStateException(create.topic() + " exists");
+        switch (step) {
+            case RestoreStep.CreateTopic create -> {
+                if (topics.containsKey(create.topic())) {
+                    throw new IllegalStateException(create.topic() + " exists");
+                }
+                topics.put(create.topic(), SimulatedTopic.of(create.replicas()));
+                set(ConfigScope.TOPIC, create.topic()).putAll(create.configs());
             }
-            topics.put(create.topic(), SimulatedTopic.of(create.replicas()));
-            set(ConfigScope.TOPIC, create.topic()).putAll(create.configs());
-        } else if (step instanceof RestoreStep.AddPartitions add) {
-            SimulatedTopic topic = Objects.requireNonNull(topics.get(add.topic()));
-            while (topic.replicas().size() < add.to()) {
-                topic.replicas().add(topic.replicas().get(0));
-                topic.logs().add(new Log(0, new ArrayList<>()));
+            case RestoreStep.AddPartitions add -> {
+                SimulatedTopic topic = Objects.requireNonNull(topics.get(add.topic()));
+                while (topic.replicas().size() < add.to()) {
+                    topic.replicas().add(topic.replicas().get(0));
+                    topic.logs().add(new Log(0, new ArrayList<>()));
+                }
             }
-        } else if (step instanceof RestoreStep.SetConfigs set) {
-            set(set.scope(), set.name()).putAll(set.values());
-        } else if (step instanceof RestoreStep.SetQuota set) {
-            quotas.computeIfAbsent(set.quota().entity(), any -> new TreeMap<>())
-                    .putAll(set.quota().limits());
-        } else if (step instanceof RestoreStep.CreateAcl create) {
-            acls.add(create.acl());
-        } else if (step instanceof RestoreStep.CommitOffsets commit) {
-            groups.computeIfAbsent(
-                            commit.group(),
-                            any -> new Group(GroupType.parse(commit.typeName()), GroupPhase.EMPTY, new HashMap<>()))
-                    .commits()
-                    .putAll(commit.commits());
-        } else {
-            throw new IllegalStateException("no step that writes: " + step);
+            case RestoreStep.SetConfigs set -> set(set.scope(), set.name()).putAll(set.values());
+            case RestoreStep.SetQuota set ->
+                quotas.computeIfAbsent(set.quota().entity(), any -> new TreeMap<>())
+                        .putAll(set.quota().limits());
+            case RestoreStep.CreateAcl create -> acls.add(create.acl());
+            case RestoreStep.CommitOffsets commit ->
+                groups.computeIfAbsent(
+                                commit.group(),
+                                any -> new Group(GroupType.parse(commit.typeName()), GroupPhase.EMPTY, new HashMap<>()))
+                        .commits()
+                        .putAll(commit.commits());
+            default -> throw new IllegalStateException("no step that writes: " + step);
         }
     }
 

@@ -69,40 +69,54 @@ final class Answers {
     }
 
     ApiMessage to(int nodeId, ApiMessage request) {
-        if (request instanceof ApiVersionsRequestData) {
-            return versions();
-        } else if (request instanceof MetadataRequestData asked) {
-            return asked.topics() == null
-                    ? all
-                    : cluster.metadata(
-                            brokers(),
-                            asked.topics().stream()
-                                    .map(MetadataRequestData.MetadataRequestTopic::name)
-                                    .toList());
-        } else if (request instanceof DescribeClusterRequestData) {
-            return describeCluster();
-        } else if (request instanceof DescribeQuorumRequestData) {
-            return quorum();
-        } else if (request instanceof DescribeTopicPartitionsRequestData asked) {
-            return cluster.describe(asked);
-        } else if (request instanceof DescribeConfigsRequestData asked) {
-            return cluster.configs(asked);
-        } else if (request instanceof DescribeLogDirsRequestData) {
-            return logDirs();
-        } else if (request instanceof ListPartitionReassignmentsRequestData) {
-            return new ListPartitionReassignmentsResponseData();
-        } else if (request instanceof ListGroupsRequestData) {
-            return cluster.groupsOf(nodeId);
-        } else if (request instanceof FindCoordinatorRequestData asked) {
-            return coordinators(asked);
-        } else if (request instanceof ConsumerGroupDescribeRequestData asked) {
-            return cluster.describe(asked);
-        } else if (request instanceof OffsetFetchRequestData asked) {
-            return cluster.commits(asked);
-        } else if (request instanceof ListOffsetsRequestData asked) {
-            return cluster.ends(asked);
+        switch (request) {
+            case ApiVersionsRequestData _ -> {
+                return versions();
+            }
+            case MetadataRequestData asked -> {
+                return asked.topics() == null
+                        ? all
+                        : cluster.metadata(
+                                brokers(),
+                                asked.topics().stream()
+                                        .map(MetadataRequestData.MetadataRequestTopic::name)
+                                        .toList());
+            }
+            case DescribeClusterRequestData _ -> {
+                return describeCluster();
+            }
+            case DescribeQuorumRequestData _ -> {
+                return quorum();
+            }
+            case DescribeTopicPartitionsRequestData asked -> {
+                return cluster.describe(asked);
+            }
+            case DescribeConfigsRequestData asked -> {
+                return cluster.configs(asked);
+            }
+            case DescribeLogDirsRequestData _ -> {
+                return logDirs();
+            }
+            case ListPartitionReassignmentsRequestData _ -> {
+                return new ListPartitionReassignmentsResponseData();
+            }
+            case ListGroupsRequestData _ -> {
+                return cluster.groupsOf(nodeId);
+            }
+            case FindCoordinatorRequestData asked -> {
+                return coordinators(asked);
+            }
+            case ConsumerGroupDescribeRequestData asked -> {
+                return cluster.describe(asked);
+            }
+            case OffsetFetchRequestData asked -> {
+                return cluster.commits(asked);
+            }
+            case ListOffsetsRequestData asked -> {
+                return cluster.ends(asked);
+            }
+            default -> throw new IllegalArgumentException("No answer to " + request);
         }
-        throw new IllegalArgumentException("No answer to " + request);
     }
 
     private static ApiVersionsResponseData versions() {

@@ -85,7 +85,7 @@ class ApplicationMonitorIT {
             awaitPolls(dir, 1, "UP .*all replicas are in sync; the principal has WRITE.*");
 
             cluster.kill(Link.ZOOKEEPER);
-            var unused = Faults.on(cluster).pause(Target.node(2));
+            var _ = Faults.on(cluster).pause(Target.node(2));
             awaitPolls(dir, 1, "UNKNOWN broker 2.*does not respond.*");
             cluster.kill(1, 2);
         } finally {

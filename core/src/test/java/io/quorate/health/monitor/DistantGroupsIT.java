@@ -54,8 +54,7 @@ class DistantGroupsIT {
                         .alterConsumerGroupOffsets("reader-" + group, commit)
                         .all());
             }
-            var unused =
-                    Faults.on(cluster).links(Target.node(1)).with(Peers.CLIENTS).slow(Duration.ofMillis(50));
+            var _ = Faults.on(cluster).links(Target.node(1)).with(Peers.CLIENTS).slow(Duration.ofMillis(50));
             var registry = new SimpleMeterRegistry();
             try (HealthMonitor monitor = HealthMonitor.builder(cluster.clientConfig())
                             .topics(Set.of("orders"))

@@ -49,7 +49,7 @@ class FailedPollsTest {
     void theThreadOutlivesWhatNobodyDeclaredAndSaysTheCauseUntilALookSucceeds() throws Exception {
         BlockingQueue<Thread> failing = new ArrayBlockingQueue<>(1);
         source.beforeProbe = () -> {
-            boolean unused = failing.offer(Thread.currentThread());
+            var _ = failing.offer(Thread.currentThread());
             FailedPollsTest.<RuntimeException>undeclared(new IOException("disk on fire"));
         };
         listeners.add(new HealthListener() {
@@ -58,7 +58,7 @@ class FailedPollsTest {
 
             @Override
             public void onSnapshot(HealthSnapshot snapshot) {
-                boolean unused = seen.offer(snapshot);
+                var _ = seen.offer(snapshot);
                 FailedPollsTest.<RuntimeException>undeclared(new IOException("a listener in another language"));
             }
         });

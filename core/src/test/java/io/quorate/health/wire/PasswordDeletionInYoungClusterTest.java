@@ -141,37 +141,45 @@ class PasswordDeletionInYoungClusterTest {
     }
 
     private Optional<ApiMessage> answer(ApiMessage request) {
-        if (request instanceof DescribeQuorumRequestData) {
-            return Optional.of(new DescribeQuorumResponseData()
-                    .setErrorCode(quorumError.code())
-                    .setTopics(List.of(new DescribeQuorumResponseData.TopicData()
-                            .setTopicName("__cluster_metadata")
-                            .setPartitions(List.of(new DescribeQuorumResponseData.PartitionData()
-                                    .setHighWatermark(metadataRecords))))));
-        } else if (request instanceof DescribeConfigsRequestData asked) {
-            return Optional.of(new DescribeConfigsResponseData()
-                    .setResults(asked.resources().stream()
-                            .map(this::describeConfigs)
-                            .toList()));
-        } else if (request instanceof DescribeUserScramCredentialsRequestData) {
-            return Optional.of(new DescribeUserScramCredentialsResponseData()
-                    .setResults(users.entrySet().stream()
-                            .map(user ->
-                                    new DescribeUserScramCredentialsResponseData.DescribeUserScramCredentialsResult()
-                                            .setUser(user.getKey())
-                                            .setCredentialInfos(List.of(
-                                                    new DescribeUserScramCredentialsResponseData.CredentialInfo()
-                                                            .setMechanism(user.getValue()
-                                                                    .type())
-                                                            .setIterations(4096))))
-                            .toList()));
-        } else if (request instanceof AlterUserScramCredentialsRequestData asked) {
-            asked.deletions().forEach(deletion -> users.remove(deletion.name()));
-            return Optional.of(new AlterUserScramCredentialsResponseData()
-                    .setResults(List.of(new AlterUserScramCredentialsResponseData.AlterUserScramCredentialsResult()
-                            .setUser("typo"))));
+        switch (request) {
+            case DescribeQuorumRequestData _ -> {
+                return Optional.of(new DescribeQuorumResponseData()
+                        .setErrorCode(quorumError.code())
+                        .setTopics(List.of(new DescribeQuorumResponseData.TopicData()
+                                .setTopicName("__cluster_metadata")
+                                .setPartitions(List.of(new DescribeQuorumResponseData.PartitionData()
+                                        .setHighWatermark(metadataRecords))))));
+            }
+            case DescribeConfigsRequestData asked -> {
+                return Optional.of(new DescribeConfigsResponseData()
+                        .setResults(asked.resources().stream()
+                                .map(this::describeConfigs)
+                                .toList()));
+            }
+            case DescribeUserScramCredentialsRequestData _ -> {
+                return Optional.of(new DescribeUserScramCredentialsResponseData()
+                        .setResults(users.entrySet().stream()
+                                .map(user ->
+                                        new DescribeUserScramCredentialsResponseData
+                                                        .DescribeUserScramCredentialsResult()
+                                                .setUser(user.getKey())
+                                                .setCredentialInfos(List.of(
+                                                        new DescribeUserScramCredentialsResponseData.CredentialInfo()
+                                                                .setMechanism(user.getValue()
+                                                                        .type())
+                                                                .setIterations(4096))))
+                                .toList()));
+            }
+            case AlterUserScramCredentialsRequestData asked -> {
+                asked.deletions().forEach(deletion -> users.remove(deletion.name()));
+                return Optional.of(new AlterUserScramCredentialsResponseData()
+                        .setResults(List.of(new AlterUserScramCredentialsResponseData.AlterUserScramCredentialsResult()
+                                .setUser("typo"))));
+            }
+            default -> {
+                return Optional.empty();
+            }
         }
-        return Optional.empty();
     }
 
     private DescribeConfigsResponseData.DescribeConfigsResult describeConfigs(

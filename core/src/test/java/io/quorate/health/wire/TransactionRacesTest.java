@@ -187,39 +187,47 @@ class TransactionRacesTest {
 
     /** No coordinator knows the producer, and their topic is denied. */
     private Optional<ApiMessage> withHiddenCoordinators(ApiMessage request, Set<Integer> offline) {
-        if (request instanceof ListTransactionsRequestData) {
-            return Optional.of(new ListTransactionsResponseData());
-        } else if (request instanceof DescribeTopicPartitionsRequestData asked
-                && asked.topics().get(0).name().equals("__transaction_state")) {
-            var response = new DescribeTopicPartitionsResponseData();
-            response.topics()
-                    .add(new DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic()
-                            .setName("__transaction_state")
-                            .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code()));
-            return Optional.of(response);
-        } else if (request instanceof FindCoordinatorRequestData asked && asked.keyType() == 1) {
-            int port = Integer.parseInt(wire.bootstrapServers().replaceAll(".*:", ""));
-            return Optional.of(new FindCoordinatorResponseData()
-                    .setCoordinators(asked.coordinatorKeys().stream()
-                            .map(id -> new FindCoordinatorResponseData.Coordinator()
-                                    .setKey(id)
-                                    .setNodeId(3)
-                                    .setHost("127.0.0.1")
-                                    .setPort(port)
-                                    .setErrorCode(
-                                            offline.contains(coordinatorPartition(id))
-                                                    ? Errors.COORDINATOR_NOT_AVAILABLE.code()
-                                                    : Errors.NONE.code()))
-                            .toList()));
-        } else if (request instanceof DescribeTransactionsRequestData asked) {
-            return Optional.of(new DescribeTransactionsResponseData()
-                    .setTransactionStates(asked.transactionalIds().stream()
-                            .map(id -> new DescribeTransactionsResponseData.TransactionState()
-                                    .setTransactionalId(id)
-                                    .setErrorCode(Errors.TRANSACTIONAL_ID_NOT_FOUND.code()))
-                            .toList()));
+        switch (request) {
+            case ListTransactionsRequestData _ -> {
+                return Optional.of(new ListTransactionsResponseData());
+            }
+            case DescribeTopicPartitionsRequestData asked
+            when asked.topics().get(0).name().equals("__transaction_state") -> {
+                var response = new DescribeTopicPartitionsResponseData();
+                response.topics()
+                        .add(new DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic()
+                                .setName("__transaction_state")
+                                .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code()));
+                return Optional.of(response);
+            }
+            case FindCoordinatorRequestData asked
+            when asked.keyType() == 1 -> {
+                int port = Integer.parseInt(wire.bootstrapServers().replaceAll(".*:", ""));
+                return Optional.of(new FindCoordinatorResponseData()
+                        .setCoordinators(asked.coordinatorKeys().stream()
+                                .map(id -> new FindCoordinatorResponseData.Coordinator()
+                                        .setKey(id)
+                                        .setNodeId(3)
+                                        .setHost("127.0.0.1")
+                                        .setPort(port)
+                                        .setErrorCode(
+                                                offline.contains(coordinatorPartition(id))
+                                                        ? Errors.COORDINATOR_NOT_AVAILABLE.code()
+                                                        : Errors.NONE.code()))
+                                .toList()));
+            }
+            case DescribeTransactionsRequestData asked -> {
+                return Optional.of(new DescribeTransactionsResponseData()
+                        .setTransactionStates(asked.transactionalIds().stream()
+                                .map(id -> new DescribeTransactionsResponseData.TransactionState()
+                                        .setTransactionalId(id)
+                                        .setErrorCode(Errors.TRANSACTIONAL_ID_NOT_FOUND.code()))
+                                .toList()));
+            }
+            default -> {
+                return Optional.empty();
+            }
         }
-        return Optional.empty();
     }
 
     private List<OpenTransaction> found() {

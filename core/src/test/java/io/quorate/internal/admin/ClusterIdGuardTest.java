@@ -129,14 +129,14 @@ class ClusterIdGuardTest {
     private void describeAtFrozenBroker() throws Exception {
         var options =
                 new DescribeClusterOptions().includeAuthorizedOperations(true).timeoutMs(60_000);
-        var unused = calls.read(Call.withoutKeys(
+        var _ = calls.read(Call.withoutKeys(
                 "DescribeCluster", timeoutMs -> admin.describeCluster(options).clusterId()));
         frozen.get(1, TimeUnit.MINUTES);
     }
 
     /** The guard tells a write by the name of the {@code Admin} method. Any broker accepts this one. */
     private void write() {
-        var unused = calls.read(Call.withoutKeys(
+        var _ = calls.read(Call.withoutKeys(
                         "CreateAcls",
                         timeoutMs -> admin.createAcls(List.of(ACL)).all().thenApply(done -> true)))
                 .get();

@@ -94,7 +94,7 @@ final class SimulatedOutage implements ZooKeeperProbe.Cluster, Time {
 
     @Override
     public Optional<Node> firstWithZooKeeper(Collection<Node> candidates) {
-        Optional<Node> first = candidates.stream().filter(this::isUp).min(Comparator.comparing(Node::id));
+        Optional<Node> first = candidates.stream().filter(this::isUp).min(Comparator.comparingInt(Node::id));
         if (first.isEmpty() && !candidates.isEmpty()) {
             throw new TimeoutException("no broker responds");
         }

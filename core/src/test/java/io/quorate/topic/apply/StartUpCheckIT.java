@@ -195,7 +195,7 @@ class StartUpCheckIT {
 
     private static Admin stale(TestCluster cluster, int responses) {
         List<Node> nodes = Live.get(cluster.admin().describeCluster().nodes()).stream()
-                .sorted(Comparator.comparing(Node::id))
+                .sorted(Comparator.comparingInt(Node::id))
                 .toList();
         var partition = new TopicPartitionInfo(0, nodes.get(0), nodes, nodes.subList(0, 2));
         var topic = KafkaFuture.completedFuture(new TopicDescription("moved", false, List.of(partition)));

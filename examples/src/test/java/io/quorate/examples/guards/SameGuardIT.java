@@ -158,7 +158,7 @@ class SameGuardIT {
         "some.future.config, 1,"
     })
     void aBrokerConfigHasOneVerdict(String key, String value, @Nullable String names) throws Exception {
-        var unused = create(Map.of()); // a restore needs no consent on a cluster without topics
+        var _ = create(Map.of()); // a restore needs no consent on a cluster without topics
         assertVerdict(ConfigScope.BROKER, ConfigScope.EVERY_BROKER, key, value, risks(names));
         assertVerdict(ConfigScope.BROKER, "1", key, value, risks(names));
         assertVerdictOfARestart(key, value, Set.of());

@@ -214,6 +214,10 @@ class FirstSamplesIT {
 
     @Test
     void accessIsGranted() throws Exception {
+        grantAccessAsPrinted();
+    }
+
+    private void grantAccessAsPrinted() throws Exception {
         Files.writeString(
                 directory.resolve("shop.yaml"),
                 Guide.of("access").blocks("yaml").get(0));
@@ -284,7 +288,7 @@ class FirstSamplesIT {
     @Test
     @Tag("full")
     void accessIsCopiedToANewCluster() throws Exception {
-        accessIsGranted();
+        grantAccessAsPrinted();
         try (TestCluster target = withAuthorizer().nodes(1).start()) {
             Guide guide = Guide.of("migration");
             String sample = guide.blocks("java")

@@ -147,6 +147,6 @@ public final class PlainNode implements AutoCloseable {
     private static void end(Process shell, Consumer<ProcessHandle> signal) {
         List<ProcessHandle> commands = shell.descendants().toList();
         (commands.isEmpty() ? List.of(shell.toHandle()) : commands).forEach(signal);
-        var unused = shell.onExit().orTimeout(90, TimeUnit.SECONDS).join();
+        var _ = shell.onExit().orTimeout(90, TimeUnit.SECONDS).join();
     }
 }

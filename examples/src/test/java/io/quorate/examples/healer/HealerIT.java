@@ -246,7 +246,7 @@ class HealerIT {
         try (var producer =
                 new KafkaProducer<>(cluster.clientConfig(), new ByteArraySerializer(), new ByteArraySerializer())) {
             for (int i = 0; i < 900; i++) {
-                var unused = producer.send(new ProducerRecord<>("archive", 0, null, new byte[100_000]));
+                var _ = producer.send(new ProducerRecord<>("archive", 0, null, new byte[100_000]));
             }
         }
     }

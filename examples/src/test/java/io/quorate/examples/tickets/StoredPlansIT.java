@@ -216,43 +216,43 @@ class StoredPlansIT {
 
     /** Returns what the refusal must say. */
     private String change(Ticket ticket, String topic) throws Exception {
-        switch (ticket) {
+        return switch (ticket) {
             case ACCESS, POLICY -> {
                 limit(topic, 1.5e7);
-                return "approved 10000000 -> 20000000, now 15000000 -> 20000000";
+                yield "approved 10000000 -> 20000000, now 15000000 -> 20000000";
             }
             case CONFIGS -> {
                 configure(topic, "retention.ms", "1950000000");
-                return "now 1950000000 -> 2000000000";
+                yield "now 1950000000 -> 2000000000";
             }
             case RESET -> {
                 send(topic, 5);
                 commit(topic, 14);
-                return "changed from 2 to 14";
+                yield "changed from 2 to 14";
             }
             case TOPIC_DELETION -> {
                 send(topic, 1);
-                return "records were written";
+                yield "records were written";
             }
             case TRANSACTION -> {
                 openTransaction(topic);
-                return "transaction of producer";
+                yield "transaction of producer";
             }
             case RESTORE -> {
                 configure(topic, "max.message.bytes", "4000000");
-                return "now 4000000 -> 5000000";
+                yield "now 4000000 -> 5000000";
             }
             case REASSIGNMENT, DURABILITY -> {
                 reassign(topic, ticket == Ticket.DURABILITY ? List.of(3) : List.of(1, 2, 3));
-                return "replicas of " + topic + "-0: approved [1] -> ";
+                yield "replicas of " + topic + "-0: approved [1] -> ";
             }
             default -> {
                 admin.deleteTopics(List.of(topic)).all().get();
                 create(topic, 1);
                 send(topic, 10);
-                return ticket == Ticket.TOPICS ? "id of topic " + topic : "recreated";
+                yield ticket == Ticket.TOPICS ? "id of topic " + topic : "recreated";
             }
-        }
+        };
     }
 
     @Order(3)

@@ -180,6 +180,6 @@ enum Ticket {
                     case DURABILITY -> moves.start((DurabilityPlan) again).await(LONG);
                     case ELECTION -> quorate.elections().apply((ElectionPlan) again, Set.of(loss));
                 };
-        var unused = result.throwIfFailed();
+        var _ = result.throwIfFailed();
     }
 }

@@ -167,7 +167,7 @@ public final class DurabilityExecutor {
         if (!unapproved.isEmpty()) {
             throw new StalePlanException(unapproved);
         }
-        var unused = requireStartable(rest);
+        var _ = requireStartable(rest);
         return rest;
     }
 

@@ -381,7 +381,7 @@ final class DurabilityRun {
         stepPlanId = Optional.of(PlanId.of(moves.plan()));
         stepJournal = (SharedSession) run.context().journal();
         if (cancelled) {
-            var unused = recordCancellation(true).thenRun(() -> cancellationRecorded.complete(null));
+            var _ = recordCancellation(true).thenRun(() -> cancellationRecorded.complete(null));
         }
         ReassignmentResult result = run.run();
         if (result.failure()

@@ -345,7 +345,7 @@ public final class ReassignmentExecutor {
 
     /** A cluster that does not answer is reported as such, not as one whose claims are unreadable. */
     private HeldClaim claimToUnregister(int broker) {
-        var unused = observeBrokers();
+        var _ = observeBrokers();
         return gateway.claim(Set.of(broker), "unregistering broker " + broker);
     }
 

@@ -56,6 +56,7 @@ final class RunThread {
     }
 
     /** Whether the current thread is that of the run with this result, as it is in the run's listener. */
+    @SuppressWarnings("ReferenceEquality") // a future is equal only to itself
     static boolean isCurrent(CompletableFuture<?> completion) {
         return completion == OWN.get();
     }

@@ -29,7 +29,7 @@ record DurableTopics(AdminCalls calls, DurabilityPolicy policy, List<Integer> on
     void createJournal(CompactedTopic journal) {
         int factor = Math.min(3, onlineBrokers.size());
         replacementFor(new Replication(factor, Math.max(1, factor - 1))).ifPresent(wanted -> {
-            var unused = journal.createAndAwait(wanted.factor(), wanted.minInSync());
+            var _ = journal.createAndAwait(wanted.factor(), wanted.minInSync());
         });
     }
 

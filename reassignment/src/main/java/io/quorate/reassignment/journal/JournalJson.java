@@ -43,43 +43,40 @@ final class JournalJson {
     }
 
     private static JsonObject json(JournalRecord record) {
-        if (record instanceof JournalRecord.PlanBegun plan) {
-            return type(PLAN_BEGUN)
-                    .put("planId", plan.planId())
-                    .put("clusterId", plan.clusterId())
-                    .put("at", plan.begunAt())
-                    .put("partitions", plan.partitions());
-        } else if (record instanceof JournalRecord.PlannedMoves planned) {
-            return type(PLANNED_MOVES)
-                    .put("topic", planned.topic())
-                    .put("topicId", planned.topicId())
-                    .put("moves", moves(planned.moves(), move -> new JsonObject()));
-        } else if (record instanceof JournalRecord.Intent intent) {
-            var moves = moves(
-                    intent.moves(),
-                    move -> JsonObject.of("topic", move.partition().topic()));
-            return type(INTENT).put("action", intent.action()).put("moves", moves);
-        } else if (record instanceof JournalRecord.CordonPreImage image) {
-            return type(CORDON_PRE_IMAGE).put("nodeId", image.nodeId()).put("before", image.before());
-        } else if (record instanceof JournalRecord.CordonRestored restored) {
-            return type(CORDON_RESTORED).put("nodeId", restored.nodeId());
-        } else if (record instanceof JournalRecord.PhaseEntered entered) {
-            return type(PHASE_ENTERED).put("phase", entered.phase()).put("at", entered.at());
-        } else if (record instanceof JournalRecord.Ended ended) {
-            return type(ENDED).put("outcome", ended.outcome()).put("at", ended.at());
-        } else if (record instanceof JournalRecord.ThrottlePreImage image) {
-            return config(THROTTLE_PRE_IMAGE, image.resource(), image.key()).put("before", image.before());
-        } else if (record instanceof JournalRecord.ThrottleRate rate) {
-            return type(THROTTLE_RATE).put("bytesPerSecond", rate.bytesPerSecond());
-        } else if (record instanceof JournalRecord.ThrottleListed listed) {
-            return config(THROTTLE_LISTED, listed.resource(), listed.key()).put("replicas", listed.replicas());
-        } else if (record instanceof JournalRecord.ThrottleWidened widened) {
-            return config(THROTTLE_WIDENED, widened.resource(), widened.key());
-        } else if (record instanceof JournalRecord.ThrottleRestored restored) {
-            return config(THROTTLE_RESTORED, restored.resource(), restored.key());
-        } else {
-            throw new IllegalStateException("No JSON form for record: " + record);
-        }
+        return switch (record) {
+            case JournalRecord.PlanBegun plan ->
+                type(PLAN_BEGUN)
+                        .put("planId", plan.planId())
+                        .put("clusterId", plan.clusterId())
+                        .put("at", plan.begunAt())
+                        .put("partitions", plan.partitions());
+            case JournalRecord.PlannedMoves planned ->
+                type(PLANNED_MOVES)
+                        .put("topic", planned.topic())
+                        .put("topicId", planned.topicId())
+                        .put("moves", moves(planned.moves(), move -> new JsonObject()));
+            case JournalRecord.Intent intent -> {
+                var moves = moves(
+                        intent.moves(),
+                        move -> JsonObject.of("topic", move.partition().topic()));
+                yield type(INTENT).put("action", intent.action()).put("moves", moves);
+            }
+            case JournalRecord.CordonPreImage image ->
+                type(CORDON_PRE_IMAGE).put("nodeId", image.nodeId()).put("before", image.before());
+            case JournalRecord.CordonRestored restored -> type(CORDON_RESTORED).put("nodeId", restored.nodeId());
+            case JournalRecord.PhaseEntered entered ->
+                type(PHASE_ENTERED).put("phase", entered.phase()).put("at", entered.at());
+            case JournalRecord.Ended ended ->
+                type(ENDED).put("outcome", ended.outcome()).put("at", ended.at());
+            case JournalRecord.ThrottlePreImage image ->
+                config(THROTTLE_PRE_IMAGE, image.resource(), image.key()).put("before", image.before());
+            case JournalRecord.ThrottleRate rate -> type(THROTTLE_RATE).put("bytesPerSecond", rate.bytesPerSecond());
+            case JournalRecord.ThrottleListed listed ->
+                config(THROTTLE_LISTED, listed.resource(), listed.key()).put("replicas", listed.replicas());
+            case JournalRecord.ThrottleWidened widened -> config(THROTTLE_WIDENED, widened.resource(), widened.key());
+            case JournalRecord.ThrottleRestored restored ->
+                config(THROTTLE_RESTORED, restored.resource(), restored.key());
+        };
     }
 
     private static JsonObject type(String type) {

@@ -108,7 +108,7 @@ final class JournalTopic {
 
     /** See {@link TopicJournal#createTopicsFor}. */
     void createTopicsFor(String clusterId, DurabilityPolicy policy) {
-        var unused = withAdmin(calls -> {
+        var _ = withAdmin(calls -> {
             var cluster = calls.cluster().describe().get();
             if (clusterId.equals(cluster.clusterId())) {
                 var topics = new DurableTopics(

@@ -6,11 +6,9 @@ import io.quorate.internal.admin.ClusterPin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
@@ -167,7 +165,7 @@ final class TopicSession implements JournalSession {
             producer.beginTransaction();
             for (ProducerRecord<String, String> record : records) {
                 // The commit waits for it, and throws what went wrong.
-                Future<RecordMetadata> unused = producer.send(record);
+                var _ = producer.send(record);
             }
             producer.commitTransaction();
             broken = false;

@@ -101,20 +101,16 @@ final class StoredRequest {
 
     /** The brokers that a goal names. For {@code ReplaceBroker} the order is stored: the old broker, then its replacement. */
     static Collection<Integer> namedBrokers(ReassignmentGoal goal) {
-        if (goal instanceof AddBrokers add) {
-            return add.brokers();
-        } else if (goal instanceof Decommission drain) {
-            return drain.brokers();
-        } else if (goal instanceof ReplaceBroker replace) {
-            return List.of(replace.broker(), replace.replacement());
-        } else if (goal instanceof MoveTopics move) {
-            return move.brokers();
-        } else if (goal instanceof EvenLogDirs even) {
-            return even.brokers();
-        } else if (goal instanceof EvacuateLeadership evacuate) {
-            return evacuate.brokers();
-        }
-        return goal instanceof EmptyLogDir empty ? List.of(empty.broker()) : List.of();
+        return switch (goal) {
+            case AddBrokers add -> add.brokers();
+            case Decommission drain -> drain.brokers();
+            case ReplaceBroker replace -> List.of(replace.broker(), replace.replacement());
+            case MoveTopics move -> move.brokers();
+            case EvenLogDirs even -> even.brokers();
+            case EvacuateLeadership evacuate -> evacuate.brokers();
+            case EmptyLogDir empty -> List.of(empty.broker());
+            default -> List.of();
+        };
     }
 
     static List<JsonObject> writePlacements(ReassignmentGoal goal) {

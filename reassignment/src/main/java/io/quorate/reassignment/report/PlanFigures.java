@@ -80,7 +80,7 @@ final class PlanFigures {
         for (int i = 0; i < before.size(); i++) {
             rows.add(new Row(before.get(i), after.get(i), status(plan, i)));
         }
-        rows.sort(Comparator.comparing(Row::rack, PlanFigures::compareNaturally).thenComparing(Row::broker));
+        rows.sort(Comparator.comparing(Row::rack, PlanFigures::compareNaturally).thenComparingInt(Row::broker));
         return rows;
     }
 

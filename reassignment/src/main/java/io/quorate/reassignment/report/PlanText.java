@@ -88,7 +88,7 @@ final class PlanText {
     private void writeReasons() {
         heading("Why partitions change");
         figures.reasons().entrySet().stream()
-                .sorted(Comparator.comparing(entry -> -entry.getValue()))
+                .sorted(Comparator.comparingInt(entry -> -entry.getValue()))
                 .forEach(entry ->
                         line("  %9s  %s", Numbers.count(entry.getValue()), MoveReasonText.words(entry.getKey())));
     }
@@ -104,7 +104,7 @@ final class PlanText {
             shown = shown.stream()
                     .sorted(Comparator.comparingLong(
                                     (Row row) -> -Math.abs(order.of(row.after()) - order.of(row.before())))
-                            .thenComparing(Row::broker))
+                            .thenComparingInt(Row::broker))
                     .limit(MOST_ROWS)
                     .toList();
         }

@@ -76,7 +76,7 @@ final class ShapeBenchmark {
         ReplicaMap map = cluster.map(cluster.replicas);
         ReassignmentRequest request = cluster.request(cluster.addBrokers(), true);
         long start = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-        var unused = ReassignmentPlanner.plan("", map, request);
+        var _ = ReassignmentPlanner.plan("", map, request);
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - start;
     }
 }

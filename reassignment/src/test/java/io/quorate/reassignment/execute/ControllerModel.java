@@ -63,7 +63,7 @@ final class ControllerModel implements ModelGateway {
     static final long MB = 1 << 20;
 
     final TreeMap<TopicPartition, PartitionModel> partitions =
-            new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition));
+            new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
     final Map<String, Uuid> topicIds = new TreeMap<>();
     final Map<String, Integer> minIsr = new HashMap<>();
     final TreeSet<Integer> brokers = new TreeSet<>();

@@ -48,12 +48,12 @@ class FallingBehindIT extends LiveReassignments {
                 new KafkaProducer<>(cluster().clientConfig(), new ByteArraySerializer(), new ByteArraySerializer())) {
             // More than the first burst that the quota allows.
             for (int i = 0; i < 150; i++) {
-                var unused = producer.send(record);
+                var _ = producer.send(record);
             }
             producer.flush();
             var writing = clock.scheduleAtFixedRate(
                     () -> {
-                        var unused = producer.send(record);
+                        var _ = producer.send(record);
                     },
                     0,
                     200,

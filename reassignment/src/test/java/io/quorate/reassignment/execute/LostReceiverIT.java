@@ -49,7 +49,7 @@ class LostReceiverIT extends LiveReassignments {
     private final Reassignments moves = Reassignments.of(Quorate.using(admin()));
     private final MemoryJournal journal = new MemoryJournal();
 
-    private enum Recovery {
+    enum Recovery {
         RESUME,
         PLAN_AGAIN,
         DECOMMISSION

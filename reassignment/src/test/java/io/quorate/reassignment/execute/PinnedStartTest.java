@@ -27,7 +27,7 @@ class PinnedStartTest {
                     return method.invoke(cluster, arguments);
                 });
 
-        var unused = ReassignmentExecutor.builder(recording, cluster.throttles)
+        var _ = ReassignmentExecutor.builder(recording, cluster.throttles)
                 .time(ManualTime.startingAt(Instant.EPOCH))
                 .build()
                 .start(Plans.of(cluster, Map.of(new TopicPartition("orders", 0), List.of(2))))

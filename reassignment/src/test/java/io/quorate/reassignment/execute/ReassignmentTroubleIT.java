@@ -201,7 +201,7 @@ class ReassignmentTroubleIT extends LiveReassignments {
         List<LogDir> dirs = state().logDirs().orElse(Map.of()).getOrDefault(2, List.of());
         // Left to itself, the broker would take the one with fewer replicas.
         String fuller = Collections.max(
-                        dirs, Comparator.comparing(dir -> dir.sizes().size()))
+                        dirs, Comparator.comparingInt(dir -> dir.sizes().size()))
                 .path();
         List<Optional<String>> arrivedIn = new CopyOnWriteArrayList<>();
         var both = new ReassignmentGoal.ExplicitTarget(List.of(

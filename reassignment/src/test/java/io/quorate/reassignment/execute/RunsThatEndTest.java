@@ -54,7 +54,7 @@ class RunsThatEndTest {
         assertThat(cluster.partition("orders", 0).replicas).containsExactly(2, 1);
 
         cluster.partition("orders", 0).replicas.set(1, 3);
-        cluster.partition("orders", 0).isr.remove(1);
+        cluster.partition("orders", 0).isr.remove((Object) 1);
         ReassignmentResult both = rig.run(cluster, drain(cluster, 3, ""));
         assertThat(both.outcome()).isEqualTo(Outcome.INCOMPLETE);
         assertThatThrownBy(both::throwIfFailed).hasMessageContaining("scratch-0 impossible");

@@ -57,7 +57,7 @@ class StalledLogDirsIT extends LiveReassignments {
     @ParameterizedTest
     @ValueSource(ints = {0, 500})
     void theRunNamesTheStallAndItsRemedyWorks(int deleted) throws Exception {
-        var unused = create("orders 1>1", Map.of());
+        var _ = create("orders 1>1", Map.of());
         try (Numbers numbers = Numbers.startWriting(cluster().clientConfig(), "orders")) {
             numbers.awaitMore(deleted + 1);
             assertThat(numbers.end()).isNotEmpty();

@@ -122,7 +122,7 @@ class UnfinishedCopyTest {
             @Override
             @SuppressWarnings("unchecked")
             public <T> T apply(Effect<T> effect, Map<TopicPartition, KafkaException> refusals) {
-                var unused = effect.run();
+                var _ = effect.run();
                 rig.drain();
                 return (T) Map.of(ORDERS, new TimeoutException("no answer"));
             }

@@ -131,7 +131,7 @@ final class Weather {
 
     /** Lets something happen to the cluster at once, while no run calls it. */
     void strike(Event event) {
-        CallFault unused = happen(event, CallFault.none());
+        var _ = happen(event, CallFault.none());
     }
 
     CallFault next() {

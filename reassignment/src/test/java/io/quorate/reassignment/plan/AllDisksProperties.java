@@ -152,7 +152,8 @@ class AllDisksProperties {
             int partition = move.partition().partition();
             int broker = move.adding().get(0);
             int dir = chosen.getOrDefault(
-                    partition, Collections.min(List.of(0, 1, 2, 3), Comparator.comparing(any -> counts[broker][any])));
+                    partition,
+                    Collections.min(List.of(0, 1, 2, 3), Comparator.comparingInt(any -> counts[broker][any])));
             assertThat(DISK - used[broker][dir])
                     .as("the room that the executor requires")
                     .isGreaterThanOrEqualTo(map.size(partition) + Math.min(map.size(partition), DISK / 10));

@@ -41,16 +41,22 @@ class OptimalityProperties {
         private static ReassignmentGoal goal(Random random, ReplicaMap map, MovementPolicy policy) {
             int any = random.nextInt(map.brokers().size());
             int kind = random.nextInt(policy == MovementPolicy.FULL_BALANCE ? 4 : 3);
-            if (kind == 0) {
-                return new ReassignmentGoal.RepairRacks();
-            } else if (kind == 1) {
-                return new ReassignmentGoal.Decommission(new TreeSet<>(List.of(any, random.nextInt(any + 1))));
-            } else if (kind == 2) {
-                return policy == MovementPolicy.FULL_BALANCE
-                        ? new ReassignmentGoal.ChangeReplicationFactor(1 + random.nextInt(3), Map.of())
-                        : new ReassignmentGoal.Decommission(Set.of(any));
+            switch (kind) {
+                case 0 -> {
+                    return new ReassignmentGoal.RepairRacks();
+                }
+                case 1 -> {
+                    return new ReassignmentGoal.Decommission(new TreeSet<>(List.of(any, random.nextInt(any + 1))));
+                }
+                case 2 -> {
+                    return policy == MovementPolicy.FULL_BALANCE
+                            ? new ReassignmentGoal.ChangeReplicationFactor(1 + random.nextInt(3), Map.of())
+                            : new ReassignmentGoal.Decommission(Set.of(any));
+                }
+                default -> {
+                    return new ReassignmentGoal.Rebalance();
+                }
             }
-            return new ReassignmentGoal.Rebalance();
         }
 
         private static Oracle oracle(ReplicaMap map, ReassignmentGoal goal, ReassignmentRequest request) {

@@ -288,7 +288,7 @@ public abstract class ThrottleLeaseCases {
         try (KafkaProducer<byte[], byte[]> producer =
                 new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
             for (int sent = 0; sent < bytes; sent += block.length) {
-                var unused = producer.send(new ProducerRecord<>(topic, 0, null, block));
+                var _ = producer.send(new ProducerRecord<>(topic, 0, null, block));
             }
         }
     }

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.net.URLClassLoader;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -250,7 +251,8 @@ public final class TestApplication {
         try {
             Files.write(
                     options,
-                    prepareArgumentFileText(connection, placeholders).getBytes(System.getProperty("native.encoding")));
+                    prepareArgumentFileText(connection, placeholders)
+                            .getBytes(Charset.forName(System.getProperty("native.encoding"))));
         } catch (IOException e) {
             throw new WorkloadException("The application was not started: cannot write " + options + ": " + e, e);
         }

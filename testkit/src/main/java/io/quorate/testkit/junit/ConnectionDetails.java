@@ -23,6 +23,7 @@ final class ConnectionDetails {
 
     private ConnectionDetails() {}
 
+    @SuppressWarnings("ReferenceEquality") // equals would call this handler again
     static void register(ConfigurableListableBeanFactory beans, Map<String, Object> connection) {
         List<String> servers = ApplicationProperties.servers(connection);
         String protocol = ApplicationProperties.protocol(connection);

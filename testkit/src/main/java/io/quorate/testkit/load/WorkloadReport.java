@@ -43,8 +43,8 @@ public final class WorkloadReport {
                         PartitionReport::partition,
                         Function.identity(),
                         (first, second) -> first,
-                        () -> new TreeMap<>(
-                                Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition))));
+                        () -> new TreeMap<>(Comparator.comparing(TopicPartition::topic)
+                                .thenComparingInt(TopicPartition::partition))));
         this.counts = partitions.stream().map(PartitionReport::counts).reduce(RecordCounts.NONE, RecordCounts::plus);
         this.faults = partitions.stream().map(PartitionReport::faults).reduce(RecordFaults.NONE, RecordFaults::plus);
     }

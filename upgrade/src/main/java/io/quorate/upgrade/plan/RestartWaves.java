@@ -54,8 +54,8 @@ public record RestartWaves(List<List<Integer>> waves, RoundCount count) {
         Function<Integer, Optional<String>> rackAt = position -> Optional.ofNullable(racks.get(ids[position]));
         List<Integer> byRack = sortedPositions(
                 ids, Comparator.comparing(position -> rackAt.apply(position).orElse("")));
-        List<Integer> byDegree =
-                sortedPositions(ids, Comparator.comparing((Integer position) -> -constraints.conflictCount(position)));
+        List<Integer> byDegree = sortedPositions(
+                ids, Comparator.comparingInt((Integer position) -> -constraints.conflictCount(position)));
         // Fill the waves greedily in two orders, by rack and with the most conflicts first, and keep the order that
         // needs fewer waves. A position is an index into ids.
         List<List<Integer>> best = fillWavesGreedily(constraints, byRack, parallelism, rackAt);

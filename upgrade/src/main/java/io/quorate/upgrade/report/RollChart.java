@@ -42,7 +42,7 @@ final class RollChart {
     private static List<String> lanes(Roll roll) {
         Set<String> names = new LinkedHashSet<>();
         roll.steps().stream()
-                .sorted(Comparator.comparing((NodeStep step) -> step.role() == NodeRole.CONTROLLER ? 0 : 1)
+                .sorted(Comparator.comparingInt((NodeStep step) -> step.role() == NodeRole.CONTROLLER ? 0 : 1)
                         .thenComparing(RollChart::lane))
                 .forEach(step -> names.add(lane(step)));
         return List.copyOf(names);

@@ -35,7 +35,7 @@ public final class ReleaseTable {
         this.releases = new TreeMap<>(builder.releases);
         this.metadataVersions = new TreeMap<>(builder.metadataVersions);
         this.features = builder.features.values().stream()
-                .sorted(Comparator.comparing(FeatureLevel::defaultFrom).thenComparing(FeatureLevel::level))
+                .sorted(Comparator.comparingInt(FeatureLevel::defaultFrom).thenComparingInt(FeatureLevel::level))
                 .toList();
         this.issues = List.copyOf(builder.issues);
     }

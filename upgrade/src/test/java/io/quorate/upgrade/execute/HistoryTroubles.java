@@ -166,7 +166,7 @@ final class HistoryTroubles {
             }
             case BROKER_LAGS -> {
                 lagging.add(broker);
-                lastForAWhile("broker " + broker + " lags", () -> lagging.remove(broker));
+                lastForAWhile("broker " + broker + " lags", () -> lagging.remove((Object) broker));
             }
             case FILE_EDITED -> {
                 List<SimulatedNode> edited =

@@ -47,7 +47,7 @@ class OverridesTest {
         REFUSED
     }
 
-    private record Case(PreflightCheck check, String name, Verdict verdict, Consumer<Simulation> fault) {
+    record Case(PreflightCheck check, String name, Verdict verdict, Consumer<Simulation> fault) {
         @Override
         public String toString() {
             return check.id() + ", " + name + ": " + verdict;

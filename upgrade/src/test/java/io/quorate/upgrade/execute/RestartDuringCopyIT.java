@@ -48,7 +48,7 @@ class RestartDuringCopyIT {
     @Test
     void onKafka38OnlyTheCopyOfAnOnlyReplicaHoldsTheRestart() throws Exception {
         try (TestCluster cluster = start("3.8.0")) {
-            var unused = startCopy(cluster, "replicated", List.of(1, 2));
+            var _ = startCopy(cluster, "replicated", List.of(1, 2));
             String source = startCopy(cluster, "single", List.of(1));
             OptionalLong process = cluster.node(1).pid();
             Upgrades upgrades = upgrades(cluster);
@@ -71,7 +71,7 @@ class RestartDuringCopyIT {
     @Test
     void laterReleasesAreRestartedDuringTheCopy() throws Exception {
         try (TestCluster cluster = start("3.9.2")) {
-            var unused = startCopy(cluster, "single", List.of(1));
+            var _ = startCopy(cluster, "single", List.of(1));
 
             assertRestarts(cluster, upgrades(cluster));
         }

@@ -219,14 +219,17 @@ class RollMatrixTest {
     }
 
     private Function<Mode, UpgradeResult> prepare(Kind kind) {
-        if (kind == Kind.MIGRATION) {
-            simulation = migration.simulation;
-            migration.meanwhile = this::tick;
-        } else if (kind == Kind.ZOOKEEPER_UPGRADE) {
-            simulation = Simulation.withZooKeeper(cluster -> tick());
-        } else if (kind == Kind.SHARED_TEMPLATE) {
-            simulation = simulation.with(SwapOrder.INSTALL_STOP_START);
-            simulation.lifecycle().sharesSettings = true;
+        switch (kind) {
+            case Kind.MIGRATION -> {
+                simulation = migration.simulation;
+                migration.meanwhile = this::tick;
+            }
+            case Kind.ZOOKEEPER_UPGRADE -> simulation = Simulation.withZooKeeper(cluster -> tick());
+            case Kind.SHARED_TEMPLATE -> {
+                simulation = simulation.with(SwapOrder.INSTALL_STOP_START);
+                simulation.lifecycle().sharesSettings = true;
+            }
+            default -> {}
         }
         simulation.cluster().logSize = () -> appended;
         simulation.cluster().highWatermark = () -> committed;

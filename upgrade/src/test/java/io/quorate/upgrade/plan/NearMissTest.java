@@ -32,8 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class NearMissTest {
     private static final KafkaVersion TARGET = KafkaVersion.of("4.3.1");
 
-    private record Case(
-            PreflightCheck check, UpgradeSurvey hit, UpgradeSurvey miss, KafkaVersion to, KafkaVersion missTo) {
+    record Case(PreflightCheck check, UpgradeSurvey hit, UpgradeSurvey miss, KafkaVersion to, KafkaVersion missTo) {
         @Override
         public String toString() {
             return check.id();

@@ -86,7 +86,7 @@ class CutOffLeaderIT {
         records.write("all");
         traffic = timer.scheduleWithFixedDelay(
                 () -> {
-                    var unused = producer.send(
+                    var _ = producer.send(
                             AcknowledgedRecords.record("traffic"), (at, error) -> sends.incrementAndGet());
                 },
                 0,

@@ -170,7 +170,7 @@ class ZooKeeperMigrationIT {
         assertThatThrownBy(() -> dying.finalizeMigration(plan).await(Proof.ENOUGH))
                 .hasRootCauseMessage("The coordinator dies");
         assertThat(migration.proof().lifecycle().status(101).isStopped()).isTrue();
-        migration.end(plan, (standby, unused) -> standby.resume().orElseThrow(), Outcome.FINISHED);
+        migration.end(plan, (standby, _) -> standby.resume().orElseThrow(), Outcome.FINISHED);
     }
 
     private static void assertHasTheBrokersDefaults(Admin admin) throws Exception {

@@ -128,7 +128,7 @@ public final class ReplacementBrokers {
             List<Integer> others = Route.without(target, misplaced);
             Optional<Integer> other = candidates(name.topic(), target, 0)
                     .filter(node -> !strict || inRackOf(node, others) == 0)
-                    .sorted(Comparator.comparing((Integer node) -> inRackOf(node, others))
+                    .sorted(Comparator.comparingLong((Integer node) -> inRackOf(node, others))
                             .thenComparing(node -> !online.contains(node))
                             .thenComparing(preference(broker, others)))
                     .filter(node -> Handover.toBroker(node, state, name).allMatch(one -> keepsRecords.test(state, one)))
@@ -165,8 +165,8 @@ public final class ReplacementBrokers {
     private Comparator<Integer> preference(int replaced, List<Integer> others) {
         return Comparator.comparing((Integer node) -> !isReplacement(node))
                 .thenComparing(node -> !rack(node).equals(rack(replaced)))
-                .thenComparing(node -> inRackOf(node, others))
-                .thenComparing(node ->
+                .thenComparingLong(node -> inRackOf(node, others))
+                .thenComparingDouble(node ->
                         replicas.getOrDefault(node, 0) / request.capacities().getOrDefault(node, 1.0))
                 .thenComparing(node -> node);
     }

@@ -77,7 +77,7 @@ public record GoalCheck(RunContext context, List<String> facts) {
 
     /** Elects preferred leaders where a move has changed them. A cluster without the API elects them in its own time. */
     public void electMoved(MoveTable table) {
-        var unused = electIfSupported(partitionsWithNewPreferredLeader(table), table);
+        var _ = electIfSupported(partitionsWithNewPreferredLeader(table), table);
     }
 
     /** A rollback counts a partition that the run never moved as done, but must leave its leader alone. */

@@ -133,7 +133,7 @@ public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
         // one that is not original, and then the last in the original order.
         List<Integer> leavingUnusable = without(leaving, usable);
         leaving.removeAll(leavingUnusable);
-        leaving.sort(Comparator.comparing((Integer node) -> from.contains(node) ? from.indexOf(node) : from.size())
+        leaving.sort(Comparator.comparingInt((Integer node) -> from.contains(node) ? from.indexOf(node) : from.size())
                 .reversed());
 
         // Builds a step for each choice of replica to drop and to add, the preferred choice first.
@@ -160,8 +160,8 @@ public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
         // first.
         // More racks than the current replicas or the target have give no advantage.
         int racksToKeep = Math.min(racks.applyAsInt(current), racks.applyAsInt(to));
-        steps.sort(Comparator.comparing((List<Integer> step) -> -Math.min(racksToKeep, racks.applyAsInt(step)))
-                .thenComparing(step -> without(step, usable).size()));
+        steps.sort(Comparator.comparingInt((List<Integer> step) -> -Math.min(racksToKeep, racks.applyAsInt(step)))
+                .thenComparingInt(step -> without(step, usable).size()));
         return steps.stream().filter(isSafe).findFirst().orElse(steps.get(0));
     }
 

@@ -146,7 +146,7 @@ public final class LogDirPlacement {
         try {
             epochs.noteEmptyCopies(inFlight, control.retryOnce(() -> context.gateway()
                     .observe(Set.of(Section.LOG_DIRS), name -> false)));
-            var unused = control.retry(3, () -> control.retryOnce(epochs::attempt), List::isEmpty);
+            var _ = control.retry(3, () -> control.retryOnce(epochs::attempt), List::isEmpty);
         } catch (ClusterObservationException | KafkaException | HaltException e) {
             context.reporter()
                     .warn("Could not check empty partitions that have changed their log dir: " + e.getMessage());

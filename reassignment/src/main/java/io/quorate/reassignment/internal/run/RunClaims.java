@@ -167,7 +167,7 @@ public final class RunClaims implements AutoCloseable {
         refusal = extendTo(brokers(work, List.of()));
         // If another tool holds some of the brokers, claims at least the work that does not involve them.
         if (waitsForRival()) {
-            var unused = extendTo(brokers(work, refusal.orElseThrow().rivals()));
+            var _ = extendTo(brokers(work, refusal.orElseThrow().rivals()));
         }
 
         long now = run.nanos();
@@ -184,7 +184,7 @@ public final class RunClaims implements AutoCloseable {
                 run.throttle().suspend(online);
             }
             release();
-            var unused = extendTo(lastUsed.keySet());
+            var _ = extendTo(lastUsed.keySet());
         }
     }
 

@@ -25,12 +25,11 @@ public final class PlanDigestCache {
 
     /** The cache of this plan. Equal plans share one, so plans with different secrets must not be equal. */
     public static PlanDigestCache of(Plan plan) {
-        return BY_PLAN.computeIfAbsent(plan, unused -> new PlanDigestCache());
+        return BY_PLAN.computeIfAbsent(plan, _ -> new PlanDigestCache());
     }
 
     /** The {@link Secrets#digest} of some or all of this plan's secrets. It is computed once for each set of keys and each salt. */
     public String digest(Secrets secrets, String salt) {
-        return digestsByInput.computeIfAbsent(
-                new Input(Set.copyOf(secrets.keys()), salt), unused -> secrets.digest(salt));
+        return digestsByInput.computeIfAbsent(new Input(Set.copyOf(secrets.keys()), salt), _ -> secrets.digest(salt));
     }
 }

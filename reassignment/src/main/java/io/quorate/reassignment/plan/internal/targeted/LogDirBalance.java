@@ -163,7 +163,7 @@ public final class LogDirBalance {
         LogDirBalance balance = new LogDirBalance(cluster, request);
         List<Integer> slotsInDir = balance.slotsByBroker(Set.of(goal.broker())).get(brokerIndex).stream()
                 .filter(slot -> cluster.logDirAt(slot) == dirToEmpty)
-                .sorted(Comparator.comparing(balance::replicaSize).reversed())
+                .sorted(Comparator.comparingLong(balance::replicaSize).reversed())
                 .toList();
         long largestReplica = slotsInDir.stream()
                 .filter(balance::mayMove)

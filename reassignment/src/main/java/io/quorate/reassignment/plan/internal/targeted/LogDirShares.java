@@ -53,7 +53,7 @@ final class LogDirShares {
         this.tolerance = tolerance;
         movable = replicas.stream()
                 .filter(replica -> replica.mayMove() && replica.size() > 0)
-                .sorted(Comparator.comparing(Replica::size))
+                .sorted(Comparator.comparingLong(Replica::size))
                 .toList();
         boolean allDiskSizesKnown =
                 dirs.stream().allMatch(dir -> dir.totalBytes().isPresent());
@@ -94,7 +94,7 @@ final class LogDirShares {
             dirIndexes()
                     .filter(dir -> plannedBytes[dir] > maxBytes[dir])
                     .boxed()
-                    .sorted(Comparator.comparing(dir -> maxBytes[dir] - plannedBytes[dir]))
+                    .sorted(Comparator.comparingLong(dir -> maxBytes[dir] - plannedBytes[dir]))
                     .toList()
                     .forEach(dir -> shedExcess(dir, maxBytes));
         }
@@ -104,7 +104,7 @@ final class LogDirShares {
         List<Replica> unmoved = movable.stream()
                 .filter(replica -> replica.dir() == dir && !targetDirs.containsKey(replica))
                 .toList();
-        var unused = Shedding.shedBytes(
+        var _ = Shedding.shedBytes(
                 IntStream.range(0, unmoved.size()).toArray(),
                 unmoved.stream().mapToLong(Replica::size).toArray(),
                 plannedBytes[dir] - maxBytes[dir],

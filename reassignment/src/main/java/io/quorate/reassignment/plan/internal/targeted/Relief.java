@@ -155,7 +155,7 @@ public final class Relief {
         List<Integer> fullestFirst = IntStream.range(0, excessBytes.length)
                 .filter(unit -> excessBytes[unit] > 0)
                 .boxed()
-                .sorted(Comparator.comparing(unit -> -excessBytes[unit]))
+                .sorted(Comparator.comparingLong(unit -> -excessBytes[unit]))
                 .toList();
         long[] remainingExcess = shedExcess(fullestFirst, movableSlots);
         TreeSet<Integer> overloadedBrokerIds = new TreeSet<>();
@@ -308,7 +308,7 @@ public final class Relief {
         }
         return slotsByUnit.stream()
                 .map(unit -> unit.stream()
-                        .sorted(Comparator.comparing(slot -> slots.size(partitionOf(slot))))
+                        .sorted(Comparator.comparingLong(slot -> slots.size(partitionOf(slot))))
                         .mapToInt(Integer::intValue)
                         .toArray())
                 .toArray(int[][]::new);

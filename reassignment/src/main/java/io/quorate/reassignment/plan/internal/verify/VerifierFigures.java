@@ -257,13 +257,13 @@ final class VerifierFigures {
                         .filter(isDroppable)
                         .min(Comparator.comparingInt(node -> rackExcessWithout(kept, node, replicationFactor)))
                         .orElseThrow();
-                kept.remove(best);
+                kept.remove((Object) best);
             }
         }
 
         private int rackExcessWithout(List<Integer> kept, Integer node, int replicationFactor) {
             List<Integer> remaining = new ArrayList<>(kept);
-            remaining.remove(node);
+            remaining.remove((Object) node);
             return brokers.rackExcess(remaining, replicationFactor);
         }
 

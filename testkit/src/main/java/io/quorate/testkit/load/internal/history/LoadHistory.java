@@ -33,7 +33,7 @@ public final class LoadHistory {
         // What others write to the topics is read too, and must not grow without bound either.
         this.readBudget = new AtomicLong(2 * maxRecords);
         baselines.keySet().stream()
-                .sorted(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition))
+                .sorted(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition))
                 .forEach(partition -> {
                     indexes.put(partition, partitions.size());
                     Long baseline = baselines.get(partition);

@@ -32,7 +32,7 @@ public record Chart(String title, String subtitle, Duration duration, Duration s
                 .sorted(Comparator.comparing((Row row) -> row.faults().isEmpty())
                         .thenComparing(Row::longestGap, Comparator.reverseOrder()))
                 .limit(MAX_ROWS)
-                .sorted(Comparator.comparing(all::indexOf))
+                .sorted(Comparator.comparingInt(all::indexOf))
                 .toList();
     }
 
