@@ -78,7 +78,7 @@
     <!-- tools -->
     <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
-    <palantir.version>2.80.0</palantir.version>
+    <palantir.version>2.103.0</palantir.version>
     <checkstyle.version>14.6.0</checkstyle.version>
     <jacoco.version>0.8.16</jacoco.version>
     <!-- The lint profile turns these checks on. -->

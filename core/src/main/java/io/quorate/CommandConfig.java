@@ -59,10 +59,11 @@ final class CommandConfig {
     /** Leaves out a prefix that a producer and a consumer share, because earlier releases accepted a file with such a prefix. */
     private static Stream<ConfiguredClient> clientsOfOneRole(ClientConfigFile file) {
         List<ConfiguredClient> clients = file.clients();
-        return clients.stream().filter(client -> clients.stream()
-                .noneMatch(other -> other.role() != client.role()
-                        && other.name().equals(client.name())
-                        && other.config().equals(client.config())));
+        return clients.stream()
+                .filter(client -> clients.stream()
+                        .noneMatch(other -> other.role() != client.role()
+                                && other.name().equals(client.name())
+                                && other.config().equals(client.config())));
     }
 
     /** Copies the properties, including their defaults and values that are not strings. */

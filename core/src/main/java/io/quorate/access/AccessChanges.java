@@ -192,11 +192,15 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
                 .writeTicket(PlanFacts.beginJson(isExecutable(), facts())
                         .put("clusterId", clusterId)
                         .put("steps", JsonParts.array(steps, step -> JsonObject.of("text", text(step))))
-                        .put("leftOut", JsonParts.array(leftOut, left -> JsonObject.of(
-                                        "subject", left.drift().subject())
-                                .put("risk", left.drift().risk())
-                                .put("text", left.drift().describe())
-                                .put("reason", left.reason()))));
+                        .put(
+                                "leftOut",
+                                JsonParts.array(
+                                        leftOut,
+                                        left -> JsonObject.of(
+                                                        "subject", left.drift().subject())
+                                                .put("risk", left.drift().risk())
+                                                .put("text", left.drift().describe())
+                                                .put("reason", left.reason()))));
     }
 
     @Override

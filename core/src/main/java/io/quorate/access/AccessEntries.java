@@ -20,12 +20,11 @@ final class AccessEntries {
         Set<AccessStep> steps = new HashSet<>(changes.steps());
         List<Entry> entries = new ArrayList<>();
         for (AccessChanges.LeftOut left : changes.leftOut()) {
-            Status status =
-                    switch (left.drift().kind()) {
-                        case NOT_READABLE -> Status.UNKNOWN;
-                        case INVALID_LIMIT -> Status.FAILED;
-                        default -> Status.LEFT_OUT;
-                    };
+            Status status = switch (left.drift().kind()) {
+                case NOT_READABLE -> Status.UNKNOWN;
+                case INVALID_LIMIT -> Status.FAILED;
+                default -> Status.LEFT_OUT;
+            };
             entries.add(entry(left.drift(), new Decision(status, left.reason())));
         }
         for (AccessDrift drift : report.violations()) {

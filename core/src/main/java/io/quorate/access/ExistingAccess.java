@@ -73,10 +73,12 @@ public record ExistingAccess(AccessPolicy policy, List<String> leftOut) {
         }
         AccessPolicy.Builder policy = AccessPolicy.builder();
         Map<String, Map<String, Set<AclBinding>>> byPrincipal = new TreeMap<>();
-        access.acls().orElse(List.of()).forEach(acl -> byPrincipal
-                .computeIfAbsent(acl.entry().principal(), any -> new TreeMap<>())
-                .computeIfAbsent(acl.entry().host(), any -> new HashSet<>())
-                .add(acl));
+        access.acls()
+                .orElse(List.of())
+                .forEach(acl -> byPrincipal
+                        .computeIfAbsent(acl.entry().principal(), any -> new TreeMap<>())
+                        .computeIfAbsent(acl.entry().host(), any -> new HashSet<>())
+                        .add(acl));
         byPrincipal.forEach((principal, byHost) -> byHost.forEach((host, acls) -> {
             try {
                 policy.grant(grant(principal, host, acls));

@@ -110,8 +110,9 @@ public record LockOut(Set<AccessStep> steps, String reason) {
             if (!name.contains(":")) {
                 return Optional.of("the caller '" + name + "' has no principal type; write User:" + name);
             }
-            boolean hasControl = Stream.concat(Stream.of(ANY), before.stream().map(acl -> acl.entry()
-                            .host()))
+            boolean hasControl = Stream.concat(
+                            Stream.of(ANY),
+                            before.stream().map(acl -> acl.entry().host()))
                     .anyMatch(host -> isAllowed(before, name, host, AclOperation.ALTER));
             // Any other caller who can read ACLs without one of its own is a super user.
             return NearestName.find(

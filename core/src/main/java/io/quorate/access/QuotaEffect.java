@@ -85,9 +85,10 @@ final class QuotaEffect {
 
     private Limits registerAndGetLimits(String key, List<Part> entity) {
         Limits limits = byKey.computeIfAbsent(key, any -> new Limits());
-        entity.forEach(part -> part.name().ifPresent(name -> limits.names
-                .computeIfAbsent(part.type(), any -> new TreeSet<>(Set.of(UNNAMED)))
-                .add(name)));
+        entity.forEach(part -> part.name()
+                .ifPresent(name -> limits.names
+                        .computeIfAbsent(part.type(), any -> new TreeSet<>(Set.of(UNNAMED)))
+                        .add(name)));
         return limits;
     }
 

@@ -122,9 +122,9 @@ final class BackupLosses {
         Set<T> hidden = new HashSet<>(section.apply(older).orElse(List.of()));
         section.apply(newer).orElse(List.of()).forEach(hidden::remove);
         if (!hidden.isEmpty()) {
-            losses.add(
-                    new Loss(subject, other -> Set.copyOf(section.apply(other).orElse(List.of()))
-                            .containsAll(hidden)));
+            losses.add(new Loss(
+                    subject,
+                    other -> Set.copyOf(section.apply(other).orElse(List.of())).containsAll(hidden)));
         }
     }
 
@@ -150,9 +150,10 @@ final class BackupLosses {
     private void addHiddenOffsets(Predicate<String> topicMayExist) {
         Set<String> groupIds = new HashSet<>(older.groups().orElse(Map.of()).keySet());
         groupIds.addAll(newer.groups().orElse(Map.of()).keySet());
-        Predicate<String> mayHideGroup = mayHide(groupGapsExceptStandingDenials(), gap -> Optional.of(
-                        gap.subject().replaceFirst("^.*?\\bgroup ", ""))
-                .filter(groupIds::contains));
+        Predicate<String> mayHideGroup = mayHide(
+                groupGapsExceptStandingDenials(),
+                gap -> Optional.of(gap.subject().replaceFirst("^.*?\\bgroup ", ""))
+                        .filter(groupIds::contains));
         for (String groupId : older.groups().orElse(Map.of()).keySet()) {
             Observed<Map<TopicPartition, OffsetBackup>> seen = offsets(newer, groupId);
             Predicate<String> hasGapInTopic =

@@ -248,9 +248,11 @@ public final class Claims implements AutoCloseable {
      */
     @CanIgnoreReturnValue
     public boolean breakClaim(String id) {
-        return callOrThrowClaimException("break claim " + id, () -> describeClaimsTopic()
-                .map(topic -> followClaimLog(topic).breakClaim(id))
-                .orElse(false));
+        return callOrThrowClaimException(
+                "break claim " + id,
+                () -> describeClaimsTopic()
+                        .map(topic -> followClaimLog(topic).breakClaim(id))
+                        .orElse(false));
     }
 
     /**
@@ -351,18 +353,16 @@ public final class Claims implements AutoCloseable {
             return call.get();
         } catch (KafkaException e) {
             Gap gap = AdminErrors.gap(SUBJECT, calls.explain(e));
-            String remedy =
-                    switch (gap.kind()) {
-                        case DENIED ->
-                            AdminErrors.isFailedLogin(e)
-                                    ? "Correct the login."
-                                    : "Grant READ and WRITE on topic " + Claim.TOPIC
-                                            + ", and CREATE and DESCRIBE_CONFIGS to enable claims.";
-                        case UNSUPPORTED -> "Build the run from that Quorate.";
-                        default ->
-                            "Try again when the brokers respond, and topic " + Claim.TOPIC
-                                    + ", if it exists, accepts writes.";
-                    };
+            String remedy = switch (gap.kind()) {
+                case DENIED ->
+                    AdminErrors.isFailedLogin(e)
+                            ? "Correct the login."
+                            : "Grant READ and WRITE on topic " + Claim.TOPIC
+                                    + ", and CREATE and DESCRIBE_CONFIGS to enable claims.";
+                case UNSUPPORTED -> "Build the run from that Quorate.";
+                default ->
+                    "Try again when the brokers respond, and topic " + Claim.TOPIC + ", if it exists, accepts writes.";
+            };
             throw new ClaimException(
                     "Could not " + what + ": " + Text.withoutPeriod(gap.cause()) + ". " + remedy
                             + " To run moves or restarts regardless, use quorate.withClaims(Claims::ignoringUnreadable).",

@@ -139,8 +139,9 @@ public final class ClientAudit {
         Map<String, Set<String>> usedBy = new TreeMap<>();
         configs.forEach((name, config) -> {
             reports.put(name, audit(config));
-            identities(config).forEach(id -> usedBy.computeIfAbsent(id, any -> new TreeSet<>())
-                    .add(name));
+            identities(config)
+                    .forEach(id ->
+                            usedBy.computeIfAbsent(id, any -> new TreeSet<>()).add(name));
         });
         usedBy.forEach((id, names) -> {
             if (names.size() > 1) {

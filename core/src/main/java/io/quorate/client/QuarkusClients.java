@@ -117,8 +117,9 @@ final class QuarkusClients implements FileClients {
                         .put(channel.group(3), value);
             }
         });
-        channels.values().removeIf(own -> !own.getOrDefault("connector", isOfKafka() ? KAFKA : "")
-                .equals(KAFKA));
+        channels.values()
+                .removeIf(own ->
+                        !own.getOrDefault("connector", isOfKafka() ? KAFKA : "").equals(KAFKA));
         return role == ClientRole.PRODUCER || role == ClientRole.CONSUMER ? channels : Map.of();
     }
 

@@ -64,8 +64,10 @@ public final class ConfigDescription {
         for (ConfigEntry entry : entries) {
             text.append("\n  ").append(line(entry, entry.name(), entry.value(), entry.source()));
             // The first synonym is the value itself.
-            entry.synonyms().stream().skip(1).forEach(weaker -> text.append(", overrides ")
-                    .append(line(entry, weaker.name(), weaker.value(), weaker.source())));
+            entry.synonyms().stream()
+                    .skip(1)
+                    .forEach(weaker -> text.append(", overrides ")
+                            .append(line(entry, weaker.name(), weaker.value(), weaker.source())));
         }
         return text.toString();
     }

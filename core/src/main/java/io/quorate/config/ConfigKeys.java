@@ -101,9 +101,10 @@ final class ConfigKeys {
     private static String describeUnknownKey(ObservedConfigs seen, String key) {
         ConfigResource resource = seen.resource();
         Set<String> known = new TreeSet<>(keysValidWithoutDescription(resource));
-        seen.definitions().forEach(config -> config.entries().stream()
-                .filter(ConfigKeys::isDefined)
-                .forEach(entry -> known.add(entry.name())));
+        seen.definitions()
+                .forEach(config -> config.entries().stream()
+                        .filter(ConfigKeys::isDefined)
+                        .forEach(entry -> known.add(entry.name())));
         String base = BrokerKeys.unprefixedKeys(key).stream()
                 .reduce((first, last) -> last)
                 .orElse(key);

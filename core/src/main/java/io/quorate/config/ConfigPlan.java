@@ -347,9 +347,11 @@ public final class ConfigPlan implements Plan {
         SortedMap<String, String> facts = facts();
         Approval approval = new Approval();
         if (resource().equals(Resources.CLUSTER)) {
-            List<Integer> unreadWhenFiled = StoredPlanJson.read(approvedJson, stored -> stored.get(UNREAD_BROKERS_FIELD)
-                    .mapIfPresent(all -> all.list(JsonTree::integer))
-                    .orElse(List.of()));
+            List<Integer> unreadWhenFiled = StoredPlanJson.read(
+                    approvedJson,
+                    stored -> stored.get(UNREAD_BROKERS_FIELD)
+                            .mapIfPresent(all -> all.list(JsonTree::integer))
+                            .orElse(List.of()));
             approval.tolerating((subject, approved) -> {
                 Matcher broker = FACT_OF_BROKER.matcher(subject);
                 if (broker.matches()) {

@@ -71,9 +71,10 @@ final class ConfigPlanner {
 
     private void addKeyRefusals() {
         ConfigUpdate change = basis.change();
-        change.edits().forEach((key, wanted) -> ConfigKeys.objection(seen, key, wanted, change)
-                .map(reason -> Reasons.typed(reason, InvalidConfigurationException::new))
-                .ifPresent(refusals::add));
+        change.edits()
+                .forEach((key, wanted) -> ConfigKeys.objection(seen, key, wanted, change)
+                        .map(reason -> Reasons.typed(reason, InvalidConfigurationException::new))
+                        .ifPresent(refusals::add));
         if (Resources.isTopic(resource) && seen.topic().isEmpty()) {
             refusals.add(Reasons.from(
                     "the topic could not be described: "
@@ -84,8 +85,9 @@ final class ConfigPlanner {
                     seen.state().topics().gaps().stream().map(Gap::cause)));
         }
         if (Resources.isTopic(resource)) {
-            basis.writes().forEach((key, wanted) -> InternalTopics.objectionToConfigChange(resource.name(), key, wanted)
-                    .ifPresent(refusals::add));
+            basis.writes()
+                    .forEach((key, wanted) -> InternalTopics.objectionToConfigChange(resource.name(), key, wanted)
+                            .ifPresent(refusals::add));
         }
     }
 
@@ -139,8 +141,9 @@ final class ConfigPlanner {
                             List.of())));
         }
         Stream.concat(
-                        effects.stream().flatMap(effect -> effect.warnings().stream()
-                                .map(warning -> effect.key() + ": " + warning)),
+                        effects.stream()
+                                .flatMap(effect ->
+                                        effect.warnings().stream().map(warning -> effect.key() + ": " + warning)),
                         warnings.stream())
                 .distinct()
                 .forEach(notes::add);
@@ -200,10 +203,12 @@ final class ConfigPlanner {
         if (Resources.isLoggers(resource)) {
             return seen.parentLevel(key);
         }
-        return Optional.ofNullable(seen.config().get(key)).flatMap(entry -> entry.synonyms().stream()
-                .filter(synonym -> !Resources.isSetOnResource(resource, synonym.source()))
-                .flatMap(synonym -> ConfigCalls.toConfigValue(entry, synonym.value(), synonym.source()).stream())
-                .findFirst());
+        return Optional.ofNullable(seen.config().get(key))
+                .flatMap(entry -> entry.synonyms().stream()
+                        .filter(synonym -> !Resources.isSetOnResource(resource, synonym.source()))
+                        .flatMap(
+                                synonym -> ConfigCalls.toConfigValue(entry, synonym.value(), synonym.source()).stream())
+                        .findFirst());
     }
 
     /**

@@ -174,7 +174,8 @@ public final class Configs {
      */
     public List<String> listClientMetrics() {
         return RequiredReads.orThrow(
-                "the subscriptions to client metrics", () -> calls.configs().listMetricsSubscriptions().get().stream()
+                "the subscriptions to client metrics",
+                () -> calls.configs().listMetricsSubscriptions().get().stream()
                         .sorted()
                         .toList());
     }

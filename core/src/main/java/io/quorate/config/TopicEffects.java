@@ -154,8 +154,9 @@ final class TopicEffects {
     static TopicEffects ofTopicChange(ObservedConfigs observed, ConfigPlanBasis basis) {
         Topic topic = observed.topic().orElseThrow();
         Map<String, ConfigValue> described = new HashMap<>();
-        observed.config().entries().forEach(entry -> Values.of(entry)
-                .ifPresent(value -> described.put(entry.name(), value)));
+        observed.config()
+                .entries()
+                .forEach(entry -> Values.of(entry).ifPresent(value -> described.put(entry.name(), value)));
         Map<String, ConfigValue> overrides = InheritedChange.overrides(described);
 
         TopicEffects all = new TopicEffects(basis.change());

@@ -152,11 +152,10 @@ final class PodManifests {
                                         "nodeSelectorTerms",
                                         List.of(YamlMap.of(
                                                 "matchExpressions",
-                                                List.of(
-                                                        new YamlMap()
-                                                                .put("key", ZONE)
-                                                                .put("operator", "In")
-                                                                .put("values", List.of(rack)))))))));
+                                                List.of(new YamlMap()
+                                                        .put("key", ZONE)
+                                                        .put("operator", "In")
+                                                        .put("values", List.of(rack)))))))));
         return affinity.put(
                 "podAntiAffinity",
                 YamlMap.of(

@@ -128,10 +128,14 @@ public final class ElectionPlan implements Plan {
                 .writeTicket(PlanFacts.beginJson(isExecutable(), facts())
                         .put("clusterId", clusterId())
                         .put("risk", risk())
-                        .put("choices", JsonParts.array(choices, choice -> JsonParts.partition(choice.partition())
-                                .put("leader", choice.leader())
-                                .put("sizes", choice.sizes())
-                                .put("startFirst", choice.startFirst())))
+                        .put(
+                                "choices",
+                                JsonParts.array(
+                                        choices,
+                                        choice -> JsonParts.partition(choice.partition())
+                                                .put("leader", choice.leader())
+                                                .put("sizes", choice.sizes())
+                                                .put("startFirst", choice.startFirst())))
                         .put("notNeeded", JsonParts.partitions(basis.notNeeded()))
                         .put("leftOut", JsonParts.gaps(leftOut))
                         .put("problems", JsonParts.gaps(problems))

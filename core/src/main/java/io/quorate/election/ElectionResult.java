@@ -139,9 +139,13 @@ public final class ElectionResult implements OperationResult {
     @Override
     public String toJson() {
         return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
-                .put("elected", JsonParts.array(elected.entrySet(), leader -> JsonParts.partition(leader.getKey())
-                        .put("leader", leader.getValue())
-                        .put("endOffset", Optional.ofNullable(ends.get(leader.getKey())))))
+                .put(
+                        "elected",
+                        JsonParts.array(
+                                elected.entrySet(),
+                                leader -> JsonParts.partition(leader.getKey())
+                                        .put("leader", leader.getValue())
+                                        .put("endOffset", Optional.ofNullable(ends.get(leader.getKey())))))
                 .put("notNeeded", JsonParts.partitions(notNeeded))
                 .put("failures", JsonParts.gaps(failures))
                 .put("commitsBeyondEnd", json(beyondEnd)));

@@ -165,10 +165,11 @@ final class UncleanElection {
     @CanIgnoreReturnValue
     private boolean readLeaders() {
         if (!pending.isEmpty()) {
-            reader.tryToRead(pending.keySet(), Set.of(Section.TOPICS)).ifPresent(state -> List.copyOf(pending.values())
-                    .forEach(choice -> Partitions.find(state, choice.partition())
-                            .filter(found -> !found.isOffline())
-                            .ifPresent(found -> recordLeader(choice, found.leader()))));
+            reader.tryToRead(pending.keySet(), Set.of(Section.TOPICS))
+                    .ifPresent(state -> List.copyOf(pending.values())
+                            .forEach(choice -> Partitions.find(state, choice.partition())
+                                    .filter(found -> !found.isOffline())
+                                    .ifPresent(found -> recordLeader(choice, found.leader()))));
         }
         return pending.isEmpty();
     }

@@ -154,9 +154,10 @@ public record ConsumerGroup(
     /** {@return the lag of the group by topic, in alphabetical order; empty if its committed offsets could not be read} */
     public Map<String, LagSum> lagByTopic() {
         Map<String, List<GroupPartition>> byTopic = new TreeMap<>();
-        partitions.orElse(Map.of()).forEach((partition, one) -> byTopic.computeIfAbsent(
-                        partition.topic(), any -> new ArrayList<>())
-                .add(one));
+        partitions
+                .orElse(Map.of())
+                .forEach((partition, one) -> byTopic.computeIfAbsent(partition.topic(), any -> new ArrayList<>())
+                        .add(one));
         Map<String, LagSum> sums = new TreeMap<>();
         byTopic.forEach((topic, all) -> sums.put(topic, LagSum.of(all)));
         return Collections.unmodifiableMap(sums);

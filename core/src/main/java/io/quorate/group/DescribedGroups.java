@@ -117,13 +117,12 @@ final class DescribedGroups {
             ids.forEach(id -> asked.put(id, () -> Observed.unavailable(ClientFeature.STREAMS_GROUPS.gap(subject(id)))));
             return;
         }
-        Replies<String, GroupDescription> answers =
-                switch (call) {
-                    case CONSUMER -> describeConsumerGroups(calls, ids);
-                    case CLASSIC -> GroupsOfEveryType.describeClassicGroups(calls, ids);
-                    case SHARE -> GroupsOfEveryType.describeShareGroups(calls, ids);
-                    case STREAMS -> StreamsGroups.describe(calls, ids);
-                };
+        Replies<String, GroupDescription> answers = switch (call) {
+            case CONSUMER -> describeConsumerGroups(calls, ids);
+            case CLASSIC -> GroupsOfEveryType.describeClassicGroups(calls, ids);
+            case SHARE -> GroupsOfEveryType.describeShareGroups(calls, ids);
+            case STREAMS -> StreamsGroups.describe(calls, ids);
+        };
         answers.forEach((id, reply) -> asked.put(id, reply.observedLater(subject(id))));
     }
 

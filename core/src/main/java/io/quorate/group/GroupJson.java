@@ -25,10 +25,14 @@ final class GroupJson {
                 .put("state", group.phase().name())
                 .put("members", group.members())
                 .put("lag", group.lag().map(GroupJson::sum))
-                .put("partitions", JsonParts.observed(group.partitions(), all -> all.entrySet().stream()
-                        .sorted(Map.Entry.comparingByKey(ByPartition.ORDER))
-                        .map(entry -> partition(entry.getKey(), entry.getValue()))
-                        .toList()));
+                .put(
+                        "partitions",
+                        JsonParts.observed(
+                                group.partitions(),
+                                all -> all.entrySet().stream()
+                                        .sorted(Map.Entry.comparingByKey(ByPartition.ORDER))
+                                        .map(entry -> partition(entry.getKey(), entry.getValue()))
+                                        .toList()));
     }
 
     static JsonObject description(GroupDescription group) {
@@ -36,12 +40,16 @@ final class GroupJson {
                 .put("type", group.type().name())
                 .put("state", group.phase().name())
                 .put("coordinator", group.coordinator())
-                .put("members", JsonParts.array(group.members(), member -> JsonObject.of("memberId", member.memberId())
-                        .put("instanceId", member.instanceId())
-                        .put("clientId", member.clientId())
-                        .put("host", member.host())
-                        .put("rack", member.rack())
-                        .put("assignment", JsonParts.partitions(member.assignment()))));
+                .put(
+                        "members",
+                        JsonParts.array(
+                                group.members(),
+                                member -> JsonObject.of("memberId", member.memberId())
+                                        .put("instanceId", member.instanceId())
+                                        .put("clientId", member.clientId())
+                                        .put("host", member.host())
+                                        .put("rack", member.rack())
+                                        .put("assignment", JsonParts.partitions(member.assignment()))));
     }
 
     static String result(ResetResult result) {

@@ -114,8 +114,9 @@ record GroupObservation(
 
     private static Set<String> assignedTopics(GroupDescription description) {
         Set<String> topics = new HashSet<>();
-        description.members().forEach(member -> member.assignment()
-                .forEach(partition -> topics.add(partition.topic())));
+        description
+                .members()
+                .forEach(member -> member.assignment().forEach(partition -> topics.add(partition.topic())));
         return topics;
     }
 

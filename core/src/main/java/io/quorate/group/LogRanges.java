@@ -37,8 +37,9 @@ final class LogRanges {
         this.starts = starts;
         OffsetQuery endQuery = OffsetQuery.end(isolation);
         this.endReplies = leaders.listOffsets(endQuery, partitions, answer -> answer);
-        endReplies.forEach((partition, reply) -> ends.put(partition, () -> reply.map(ListOffsetsResultInfo::offset)
-                .observed(() -> endQuery.subjectPrefix() + partition)));
+        endReplies.forEach((partition, reply) -> ends.put(
+                partition,
+                () -> reply.map(ListOffsetsResultInfo::offset).observed(() -> endQuery.subjectPrefix() + partition)));
         this.highWatermarks =
                 isolation == IsolationLevel.READ_UNCOMMITTED ? ends : OffsetQuery.END.send(leaders, partitions);
     }
@@ -70,8 +71,10 @@ final class LogRanges {
     /** Returns the leader epochs that were reported together with the ends. A partition is missing if its leader reported none. */
     Map<TopicPartition, Integer> leaderEpochs() {
         Map<TopicPartition, Integer> epochs = new HashMap<>();
-        endReplies.observed(TopicPartition::toString).orElse(Map.of()).forEach((partition, end) -> end.leaderEpoch()
-                .ifPresent(epoch -> epochs.put(partition, epoch)));
+        endReplies
+                .observed(TopicPartition::toString)
+                .orElse(Map.of())
+                .forEach((partition, end) -> end.leaderEpoch().ifPresent(epoch -> epochs.put(partition, epoch)));
         return epochs;
     }
 

@@ -254,8 +254,9 @@ final class ResetDecision {
             changes.add(new OffsetChange(partition, from, given, -1, -1));
             return;
         }
-        rangeOrAddProblem(partition).ifPresent(range -> resolveTarget(partition, from, range)
-                .ifPresent(wanted -> addChangeOrRangeProblem(partition, from, wanted, range)));
+        rangeOrAddProblem(partition)
+                .ifPresent(range -> resolveTarget(partition, from, range)
+                        .ifPresent(wanted -> addChangeOrRangeProblem(partition, from, wanted, range)));
     }
 
     private void addChangeOrRangeProblem(

@@ -37,15 +37,17 @@ final class ResetNotes {
                 .flatMap(note -> Stream.of(note.split("[,.]? ")))
                 .collect(Collectors.toSet());
         List<String> notes = new ArrayList<>(plan.notes());
-        observed.commits().value().ifPresent(commits -> joinMatching(
-                        observed.leftOut(),
-                        partition -> (request.partitions().isEmpty() || request.isAddedSincePlanning(partition))
-                                && !commits.containsKey(partition)
-                                && !mentioned.contains(partition.toString()))
-                .ifPresent(names -> notes.add("not reset, because the plan does not include them: " + names
-                        + ". The group has no committed offset there, so its consumers start according to"
-                        + " auto.offset.reset, and latest skips the existing records. To include them, plan again and"
-                        + " name the topics in the request")));
+        observed.commits()
+                .value()
+                .ifPresent(commits -> joinMatching(
+                                observed.leftOut(),
+                                partition -> (request.partitions().isEmpty() || request.isAddedSincePlanning(partition))
+                                        && !commits.containsKey(partition)
+                                        && !mentioned.contains(partition.toString()))
+                        .ifPresent(names -> notes.add("not reset, because the plan does not include them: " + names
+                                + ". The group has no committed offset there, so its consumers start according to"
+                                + " auto.offset.reset, and latest skips the existing records. To include them, plan again and"
+                                + " name the topics in the request")));
         return new ResetPlan(request, plan.changes(), plan.problems(), notes);
     }
 

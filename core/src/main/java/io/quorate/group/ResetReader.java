@@ -85,9 +85,10 @@ final class ResetReader {
             var logs = ranges(ends, entryFor(toReset, request));
             // A named topic that cannot be described has no partitions to reset. Record its gap as that of partition 0,
             // so that the plan is refused instead of leaving the topic out.
-            request.topics().forEach(topic -> leaders.partitionCounts(Set.of(topic))
-                    .gaps()
-                    .forEach(gap -> logs.putIfAbsent(new TopicPartition(topic, 0), Observed.unavailable(gap))));
+            request.topics()
+                    .forEach(topic -> leaders.partitionCounts(Set.of(topic))
+                            .gaps()
+                            .forEach(gap -> logs.putIfAbsent(new TopicPartition(topic, 0), Observed.unavailable(gap))));
             addAcknowledgedCounts(entryFor(positions, request), logs);
             Set<TopicPartition> leftOut =
                     new HashSet<>(partitionsLeftOut(leaders, request, entryFor(toReset, request)));
@@ -117,8 +118,9 @@ final class ResetReader {
             Map<TopicPartition, Observed<ResetObservation.Range>> logs) {
         boolean coversAll = !request.hasExplicitSelection() && !(request.target() instanceof ResetTarget.Offsets);
         Set<TopicPartition> hidden = new HashSet<>();
-        positions.orElse(Map.of()).forEach((partition, position) -> position.hiddenBy()
-                .ifPresent(gap -> {
+        positions
+                .orElse(Map.of())
+                .forEach((partition, position) -> position.hiddenBy().ifPresent(gap -> {
                     hidden.add(partition);
                     if (coversAll || logs.containsKey(partition)) {
                         logs.put(partition, Observed.unavailable(gap));
@@ -235,9 +237,10 @@ final class ResetReader {
         DescribedGroups groups = new DescribedGroups(calls);
         var described =
                 groups.read(Stream.ofNullable(earlier.orElse(Map.of()).get(id)).toList());
-        if (described.values().stream().anyMatch(one -> one.value()
-                .map(group -> group.phase() != GroupPhase.DEAD)
-                .orElseGet(() -> one.gaps().get(0).kind() == Gap.Kind.UNREACHABLE))) {
+        if (described.values().stream()
+                .anyMatch(one -> one.value()
+                        .map(group -> group.phase() != GroupPhase.DEAD)
+                        .orElseGet(() -> one.gaps().get(0).kind() == Gap.Kind.UNREACHABLE))) {
             return standing(id, earlier, described, commitGaps);
         }
         Observed<Map<String, ListedGroup>> listed = new GroupListings(calls).find(id);

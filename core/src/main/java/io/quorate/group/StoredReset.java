@@ -45,15 +45,19 @@ final class StoredReset {
                         .put("partitionCounts", new TreeMap<>(request.partitionCounts()))
                         .put("createGroup", request.mayCreate())
                         .put("allowUncheckedOffsets", request.allowsUnchecked())
-                        .put("changes", JsonParts.array(plan.changes(), change -> GroupJson.change(change)
-                                .put(
-                                        "leaderEpoch",
-                                        Optional.ofNullable(
-                                                request.leaderEpochs().get(change.partition())))
-                                .put(
-                                        "acknowledged",
-                                        Optional.of(request.acknowledged(change.partition()))
-                                                .filter(count -> count > 0))))
+                        .put(
+                                "changes",
+                                JsonParts.array(
+                                        plan.changes(),
+                                        change -> GroupJson.change(change)
+                                                .put(
+                                                        "leaderEpoch",
+                                                        Optional.ofNullable(request.leaderEpochs()
+                                                                .get(change.partition())))
+                                                .put(
+                                                        "acknowledged",
+                                                        Optional.of(request.acknowledged(change.partition()))
+                                                                .filter(count -> count > 0))))
                         .put("problems", JsonParts.array(plan.problems(), GroupJson::problem))
                         .put("notes", plan.notes())
                         .put("text", plan.describe()));

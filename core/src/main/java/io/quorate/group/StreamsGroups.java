@@ -45,9 +45,11 @@ final class StreamsGroups {
 
     private static GroupMember member(StreamsGroupMemberDescription member, Map<String, Set<String>> sources) {
         List<TopicPartition> assignment = new ArrayList<>();
-        member.assignment().activeTasks().forEach(task -> sources.getOrDefault(task.subtopologyId(), Set.of())
-                .forEach(topic ->
-                        task.partitions().forEach(partition -> assignment.add(new TopicPartition(topic, partition)))));
+        member.assignment()
+                .activeTasks()
+                .forEach(task -> sources.getOrDefault(task.subtopologyId(), Set.of())
+                        .forEach(topic -> task.partitions()
+                                .forEach(partition -> assignment.add(new TopicPartition(topic, partition)))));
         return new GroupMember(
                 member.memberId(),
                 member.instanceId(),

@@ -87,9 +87,10 @@ final class BrokerHealthRules {
         if (state.brokers().value().isEmpty()) {
             return Set.of();
         }
-        policy.expectedBrokers().ifPresentOrElse(wanted::addAll, () -> state.brokers()
-                .orElse(List.of())
-                .forEach(broker -> wanted.add(broker.nodeId())));
+        policy.expectedBrokers()
+                .ifPresentOrElse(
+                        wanted::addAll,
+                        () -> state.brokers().orElse(List.of()).forEach(broker -> wanted.add(broker.nodeId())));
         return wanted;
     }
 

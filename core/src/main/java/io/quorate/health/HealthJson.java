@@ -17,9 +17,12 @@ final class HealthJson {
                 .put("status", health.status().name())
                 .put("stale", health.isStale())
                 .put("findings", JsonParts.array(health.findings(), HealthJson::finding))
-                .put("causes", JsonParts.array(health.causes(), cause -> JsonObject.of(
-                                "id", cause.finding().id())
-                        .put("effects", JsonParts.array(cause.effects(), HealthFinding::id)))));
+                .put(
+                        "causes",
+                        JsonParts.array(
+                                health.causes(),
+                                cause -> JsonObject.of("id", cause.finding().id())
+                                        .put("effects", JsonParts.array(cause.effects(), HealthFinding::id)))));
     }
 
     private static JsonObject finding(HealthFinding finding) {

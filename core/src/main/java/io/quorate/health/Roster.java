@@ -67,10 +67,11 @@ final class Roster {
         state.quorum()
                 .value()
                 .filter(quorum -> quorum.leadership().leaderId() >= 0)
-                .ifPresent(quorum -> state.onlineBrokers().forEach(nodeId -> quorum.replica(nodeId)
-                        .flatMap(quorum::behindLeader)
-                        .filter(behind -> behind.compareTo(quorumTolerance) > 0)
-                        .ifPresent(behind -> silent.put(nodeId, behind))));
+                .ifPresent(quorum -> state.onlineBrokers()
+                        .forEach(nodeId -> quorum.replica(nodeId)
+                                .flatMap(quorum::behindLeader)
+                                .filter(behind -> behind.compareTo(quorumTolerance) > 0)
+                                .ifPresent(behind -> silent.put(nodeId, behind))));
         return new Roster(state, silent);
     }
 

@@ -93,8 +93,10 @@ public final class ClusterWatch {
         Poller.Result<Poll> result = Poller.every(INTERVAL, time)
                 .timeout(timeout)
                 .inARow(polls)
-                .until("a condition of the cluster", () -> poll(condition), poll -> poll.missing()
-                        .isEmpty());
+                .until(
+                        "a condition of the cluster",
+                        () -> poll(condition),
+                        poll -> poll.missing().isEmpty());
         if (result.isMet()) {
             return result.last().state().orElseThrow();
         }

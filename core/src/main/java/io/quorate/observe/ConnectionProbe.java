@@ -94,8 +94,10 @@ final class ConnectionProbe {
                     var _ = inParallel(
                             List.of(settings), login::obtain, Collections.max(List.of(LOGIN_TIMEOUT, timeout)));
                 }
-                return diagnose(settings, bootstrap, address -> new AddressProbe(settings, address, timeout)
-                        .run(transport, login));
+                return diagnose(
+                        settings,
+                        bootstrap,
+                        address -> new AddressProbe(settings, address, timeout).run(transport, login));
             }
         } catch (ConnectionFailure e) {
             // The failure is definite if every address that was tested fails in a way that waiting will not resolve.

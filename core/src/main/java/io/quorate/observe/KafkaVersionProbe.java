@@ -212,12 +212,11 @@ public final class KafkaVersionProbe {
                 .filter(synonym -> synonym.source() == ConfigEntry.ConfigSource.DEFAULT_CONFIG)
                 .map(ConfigEntry.ConfigSynonym::value)
                 .findFirst();
-        ConfigValue.Source source =
-                switch (entry.source()) {
-                    case STATIC_BROKER_CONFIG -> ConfigValue.Source.STATIC_BROKER;
-                    case DEFAULT_CONFIG -> ConfigValue.Source.DEFAULT;
-                    default -> ConfigValue.Source.OTHER;
-                };
+        ConfigValue.Source source = switch (entry.source()) {
+            case STATIC_BROKER_CONFIG -> ConfigValue.Source.STATIC_BROKER;
+            case DEFAULT_CONFIG -> ConfigValue.Source.DEFAULT;
+            default -> ConfigValue.Source.OTHER;
+        };
         return Optional.of(new InterBrokerProtocol(entry.value(), source, software));
     }
 

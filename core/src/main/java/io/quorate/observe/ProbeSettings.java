@@ -248,8 +248,9 @@ final class ProbeSettings {
 
     static boolean mentions(Throwable error, String regex) {
         Pattern words = Pattern.compile(regex);
-        return ClientFailures.causeChain(error).anyMatch(cause -> words.matcher(String.valueOf(cause.getMessage()))
-                .find());
+        return ClientFailures.causeChain(error)
+                .anyMatch(cause ->
+                        words.matcher(String.valueOf(cause.getMessage())).find());
     }
 
     /** The messages of all causes, without repetitions, as a sentence that is safe to print. */

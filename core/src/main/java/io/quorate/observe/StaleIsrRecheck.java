@@ -74,9 +74,11 @@ record StaleIsrRecheck(AdminCalls calls) {
         Map<Integer, Broker> laterById = new HashMap<>();
         later.forEach(broker -> laterById.put(broker.nodeId(), broker));
         return state.toBuilder()
-                .brokers(state.brokers().map(brokers -> brokers.stream()
-                        .flatMap(broker -> Stream.ofNullable(broker.fenced() ? broker : laterById.get(broker.nodeId())))
-                        .toList()))
+                .brokers(state.brokers()
+                        .map(brokers -> brokers.stream()
+                                .flatMap(broker ->
+                                        Stream.ofNullable(broker.fenced() ? broker : laterById.get(broker.nodeId())))
+                                .toList()))
                 .build();
     }
 

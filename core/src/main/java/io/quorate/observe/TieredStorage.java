@@ -143,17 +143,18 @@ public final class TieredStorage {
         Map<TopicPartition, Long> local = read(leaders, LOCAL_START, ends.keySet(), gaps);
         Map<TopicPartition, Long> starts = read(leaders, OffsetQuery.START, local.keySet(), gaps);
         Map<TopicPartition, TieredPartition.Offsets> offsets = new TreeMap<>(ByPartition.ORDER);
-        read(leaders, LATEST_TIERED, starts.keySet(), gaps).forEach((partition, tiered) -> LocalLog.offsets(
-                        Objects.requireNonNull(starts.get(partition)),
-                        Objects.requireNonNull(local.get(partition)),
-                        tiered,
-                        Objects.requireNonNull(ends.get(partition)))
-                .ifPresentOrElse(
-                        known -> offsets.put(partition, known),
-                        () -> gaps.add(new Gap(
-                                UPLOADS + partition,
-                                Gap.Kind.FAILED,
-                                "its leader has not loaded the remote log metadata yet"))));
+        read(leaders, LATEST_TIERED, starts.keySet(), gaps)
+                .forEach((partition, tiered) -> LocalLog.offsets(
+                                Objects.requireNonNull(starts.get(partition)),
+                                Objects.requireNonNull(local.get(partition)),
+                                tiered,
+                                Objects.requireNonNull(ends.get(partition)))
+                        .ifPresentOrElse(
+                                known -> offsets.put(partition, known),
+                                () -> gaps.add(new Gap(
+                                        UPLOADS + partition,
+                                        Gap.Kind.FAILED,
+                                        "its leader has not loaded the remote log metadata yet"))));
         return offsets;
     }
 

@@ -322,8 +322,9 @@ final class Copying<K, V> {
             firstSent
                     .computeIfAbsent(record.topic(), any -> new HashMap<>())
                     .putIfAbsent(raw.partition(), raw.offset());
-            writing.send(record, trackDelivery(raw).andThen(delivery -> delivery.metadata()
-                    .ifPresent(at -> target.add(at, bytes))));
+            writing.send(
+                    record,
+                    trackDelivery(raw).andThen(delivery -> delivery.metadata().ifPresent(at -> target.add(at, bytes))));
             if (targets.mayBeTooLarge(record.topic(), bytes)) {
                 writing.flush(); // otherwise later records could overtake it, and a resumed copy would repeat them
             }

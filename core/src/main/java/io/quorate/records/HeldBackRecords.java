@@ -124,8 +124,8 @@ final class HeldBackRecords<K, V> {
                 .listOffsets(OffsetQuery.end(IsolationLevel.READ_COMMITTED), blockedPartitions(wantedEnds))
                 .forEach((partition, reply) ->
                         reply.observed("").value().ifPresent(offset -> stable.put(partition, offset)));
-        wantedEnds.forEach(
-                (span, end) -> span.end = Math.max(span.end, Math.min(end, stable.getOrDefault(span.partition, 0L))));
+        wantedEnds.forEach((span, end) ->
+                span.end = Math.max(span.end, Math.min(end, stable.getOrDefault(span.partition, 0L))));
         return blockedPartitions(wantedEnds);
     }
 

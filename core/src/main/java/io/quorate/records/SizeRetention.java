@@ -159,10 +159,12 @@ final class SizeRetention {
         if (!targets.configsOf(topic).isTiered()) {
             cluster.calls()
                     .replicas()
-                    .describeLogDirs(targets.leaders(topic), dirs -> dirs.values().stream()
-                            .flatMap(dir -> dir.replicaInfos().entrySet().stream())
-                            .filter(replica -> copies.containsKey(replica.getKey()))
-                            .toList())
+                    .describeLogDirs(
+                            targets.leaders(topic),
+                            dirs -> dirs.values().stream()
+                                    .flatMap(dir -> dir.replicaInfos().entrySet().stream())
+                                    .filter(replica -> copies.containsKey(replica.getKey()))
+                                    .toList())
                     .forEach((broker, reply) -> reply.observed(topic)
                             .orElse(List.of())
                             .forEach(replica -> sizes.merge(

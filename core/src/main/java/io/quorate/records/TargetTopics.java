@@ -168,11 +168,13 @@ final class TargetTopics {
 
     /** Empty if the configs cannot be read. */
     Optional<String> config(String name, String key) {
-        return configs.computeIfAbsent(name, any -> cluster.calls()
-                        .configs()
-                        .describe(ConfigCalls.topicResource(name))
-                        .observed(name)
-                        .value())
+        return configs.computeIfAbsent(
+                        name,
+                        any -> cluster.calls()
+                                .configs()
+                                .describe(ConfigCalls.topicResource(name))
+                                .observed(name)
+                                .value())
                 .map(config -> Optional.ofNullable(config.get(key))
                         .map(ConfigEntry::value)
                         .orElse(""));

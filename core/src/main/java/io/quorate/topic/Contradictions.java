@@ -27,10 +27,11 @@ final class Contradictions {
 
     /** The contradiction that forbids removing a drift. */
     Optional<String> contradictionBlocking(TopicDrift drift) {
-        return key(drift).flatMap(key -> byTopic.getOrDefault(drift.topic(), List.of()).stream()
-                .filter(one -> BrokenRule.CONTRADICTION.details(one).startsWith(key + ":"))
-                .map(TopicDrift::describe)
-                .findFirst());
+        return key(drift)
+                .flatMap(key -> byTopic.getOrDefault(drift.topic(), List.of()).stream()
+                        .filter(one -> BrokenRule.CONTRADICTION.details(one).startsWith(key + ":"))
+                        .map(TopicDrift::describe)
+                        .findFirst());
     }
 
     private static Optional<String> key(TopicDrift drift) {
@@ -69,9 +70,10 @@ final class Contradictions {
                 clashes.add(new Clash(key, value, second));
             }
         });
-        one.partitions().ifPresent(first -> other.partitions()
-                .filter(second -> first.minimum() > second.maximum() || second.minimum() > first.maximum())
-                .ifPresent(second -> clashes.add(new Clash(PARTITIONS, first.toString(), second.toString()))));
+        one.partitions()
+                .ifPresent(first -> other.partitions()
+                        .filter(second -> first.minimum() > second.maximum() || second.minimum() > first.maximum())
+                        .ifPresent(second -> clashes.add(new Clash(PARTITIONS, first.toString(), second.toString()))));
         one.replicationFactor().ifPresent(first -> {
             int second = other.replicationFactor().orElse(first);
             if (second != first) {

@@ -88,11 +88,12 @@ final class KafkaLimits {
 
     private List<String> configProblems(Map<String, String> written, Map<String, String> overrides) {
         List<String> problems = new ArrayList<>();
-        new TreeMap<>(written).forEach((key, value) -> keyProblem(key)
-                .or(() -> ConfigType.problem(key, value))
-                .or(() -> allowedValueProblem(key, value.trim()))
-                .or(() -> rangeProblem(key, value.trim()))
-                .ifPresent(problems::add));
+        new TreeMap<>(written)
+                .forEach((key, value) -> keyProblem(key)
+                        .or(() -> ConfigType.problem(key, value))
+                        .or(() -> allowedValueProblem(key, value.trim()))
+                        .or(() -> rangeProblem(key, value.trim()))
+                        .ifPresent(problems::add));
         EffectiveConfigs all = EffectiveConfigs.of(overrides);
         exceedsBoundProblem(all, "min.compaction.lag.ms", "max.compaction.lag.ms")
                 .ifPresent(problems::add);

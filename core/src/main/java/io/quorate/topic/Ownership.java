@@ -71,11 +71,10 @@ public record Ownership(Set<String> names) {
      * @return {@code true} if every name that it matches is owned
      */
     public boolean owns(ResourcePattern pattern) {
-        boolean isNamed =
-                switch (pattern.resourceType()) {
-                    case TOPIC, GROUP, TRANSACTIONAL_ID -> true;
-                    default -> false;
-                };
+        boolean isNamed = switch (pattern.resourceType()) {
+            case TOPIC, GROUP, TRANSACTIONAL_ID -> true;
+            default -> false;
+        };
         if (ownsAll() || !isNamed || pattern.name().equals(ALL)) {
             return ownsAll();
         }

@@ -21,8 +21,9 @@ final class PlanEntries {
     /** A step that has no entry in {@code outcomes} is reported as planned. */
     static List<Entry> of(TopicReport report, TopicChanges changes, Map<TopicStep, Decision> outcomes) {
         Map<String, List<TopicStep>> steps = new HashMap<>();
-        changes.steps().forEach(step -> steps.computeIfAbsent(step.topic(), name -> new ArrayList<>())
-                .add(step));
+        changes.steps()
+                .forEach(step -> steps.computeIfAbsent(step.topic(), name -> new ArrayList<>())
+                        .add(step));
         DriftRisks risks = new DriftRisks(report.state(), report.drifts());
         Set<TopicDrift> leftOut = new HashSet<>();
         List<Entry> entries = new ArrayList<>();

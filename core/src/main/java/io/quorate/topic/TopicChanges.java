@@ -97,13 +97,21 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
         return PlannedSteps.approvalOf(steps)
                 .writeTicket(PlanFacts.beginJson(isExecutable(), facts())
                         .put("clusterId", clusterId)
-                        .put("steps", JsonParts.array(steps, step -> JsonObject.of("topic", step.topic())
-                                .put("text", text(step))))
-                        .put("leftOut", JsonParts.array(leftOut, left -> JsonObject.of(
-                                        "topic", left.drift().topic())
-                                .put("risk", left.drift().risk())
-                                .put("text", left.drift().describe())
-                                .put("reason", left.reason()))));
+                        .put(
+                                "steps",
+                                JsonParts.array(
+                                        steps,
+                                        step -> JsonObject.of("topic", step.topic())
+                                                .put("text", text(step))))
+                        .put(
+                                "leftOut",
+                                JsonParts.array(
+                                        leftOut,
+                                        left -> JsonObject.of(
+                                                        "topic", left.drift().topic())
+                                                .put("risk", left.drift().risk())
+                                                .put("text", left.drift().describe())
+                                                .put("reason", left.reason()))));
     }
 
     @Override

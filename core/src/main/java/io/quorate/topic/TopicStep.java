@@ -49,12 +49,11 @@ public sealed interface TopicStep {
 
         @Override
         public String describe() {
-            String factor =
-                    switch (replicationFactor) {
-                        case CHOSEN -> "a replication factor that fits the cluster";
-                        case CLUSTER_DEFAULT -> "the cluster's default replication factor";
-                        default -> "replication factor " + replicationFactor;
-                    };
+            String factor = switch (replicationFactor) {
+                case CHOSEN -> "a replication factor that fits the cluster";
+                case CLUSTER_DEFAULT -> "the cluster's default replication factor";
+                default -> "replication factor " + replicationFactor;
+            };
             return "create topic " + topic + " with " + Text.count(partitions, "partition") + ", " + factor
                     + (configs.isEmpty() ? "" : ", " + new TreeMap<>(configs))
                     + (EffectiveConfigs.of(configs).is(EffectiveConfigs.CLEANUP_POLICY, "")
@@ -123,17 +122,19 @@ public sealed interface TopicStep {
         @Override
         public String describe() {
             StringBuilder text = new StringBuilder("alter topic " + topic + ":");
-            new TreeMap<>(set).forEach((key, value) -> text.append(" set ")
-                    .append(key)
-                    .append(' ')
-                    .append(current(key))
-                    .append(" -> ")
-                    .append(value)
-                    .append(','));
-            new TreeSet<>(removed).forEach(key -> text.append(" remove ")
-                    .append(key)
-                    .append(inherits(key))
-                    .append(','));
+            new TreeMap<>(set)
+                    .forEach((key, value) -> text.append(" set ")
+                            .append(key)
+                            .append(' ')
+                            .append(current(key))
+                            .append(" -> ")
+                            .append(value)
+                            .append(','));
+            new TreeSet<>(removed)
+                    .forEach(key -> text.append(" remove ")
+                            .append(key)
+                            .append(inherits(key))
+                            .append(','));
             return text.substring(0, text.length() - 1)
                     + ConfigRules.cleanupPolicyWarning(this)
                             .map(warning -> "; warning: " + warning)

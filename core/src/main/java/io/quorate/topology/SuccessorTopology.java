@@ -80,9 +80,10 @@ final class SuccessorTopology {
      */
     private static Optional<String> rackOfPod(
             FormerNode former, String cluster, TopologyNode node, List<String> candidateRacks) {
-        return former.pod().flatMap(pod -> candidateRacks.stream()
-                .filter(rack -> Pods.isPossiblePodName(pod, cluster, inRack(node, rack)))
-                .findFirst());
+        return former.pod()
+                .flatMap(pod -> candidateRacks.stream()
+                        .filter(rack -> Pods.isPossiblePodName(pod, cluster, inRack(node, rack)))
+                        .findFirst());
     }
 
     /** Counts the placed nodes in a rack that share the node's role. A combined node is compared with the controllers. */

@@ -26,11 +26,13 @@ final class TopologyText {
     static Map<String, List<TopologyNode>> nodesByRack(ClusterTopology topology) {
         Map<String, List<TopologyNode>> racks = new TreeMap<>();
         List<TopologyNode> nodesWithoutRack = new ArrayList<>();
-        topology.nodes().values().forEach(node -> node.rack()
-                .ifPresentOrElse(
-                        rack -> racks.computeIfAbsent(rack, name -> new ArrayList<>())
-                                .add(node),
-                        () -> nodesWithoutRack.add(node)));
+        topology.nodes()
+                .values()
+                .forEach(node -> node.rack()
+                        .ifPresentOrElse(
+                                rack -> racks.computeIfAbsent(rack, name -> new ArrayList<>())
+                                        .add(node),
+                                () -> nodesWithoutRack.add(node)));
         Map<String, List<TopologyNode>> ordered = new java.util.LinkedHashMap<>(racks);
         if (!nodesWithoutRack.isEmpty()) {
             ordered.put(NO_RACK, nodesWithoutRack);

@@ -149,8 +149,9 @@ class NightlyBackupTest {
 
         write(good(2));
 
-        assertThat(otherFiles()).singleElement().satisfies(kept -> assertThat(kept)
-                .hasContent(half));
+        assertThat(otherFiles())
+                .singleElement()
+                .satisfies(kept -> assertThat(kept).hasContent(half));
     }
 
     @Test

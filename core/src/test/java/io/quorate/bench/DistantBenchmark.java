@@ -127,14 +127,17 @@ public final class DistantBenchmark {
                                     some.stream().collect(Collectors.toMap(group -> group, group -> target))))
                             .requireSuccess();
                 }),
-                new Job("start-up check", admin -> RawClients.startUp(admin, TOPICS), quorate -> assertThat(
-                                quorate.topics()
+                new Job(
+                        "start-up check",
+                        admin -> RawClients.startUp(admin, TOPICS),
+                        quorate -> assertThat(quorate.topics()
                                         .require(policies, Duration.ofSeconds(30))
                                         .isSuccess())
-                        .isTrue()),
-                new Job("health", admin -> RawClients.health(admin, layout), quorate -> assertThat(
-                                quorate.health().status())
-                        .isNotEqualTo(HealthStatus.UNKNOWN)));
+                                .isTrue()),
+                new Job(
+                        "health",
+                        admin -> RawClients.health(admin, layout),
+                        quorate -> assertThat(quorate.health().status()).isNotEqualTo(HealthStatus.UNKNOWN)));
     }
 
     private static void backup(Quorate quorate) {

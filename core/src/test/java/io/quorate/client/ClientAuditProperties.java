@@ -124,15 +124,16 @@ class ClientAuditProperties {
                         .filter(key ->
                                 !key.startsWith("ssl.") && !key.startsWith("sasl.") && !key.startsWith("config."))
                         .toList();
-        return Arbitraries.integers().between(0, 9).flatMap(withBootstrap -> ClientAuditProperties.<String>maps(
-                        Arbitraries.of(keys))
-                .map(map -> {
-                    Map<String, Object> config = new HashMap<>(map);
-                    if (withBootstrap > 0) {
-                        config.put("bootstrap.servers", NOBODY);
-                    }
-                    return config;
-                }));
+        return Arbitraries.integers()
+                .between(0, 9)
+                .flatMap(withBootstrap -> ClientAuditProperties.<String>maps(Arbitraries.of(keys))
+                        .map(map -> {
+                            Map<String, Object> config = new HashMap<>(map);
+                            if (withBootstrap > 0) {
+                                config.put("bootstrap.servers", NOBODY);
+                            }
+                            return config;
+                        }));
     }
 
     private static <K> Arbitrary<Map<K, Object>> maps(Arbitrary<K> keys) {

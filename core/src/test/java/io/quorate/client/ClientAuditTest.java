@@ -322,10 +322,16 @@ class ClientAuditTest {
                         "two", map(THREE + ";group.id=g;group.instance.id=a"),
                         "three", map(THREE + ";group.id=g;group.instance.id=b")));
 
-        assertThat(reports).hasEntrySatisfying("one", report -> assertThat(report.findings())
-                .anyMatch(finding -> finding.reason().contains("one, two")));
-        assertThat(reports).hasEntrySatisfying("three", report -> assertThat(report.findings())
-                .noneMatch(finding -> finding.reason().contains("one, two")));
+        assertThat(reports)
+                .hasEntrySatisfying(
+                        "one",
+                        report -> assertThat(report.findings())
+                                .anyMatch(finding -> finding.reason().contains("one, two")));
+        assertThat(reports)
+                .hasEntrySatisfying(
+                        "three",
+                        report -> assertThat(report.findings())
+                                .noneMatch(finding -> finding.reason().contains("one, two")));
     }
 
     @Test

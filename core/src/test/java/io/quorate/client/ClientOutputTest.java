@@ -34,8 +34,9 @@ class ClientOutputTest {
         for (AuditReport report : reports()) {
             assertThat(report.findings().stream().anyMatch(finding -> finding.level() == Finding.Level.ERROR))
                     .isEqualTo(report.hasErrors());
-            assertThat(report.findings()).allSatisfy(finding -> assertThat(finding.describe())
-                    .contains(finding.message(), finding.remedy()));
+            assertThat(report.findings())
+                    .allSatisfy(
+                            finding -> assertThat(finding.describe()).contains(finding.message(), finding.remedy()));
         }
     }
 

@@ -44,9 +44,11 @@ class DrainManifestsTest {
         for (KubernetesManifests manifests :
                 List.of(layout.build(), layout.forbidEvictions().build())) {
             List<JsonObject> budgets = specs(manifests, BUDGET);
-            assertThat(specs(manifests, "StatefulSet")).isNotEmpty().allSatisfy(set -> assertThat(budgets)
-                    .filteredOn(budget -> selects(budget, set))
-                    .hasSize(1));
+            assertThat(specs(manifests, "StatefulSet"))
+                    .isNotEmpty()
+                    .allSatisfy(set -> assertThat(budgets)
+                            .filteredOn(budget -> selects(budget, set))
+                            .hasSize(1));
             assertThat(ManifestLint.lint(manifests.files().stream()
                                     .map(file -> new ManifestFile(file.path(), file.content()))
                                     .toList())

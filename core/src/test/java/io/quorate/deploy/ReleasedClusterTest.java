@@ -36,8 +36,10 @@ class ReleasedClusterTest {
     void ofRenderedFilesOnlyTheVolumesAreFound() throws IOException {
         LintReport report = lint("rendered");
 
-        assertThat(report.findings()).as(report.describe()).isNotEmpty().allMatch(finding -> finding.breaks()
-                .startsWith("the image declares a volume at /var/lib/kafka/data"));
+        assertThat(report.findings())
+                .as(report.describe())
+                .isNotEmpty()
+                .allMatch(finding -> finding.breaks().startsWith("the image declares a volume at /var/lib/kafka/data"));
         assertThat(report.unreadable()).isEmpty();
         assertThat(report.nodes()).hasSize(6);
     }

@@ -68,12 +68,10 @@ public final class RenderedCluster implements AutoCloseable {
         }
         TopologyNode placed = builder.build();
         // The builder adds to what is there, and a node must keep one log dir.
-        TopologyNode.Builder own =
-                switch (placed.roles().size()) {
-                    case 2 -> TopologyNode.combined(node.nodeId());
-                    default ->
-                        placed.isBroker() ? TopologyNode.broker(node.nodeId()) : TopologyNode.controller(node.nodeId());
-                };
+        TopologyNode.Builder own = switch (placed.roles().size()) {
+            case 2 -> TopologyNode.combined(node.nodeId());
+            default -> placed.isBroker() ? TopologyNode.broker(node.nodeId()) : TopologyNode.controller(node.nodeId());
+        };
         own.host("127.0.0.1")
                 .bindAddress("127.0.0.1")
                 .logDir(directory.resolve("node-" + node.nodeId() + "/data").toString());

@@ -240,8 +240,9 @@ class RenderedManifestsTest {
         assertThat(ComposeFile.of(topology).get(0).content())
                 .contains("-data:/var/lib/kafka/data", "-data:/data/a", "-data-1:/data/b")
                 .contains("chown appuser /data/a /data/b && exec su appuser");
-        assertThat(kubernetes(base("kafka").combined(1).build())).anySatisfy(file -> assertThat(file.content())
-                .containsPattern("mountPath: /var/lib/kafka/data\\s+subPath: data"));
+        assertThat(kubernetes(base("kafka").combined(1).build()))
+                .anySatisfy(file ->
+                        assertThat(file.content()).containsPattern("mountPath: /var/lib/kafka/data\\s+subPath: data"));
     }
 
     private static List<RenderedFile> kubernetes(ClusterTopology topology) {

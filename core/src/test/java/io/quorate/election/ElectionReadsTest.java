@@ -44,15 +44,16 @@ class ElectionReadsTest {
 
     private static DescribeTopicPartitionsResponseData describe(DescribeTopicPartitionsRequestData asked) {
         var response = new DescribeTopicPartitionsResponseData();
-        asked.topics().forEach(topic -> response.topics()
-                .add(new DescribeTopicPartitionsResponseTopic()
-                        .setName(topic.name())
-                        .setPartitions(List.of(new DescribeTopicPartitionsResponsePartition()
-                                .setLeaderId(topic.name().equals(OFFLINE) ? -1 : 1)
-                                .setReplicaNodes(List.of(1))
-                                .setIsrNodes(List.of(1))
-                                .setEligibleLeaderReplicas(List.of())
-                                .setLastKnownElr(List.of())))));
+        asked.topics()
+                .forEach(topic -> response.topics()
+                        .add(new DescribeTopicPartitionsResponseTopic()
+                                .setName(topic.name())
+                                .setPartitions(List.of(new DescribeTopicPartitionsResponsePartition()
+                                        .setLeaderId(topic.name().equals(OFFLINE) ? -1 : 1)
+                                        .setReplicaNodes(List.of(1))
+                                        .setIsrNodes(List.of(1))
+                                        .setEligibleLeaderReplicas(List.of())
+                                        .setLastKnownElr(List.of())))));
         return response;
     }
 }

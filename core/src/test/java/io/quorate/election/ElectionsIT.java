@@ -257,8 +257,9 @@ class ElectionsIT {
     }
 
     private static ElectionPlan plan(String topic) {
-        return Live.until(() -> elections().planUnclean(Set.of(first(topic))), plan -> plan.describe()
-                .contains("Broker 3 has newer records than broker 2"));
+        return Live.until(
+                () -> elections().planUnclean(Set.of(first(topic))),
+                plan -> plan.describe().contains("Broker 3 has newer records than broker 2"));
     }
 
     private static Set<TopicConsent> consent(String topic) {

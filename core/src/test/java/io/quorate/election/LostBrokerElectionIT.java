@@ -51,9 +51,9 @@ class LostBrokerElectionIT {
             Elections elections =
                     Quorate.builder(admin).callTimeout(Live.LONG_ENOUGH).build().elections();
 
-            ElectionPlan plan =
-                    Live.until(() -> elections.planUnclean(Set.of(first("trimmed"))), seen -> seen.describe()
-                            .contains("has newer records than"));
+            ElectionPlan plan = Live.until(
+                    () -> elections.planUnclean(Set.of(first("trimmed"))),
+                    seen -> seen.describe().contains("has newer records than"));
             assertThat(size(admin, 3)).isLessThan(size(admin, 2));
             elect(elections, plan, "trimmed");
             assertThat(end(admin, "trimmed")).isEqualTo(530);

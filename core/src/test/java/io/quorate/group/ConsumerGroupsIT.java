@@ -351,11 +351,14 @@ class ConsumerGroupsIT {
 
         var groups = Quorate.using(missing).backup().groups().orElse(Map.of());
 
-        assertThat(groups).hasEntrySatisfying("handed-over", group -> assertThat(
-                        group.offsets().orElse(Map.of()))
+        assertThat(groups)
                 .hasEntrySatisfying(
-                        partition,
-                        offset -> assertThat(offset.commit().offset()).isEqualTo(3)));
+                        "handed-over",
+                        group -> assertThat(group.offsets().orElse(Map.of()))
+                                .hasEntrySatisfying(
+                                        partition,
+                                        offset -> assertThat(offset.commit().offset())
+                                                .isEqualTo(3)));
     }
 
     @Test
@@ -397,9 +400,10 @@ class ConsumerGroupsIT {
                 Objects.requireNonNull(seen.logs().partitions().orElse(Map.of()).get(partition));
         ConsumerGroup group =
                 Objects.requireNonNull(seen.groups().orElse(Map.of()).get("moved"));
-        assertThat(group.partitions().orElse(Map.of()).values()).singleElement().satisfies(one -> assertThat(
-                        one.commit().orElseThrow().offset())
-                .isBetween(log.start(), log.end()));
+        assertThat(group.partitions().orElse(Map.of()).values())
+                .singleElement()
+                .satisfies(
+                        one -> assertThat(one.commit().orElseThrow().offset()).isBetween(log.start(), log.end()));
     }
 
     @Test
@@ -526,9 +530,10 @@ class ConsumerGroupsIT {
         LogRanges ends = LogRanges.ask(new AdminCalls(live.admin(), Live.CALL).leaders(List.of()), Set.of(kept, gone));
 
         assertThat(ends.lag(kept, 4)).isEqualTo(new PartitionLag.Lag(0));
-        assertThat(ends.lag(gone, 4)).isInstanceOfSatisfying(PartitionLag.EndUnknown.class, unknown -> assertThat(
-                        unknown.gap().kind())
-                .isIn(Gap.Kind.VANISHED, Gap.Kind.UNREACHABLE));
+        assertThat(ends.lag(gone, 4))
+                .isInstanceOfSatisfying(
+                        PartitionLag.EndUnknown.class,
+                        unknown -> assertThat(unknown.gap().kind()).isIn(Gap.Kind.VANISHED, Gap.Kind.UNREACHABLE));
     }
 
     @Test
@@ -548,9 +553,11 @@ class ConsumerGroupsIT {
         assertThat(backup.topics().value().orElseThrow()).containsKey("saved").doesNotContainKey("__consumer_offsets");
         assertThat(backup.configs(ConfigScope.TOPIC).value().orElseThrow())
                 .containsEntry("saved", ConfigBackup.of(Map.of("min.insync.replicas", "1")));
-        assertThat(backup.groups().value().orElseThrow()).hasEntrySatisfying("saver", saver -> assertThat(
-                        saver.offsets().value().orElseThrow())
-                .containsOnlyKeys(saved));
+        assertThat(backup.groups().value().orElseThrow())
+                .hasEntrySatisfying(
+                        "saver",
+                        saver -> assertThat(saver.offsets().value().orElseThrow())
+                                .containsOnlyKeys(saved));
     }
 
     private void records(String topic, int count) {

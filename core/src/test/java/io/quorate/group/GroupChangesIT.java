@@ -294,8 +294,9 @@ class GroupChangesIT {
             assertThat(groups.apply(before).problems())
                     .extracting(ResetProblem::kind)
                     .containsExactly(ResetProblem.Kind.GROUP_NOT_EMPTY);
-            assertThat(groups.deleteGroups(Set.of(group))).singleElement().satisfies(gap -> assertThat(gap.describe())
-                    .contains("NotEmpty"));
+            assertThat(groups.deleteGroups(Set.of(group)))
+                    .singleElement()
+                    .satisfies(gap -> assertThat(gap.describe()).contains("NotEmpty"));
             assertThat(groups.deleteOffsets(group, Set.of(partition))).hasSize(1);
             assertThat(committed(cluster, group)).containsEntry(partition, 1L);
 
@@ -407,8 +408,9 @@ class GroupChangesIT {
                     .orElseThrow();
 
             assertThat(seen)
-                    .hasEntrySatisfying(topic + "-committed", group -> assertThat(group.lag())
-                            .hasValue(new LagSum(0, 0, 0, 0)))
+                    .hasEntrySatisfying(
+                            topic + "-committed",
+                            group -> assertThat(group.lag()).hasValue(new LagSum(0, 0, 0, 0)))
                     .hasEntrySatisfying(
                             topic + "-all", group -> assertThat(group.lag()).hasValue(new LagSum(1, 0, 0, 0)));
             producer.abortTransaction();

@@ -180,8 +180,9 @@ class GroupTypesIT {
                 .build()
                 .observe();
         assertThat(seen.gaps()).isEmpty();
-        assertThat(seen.value().orElseThrow()).hasSize(MANY).allSatisfy((id, group) -> assertThat(group.lag())
-                .hasValue(new LagSum(0, 0, 0, 0)));
+        assertThat(seen.value().orElseThrow())
+                .hasSize(MANY)
+                .allSatisfy((id, group) -> assertThat(group.lag()).hasValue(new LagSum(0, 0, 0, 0)));
 
         List<Gap> left = GroupChanges.builder(cluster.admin())
                 .callTimeout(Duration.ofSeconds(60))
@@ -200,15 +201,17 @@ class GroupTypesIT {
     private static void assertType(Map<String, GroupDescription> seen, String group, GroupType type, String topic) {
         assertThat(seen).hasEntrySatisfying(group, one -> {
             assertThat(one.type()).isEqualTo(type);
-            assertThat(one.members()).singleElement().satisfies(member -> assertThat(member.assignment())
-                    .containsExactly(new TopicPartition(topic, 0)));
+            assertThat(one.members())
+                    .singleElement()
+                    .satisfies(member -> assertThat(member.assignment()).containsExactly(new TopicPartition(topic, 0)));
         });
     }
 
     private static Map<String, GroupDescription> described(ConsumerGroups groups) {
         Map<String, GroupDescription> described = new HashMap<>();
-        groups.observeMembers().orElse(Map.of()).forEach((id, group) -> group.value()
-                .ifPresent(one -> described.put(id, one)));
+        groups.observeMembers()
+                .orElse(Map.of())
+                .forEach((id, group) -> group.value().ifPresent(one -> described.put(id, one)));
         return described;
     }
 

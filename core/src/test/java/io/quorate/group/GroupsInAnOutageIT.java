@@ -298,9 +298,11 @@ class GroupsInAnOutageIT {
                 .build()
                 .observe();
         Map<String, Optional<Instant>> times = new HashMap<>();
-        backup.groups().orElse(Map.of()).forEach((id, group) -> group.offsets()
+        backup.groups()
                 .orElse(Map.of())
-                .forEach((partition, offset) -> times.put(id + " " + partition.topic(), offset.recordTime())));
+                .forEach((id, group) -> group.offsets()
+                        .orElse(Map.of())
+                        .forEach((partition, offset) -> times.put(id + " " + partition.topic(), offset.recordTime())));
 
         assertThat(backup.topics().orElse(Map.of())).containsKeys("orders", "offline", "endless");
         assertThat(List.of("billing orders", "odd orders", "audit orders"))

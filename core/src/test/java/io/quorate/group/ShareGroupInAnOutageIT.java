@@ -63,9 +63,10 @@ class ShareGroupInAnOutageIT {
                     .contains("could skip records in partition " + OFFLINE);
             assertThatLagAndExportsShowTheOutage(quorate);
             ClusterBackup partial = quorate.backup();
-            assertThat(partial.groups().orElseThrow()).hasEntrySatisfying(UNAFFECTED_GROUP, group -> assertThat(
-                            group.offsets().isComplete())
-                    .isTrue());
+            assertThat(partial.groups().orElseThrow())
+                    .hasEntrySatisfying(
+                            UNAFFECTED_GROUP,
+                            group -> assertThat(group.offsets().isComplete()).isTrue());
             assertThat(partial.gaps())
                     .anySatisfy(gap -> assertThat(gap.describe()).contains("share group " + GROUP, OFFLINE.toString()));
 

@@ -22,15 +22,21 @@ class BrokerHealthTest {
     @Test
     void aRackIsNamedOnlyIfAllItsBrokersAreMissing() {
         assertThat(withFenced(Set.of(2)).findingIds()).containsExactly("brokers-missing");
-        assertThat(withFenced(Set.of(2, 3)).causes()).singleElement().satisfies(cause -> assertThat(cause.describe())
-                .contains("resulting in WARNING racks-missing: No broker is online in rack west.", "A rack is gone"));
+        assertThat(withFenced(Set.of(2, 3)).causes())
+                .singleElement()
+                .satisfies(cause -> assertThat(cause.describe())
+                        .contains(
+                                "resulting in WARNING racks-missing: No broker is online in rack west.",
+                                "A rack is gone"));
     }
 
     private static ClusterHealth withFenced(Set<Integer> fenced) {
         return Seen.check(Seen.with().toBuilder()
-                .brokers(Seen.racks("east", "west", "west").map(all -> all.stream()
-                        .map(one -> new Broker(one.nodeId(), one.endpoint(), one.rack(), fenced.contains(one.nodeId())))
-                        .toList())));
+                .brokers(Seen.racks("east", "west", "west")
+                        .map(all -> all.stream()
+                                .map(one -> new Broker(
+                                        one.nodeId(), one.endpoint(), one.rack(), fenced.contains(one.nodeId())))
+                                .toList())));
     }
 
     @Test

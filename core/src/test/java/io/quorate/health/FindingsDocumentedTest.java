@@ -155,12 +155,13 @@ class FindingsDocumentedTest {
         assertThat(ALL)
                 .flatMap(finding -> List.of(finding.what(), finding.producerImpact(), finding.consumerImpact()))
                 .allMatch(FindingsDocumentedTest::isSentence);
-        assertThat(ALL).allSatisfy(finding -> assertThat(finding.describe())
-                .startsWith(finding.severity() + " " + finding.id() + ": ")
-                .contains("producers: ")
-                .contains("consumers: ")
-                .contains("remedy: ")
-                .doesNotContain("null"));
+        assertThat(ALL)
+                .allSatisfy(finding -> assertThat(finding.describe())
+                        .startsWith(finding.severity() + " " + finding.id() + ": ")
+                        .contains("producers: ")
+                        .contains("consumers: ")
+                        .contains("remedy: ")
+                        .doesNotContain("null"));
     }
 
     private static boolean isSentence(String text) {

@@ -96,10 +96,12 @@ final class Matrix implements AutoCloseable {
     }
 
     MetadataQuorum quorum() {
-        return looks.until("a quorum with a leader", look -> look.state()
-                        .flatMap(state -> state.quorum().value())
-                        .filter(found -> found.leadership().leaderId() > 0)
-                        .isPresent())
+        return looks.until(
+                        "a quorum with a leader",
+                        look -> look.state()
+                                .flatMap(state -> state.quorum().value())
+                                .filter(found -> found.leadership().leaderId() > 0)
+                                .isPresent())
                 .state()
                 .orElseThrow()
                 .quorum()
@@ -108,9 +110,11 @@ final class Matrix implements AutoCloseable {
     }
 
     Uuid idOf(String topic) {
-        return looks.until("topic " + topic, look -> look.state()
-                        .flatMap(state -> state.topic(topic))
-                        .isPresent())
+        return looks.until(
+                        "topic " + topic,
+                        look -> look.state()
+                                .flatMap(state -> state.topic(topic))
+                                .isPresent())
                 .state()
                 .flatMap(state -> state.topic(topic))
                 .orElseThrow()

@@ -200,10 +200,13 @@ enum MatrixFault {
     /** First the one, so that the other is alone in the ISR, and then that. */
     private static Runnable replicasLost(Matrix matrix) {
         matrix.cluster().kill(3);
-        matrix.looks().until("only 2 leads " + Matrix.PAIR, look -> look.state()
-                .flatMap(state -> state.topic(Matrix.PAIR))
-                .filter(topic -> topic.inSyncCount(0) == 1 && topic.leader(0) == 2)
-                .isPresent());
+        matrix.looks()
+                .until(
+                        "only 2 leads " + Matrix.PAIR,
+                        look -> look.state()
+                                .flatMap(state -> state.topic(Matrix.PAIR))
+                                .filter(topic -> topic.inSyncCount(0) == 1 && topic.leader(0) == 2)
+                                .isPresent());
         matrix.cluster().kill(2);
         return () -> matrix.cluster().start(2, 3);
     }
@@ -231,19 +234,25 @@ enum MatrixFault {
     private static Runnable recreated(Matrix matrix) {
         Uuid before = matrix.idOf(Matrix.DOOMED);
         Live.get(matrix.admin().deleteTopics(List.of(Matrix.DOOMED)).all());
-        matrix.looks().until("no " + Matrix.DOOMED, look -> look.state()
-                .filter(state -> state.topics().isComplete()
-                        && state.topic(Matrix.DOOMED).isEmpty())
-                .isPresent());
+        matrix.looks()
+                .until(
+                        "no " + Matrix.DOOMED,
+                        look -> look.state()
+                                .filter(state -> state.topics().isComplete()
+                                        && state.topic(Matrix.DOOMED).isEmpty())
+                                .isPresent());
         // With ZooKeeper, the name stays taken until every broker has deleted its replicas.
         NewTopic again = new NewTopic(Matrix.DOOMED, Map.of(0, List.of(1, 2, 3)));
         Live.until(() -> isFree(matrix.admin(), again), free -> free);
         Live.get(matrix.admin().createTopics(List.of(again)).all());
-        matrix.looks().until("another " + Matrix.DOOMED, look -> look.state()
-                .flatMap(state -> state.topic(Matrix.DOOMED))
-                .map(Topic::id)
-                .filter(id -> !id.equals(before))
-                .isPresent());
+        matrix.looks()
+                .until(
+                        "another " + Matrix.DOOMED,
+                        look -> look.state()
+                                .flatMap(state -> state.topic(Matrix.DOOMED))
+                                .map(Topic::id)
+                                .filter(id -> !id.equals(before))
+                                .isPresent());
         return () -> {};
     }
 

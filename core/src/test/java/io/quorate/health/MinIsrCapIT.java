@@ -55,8 +55,9 @@ class MinIsrCapIT {
             try (HealthMonitor monitor = HealthMonitor.builder(cluster.clientConfig())
                     .topics(Set.of("orders"))
                     .start()) {
-                assertThat(Live.until(monitor::topicReadiness, seen -> seen.stream()
-                                .anyMatch(read -> read.status() != TopicReadiness.Status.UNKNOWN)))
+                assertThat(Live.until(
+                                monitor::topicReadiness,
+                                seen -> seen.stream().anyMatch(read -> read.status() != TopicReadiness.Status.UNKNOWN)))
                         .map(TopicReadiness::status)
                         .contains(expected);
             }

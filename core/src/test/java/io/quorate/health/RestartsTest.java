@@ -69,8 +69,9 @@ class RestartsTest {
                     .contains("the quorum is lost");
         });
         assertThat(health.describe().lines().filter(line -> line.contains("remedy:")))
-                .satisfiesExactly(broker -> assertThat(broker).contains("unregister"), voter -> assertThat(voter)
-                        .contains("DurabilityPolicy that retires"));
+                .satisfiesExactly(
+                        broker -> assertThat(broker).contains("unregister"),
+                        voter -> assertThat(voter).contains("DurabilityPolicy that retires"));
         assertThat(health.describe()).contains("resulting in CRITICAL quorum-degraded");
     }
 

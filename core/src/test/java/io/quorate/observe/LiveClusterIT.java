@@ -213,9 +213,12 @@ class LiveClusterIT {
 
         Map<String, ConfigSet> configs =
                 live.observe("atomic").topicConfigs().value().orElseThrow();
-        assertThat(configs).hasEntrySatisfying("atomic", seen -> assertThat(seen.value("retention.ms"))
-                .as("only what was set is kept")
-                .isEmpty());
+        assertThat(configs)
+                .hasEntrySatisfying(
+                        "atomic",
+                        seen -> assertThat(seen.value("retention.ms"))
+                                .as("only what was set is kept")
+                                .isEmpty());
     }
 
     @Test

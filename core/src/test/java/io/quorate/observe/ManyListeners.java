@@ -67,8 +67,9 @@ final class ManyListeners implements AutoCloseable {
     void renewCertificateAndCorrectAdvertisedAddresses() {
         set("expired", "ssl.keystore.location", certificates.resolve("good").toString());
         properties.computeIfPresent(
-                "advertised.listeners", (key, all) -> all.replace(address("closed"), address("docker"))
-                        .replace("kafka-0.kafka.test", "127.0.0.1"));
+                "advertised.listeners",
+                (key, all) ->
+                        all.replace(address("closed"), address("docker")).replace("kafka-0.kafka.test", "127.0.0.1"));
         restart();
     }
 

@@ -109,11 +109,15 @@ public record RandomCluster(List<NewTopic> topics, List<AclBinding> acls, List<Q
     /** Consent to every risk, for every subject of the report. */
     public static PolicyConsents allConsents(PolicyReport report) {
         List<String> consents = new ArrayList<>();
-        report.topics().drifts().forEach(drift -> Stream.of(Risk.values())
-                .filter(Risk::canBeConsentedTo)
-                .forEach(risk -> consents.add(drift.topic() + "=" + risk)));
-        report.access().drifts().forEach(drift -> Stream.of(Risk.AVAILABILITY, Risk.UNKNOWN_OWNER)
-                .forEach(risk -> consents.add(drift.subject() + "=" + risk)));
+        report.topics()
+                .drifts()
+                .forEach(drift -> Stream.of(Risk.values())
+                        .filter(Risk::canBeConsentedTo)
+                        .forEach(risk -> consents.add(drift.topic() + "=" + risk)));
+        report.access()
+                .drifts()
+                .forEach(drift -> Stream.of(Risk.AVAILABILITY, Risk.UNKNOWN_OWNER)
+                        .forEach(risk -> consents.add(drift.subject() + "=" + risk)));
         return PolicyConsents.parse(consents);
     }
 }

@@ -89,8 +89,9 @@ final class HostApplication {
         try (KafkaConsumer<String, String> consumer = consumer(
                 settings(kafka, Map.of("group.id", group, "client.id", "a\033[2J\nb", "enable.auto.commit", false)))) {
             consumer.subscribe(List.of("escaped"));
-            Live.until(() -> consumer.poll(Duration.ofMillis(100)), any -> !consumer.assignment()
-                    .isEmpty());
+            Live.until(
+                    () -> consumer.poll(Duration.ofMillis(100)),
+                    any -> !consumer.assignment().isEmpty());
             assertThat(quorate.groups().describeTable(group))
                     .contains("be\\u0007ll", "a\\u001b[2J\\u000ab")
                     .doesNotContain("\007", "\033");

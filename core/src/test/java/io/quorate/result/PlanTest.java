@@ -107,8 +107,10 @@ class PlanTest {
         growing(6).requireSameAs(growing(6).toJson());
 
         assertThatThrownBy(() -> growing(8).requireSameAs(growing(6).toJson()))
-                .isInstanceOfSatisfying(PlanChangedException.class, e -> assertThat(e.changes())
-                        .containsExactly("partitions of topic orders: approved 6 -> 12, now 8 -> 12"));
+                .isInstanceOfSatisfying(
+                        PlanChangedException.class,
+                        e -> assertThat(e.changes())
+                                .containsExactly("partitions of topic orders: approved 6 -> 12, now 8 -> 12"));
     }
 
     @Test

@@ -64,8 +64,9 @@ class ConfigRiskProperties {
         assertThat(effects)
                 .as("%s%n%s", some, changes.describe())
                 .isSubsetOf(mode.compareTo(Mode.RECONCILE) >= 0 ? given : Set.of());
-        Statistics.label("effects").collect(!effects.isEmpty()).coverage(all -> all.check(true)
-                .percentage(share -> share > 5));
+        Statistics.label("effects")
+                .collect(!effects.isEmpty())
+                .coverage(all -> all.check(true).percentage(share -> share > 5));
     }
 
     @Property(tries = 400)

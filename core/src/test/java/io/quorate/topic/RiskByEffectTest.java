@@ -292,8 +292,9 @@ class RiskByEffectTest {
         assertThat(now.toJson()).contains("inherited retention.ms of topic a");
         for (TopicChanges ticket : List.of(plan(filed), plan(filed, Risk.DATA_LOSS))) {
             assertThatNoException().isThrownBy(() -> now.requireSameAs(ticket.toJson()));
-            assertThatNoException().isThrownBy(() -> new PolicyChanges(now, none)
-                    .requireSameAs(new PolicyChanges(ticket, none).toJson()));
+            assertThatNoException()
+                    .isThrownBy(
+                            () -> new PolicyChanges(now, none).requireSameAs(new PolicyChanges(ticket, none).toJson()));
         }
     }
 

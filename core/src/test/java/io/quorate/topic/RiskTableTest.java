@@ -94,12 +94,13 @@ class RiskTableTest {
 
         assertThat(documented)
                 .allMatch(line -> rows().anyMatch(row -> line.startsWith(row.start())), "has a neighbour");
-        assertThat(rows()).allSatisfy(row -> assertThat(documented)
-                .filteredOn(line -> line.startsWith(row.start()))
-                .singleElement()
-                .asString()
-                .matches(line -> line.endsWith("| both |")
-                        || row.risks().stream().map(Risk::name).anyMatch(line::contains)));
+        assertThat(rows())
+                .allSatisfy(row -> assertThat(documented)
+                        .filteredOn(line -> line.startsWith(row.start()))
+                        .singleElement()
+                        .asString()
+                        .matches(line -> line.endsWith("| both |")
+                                || row.risks().stream().map(Risk::name).anyMatch(line::contains)));
     }
 
     @ParameterizedTest

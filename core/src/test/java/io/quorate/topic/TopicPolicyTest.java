@@ -57,17 +57,19 @@ class TopicPolicyTest {
 
     @Test
     void typedSettingsHaveKafkasValues() {
-        assertThat(Arrays.stream(Compression.values()).map(codec -> TopicPolicy.named("a")
-                        .compression(codec)
-                        .build()
-                        .configs()
-                        .get("compression.type")))
+        assertThat(Arrays.stream(Compression.values())
+                        .map(codec -> TopicPolicy.named("a")
+                                .compression(codec)
+                                .build()
+                                .configs()
+                                .get("compression.type")))
                 .containsExactlyInAnyOrderElementsOf(BrokerCompressionType.names());
-        assertThat(Arrays.stream(CleanupPolicy.values()).map(policy -> TopicPolicy.named("a")
-                        .cleanupPolicy(policy)
-                        .build()
-                        .configs()
-                        .get("cleanup.policy")))
+        assertThat(Arrays.stream(CleanupPolicy.values())
+                        .map(policy -> TopicPolicy.named("a")
+                                .cleanupPolicy(policy)
+                                .build()
+                                .configs()
+                                .get("cleanup.policy")))
                 .containsExactly("delete", "compact", "compact,delete");
         assertThat(TopicPolicy.named("a").compacted().build().configs()).containsEntry("cleanup.policy", "compact");
     }

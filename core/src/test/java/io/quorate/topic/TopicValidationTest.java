@@ -359,8 +359,9 @@ class TopicValidationTest {
                 TopicPolicy.named("b"));
 
         assertThatThrownBy(report::throwIfViolated)
-                .isInstanceOfSatisfying(TopicsViolatedException.class, e -> assertThat(e.report())
-                        .isSameAs(report))
+                .isInstanceOfSatisfying(
+                        TopicsViolatedException.class,
+                        e -> assertThat(e.report()).isSameAs(report))
                 .hasMessageContaining("3 violations")
                 .hasMessageContaining("expected 2 partitions, found 3 (no automatic fix)")
                 .hasMessageContaining("expected segment.ms=5, found 3 (DYNAMIC_TOPIC) (risk of the fix: SAFE)")

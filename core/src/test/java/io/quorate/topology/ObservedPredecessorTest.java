@@ -378,9 +378,10 @@ class ObservedPredecessorTest {
         ClusterTopology live =
                 running(declared, Map.of("log.retention.hours", "168", "num.io.threads", "16"), Set.of());
 
-        assertThat(declared.changeFrom(live).warnings()).hasSize(4).allSatisfy(warning -> assertThat(warning)
-                .contains("num.io.threads=16")
-                .doesNotContain("168"));
+        assertThat(declared.changeFrom(live).warnings())
+                .hasSize(4)
+                .allSatisfy(warning ->
+                        assertThat(warning).contains("num.io.threads=16").doesNotContain("168"));
     }
 
     @Test

@@ -30,8 +30,9 @@ class PluginPropertiesTest {
         ClusterTopology topology = builder(release).property(key, value).build();
 
         assertThat(topology.nodeProperties(1)).containsEntry(key, value);
-        assertThat(topology.check()).map(TopologyFinding::describe).anySatisfy(text -> assertThat(text)
-                .contains("WARNING", key, warning));
+        assertThat(topology.check())
+                .map(TopologyFinding::describe)
+                .anySatisfy(text -> assertThat(text).contains("WARNING", key, warning));
     }
 
     @ParameterizedTest

@@ -40,8 +40,9 @@ class TopologyChangeTest {
     }
 
     private static Map<Integer, String> racks(ClusterTopology topology) {
-        return topology.nodes().values().stream().collect(Collectors.toMap(TopologyNode::nodeId, node -> node.rack()
-                .orElse("")));
+        return topology.nodes().values().stream()
+                .collect(Collectors.toMap(
+                        TopologyNode::nodeId, node -> node.rack().orElse("")));
     }
 
     @Test

@@ -146,9 +146,9 @@ class TopologyDiffTest {
                         .directoryId(declared.directoryId(node))
                         .build()));
         TopologyDiff ids = withIds.build().difference(grown);
-        TopologyDiff others = declared.difference(
-                live().quorum(Observed.present(quorum(voter(1, Uuid.ZERO_UUID), voter(8, Uuid.randomUuid()))))
-                        .build());
+        TopologyDiff others = declared.difference(live().quorum(
+                        Observed.present(quorum(voter(1, Uuid.ZERO_UUID), voter(8, Uuid.randomUuid()))))
+                .build());
 
         assertThat(declared.difference(grown).differences())
                 .as("no id was declared")

@@ -30,13 +30,11 @@ record Acl(AclOperation operation, Scope scope) {
     }
 
     AclBinding binding(String user) {
-        ResourcePattern pattern =
-                switch (scope) {
-                    case CLUSTER -> new ResourcePattern(scope.type, "kafka-cluster", PatternType.LITERAL);
-                    case TOPICS, GROUP, TRANSACTION ->
-                        new ResourcePattern(scope.type, Names.PREFIX, PatternType.PREFIXED);
-                    default -> new ResourcePattern(scope.type, "*", PatternType.LITERAL);
-                };
+        ResourcePattern pattern = switch (scope) {
+            case CLUSTER -> new ResourcePattern(scope.type, "kafka-cluster", PatternType.LITERAL);
+            case TOPICS, GROUP, TRANSACTION -> new ResourcePattern(scope.type, Names.PREFIX, PatternType.PREFIXED);
+            default -> new ResourcePattern(scope.type, "*", PatternType.LITERAL);
+        };
         return new AclBinding(pattern, new AccessControlEntry("User:" + user, "*", operation, AclPermissionType.ALLOW));
     }
 

@@ -85,9 +85,11 @@ final class BackupRows {
                             .get(f.names.group())
                             .offsets()
                             .orElse(Map.of());
-                    f.oracle.commits(f.names.group()).forEach((partition, offset) -> assertThat(
-                                    offsets.get(partition).commit().offset())
-                            .isEqualTo(offset));
+                    f.oracle
+                            .commits(f.names.group())
+                            .forEach((partition, offset) -> assertThat(
+                                            offsets.get(partition).commit().offset())
+                                    .isEqualTo(offset));
                     assertThat(offsets.get(f.names.partition(1)).log()).contains(new LogRange(0, 5));
                     if (backup.topics().isComplete()) {
                         assertThat(backup.topics().orElse(Map.of()).keySet()).containsAll(userTopics(f));
@@ -135,8 +137,10 @@ final class BackupRows {
 
     private static Result export(User user) {
         ExistingTopics export = ExistingTopics.of(user.quorate().observe());
-        return Result.answer(export.leftOut(), f -> assertThat(export.policies().topics())
-                .containsAll(export.leftOut().isEmpty() ? userTopics(f) : List.of(f.names.topic())));
+        return Result.answer(
+                export.leftOut(),
+                f -> assertThat(export.policies().topics())
+                        .containsAll(export.leftOut().isEmpty() ? userTopics(f) : List.of(f.names.topic())));
     }
 
     private static Result cutover(User user) throws Exception {

@@ -160,23 +160,31 @@ final class EverydayJobs {
                         .retention(Duration.ofDays(7))
                         .build())
                 .build();
-        job("start-up", quorate -> quorate.topics()
-                .require(policies, Mode.CREATE_MISSING, TIMEOUT)
-                .warnings()
-                .forEach(warning -> add("WARNING", warning)));
-        job("create-topic", quorate -> quorate.topicOperations()
-                .create(new NewTopic(AUDIT, 3, (short) cluster.nodes().size())));
+        job(
+                "start-up",
+                quorate -> quorate.topics()
+                        .require(policies, Mode.CREATE_MISSING, TIMEOUT)
+                        .warnings()
+                        .forEach(warning -> add("WARNING", warning)));
+        job(
+                "create-topic",
+                quorate -> quorate.topicOperations()
+                        .create(new NewTopic(AUDIT, 3, (short) cluster.nodes().size())));
         job("apply-topics", quorate -> {
             var plan = quorate.configs()
                     .plan(ConfigUpdate.of(Configs.topic(ORDERS)).set("retention.ms", "1209600000"));
             quorate.configs().apply(review(plan)).requireSuccess();
         });
-        job("expand-topic", quorate -> quorate.topics()
-                .applyPlan(review(quorate.topicOperations().planPartitions(ORDERS, 6, Risk.ORDERING)))
-                .requireSuccess());
-        job("delete-topic", quorate -> quorate.topicDeletion()
-                .apply(review(quorate.topicDeletion().plan(AUDIT)), new TopicConsent(AUDIT, Risk.DATA_LOSS))
-                .requireSuccess());
+        job(
+                "expand-topic",
+                quorate -> quorate.topics()
+                        .applyPlan(review(quorate.topicOperations().planPartitions(ORDERS, 6, Risk.ORDERING)))
+                        .requireSuccess());
+        job(
+                "delete-topic",
+                quorate -> quorate.topicDeletion()
+                        .apply(review(quorate.topicDeletion().plan(AUDIT)), new TopicConsent(AUDIT, Risk.DATA_LOSS))
+                        .requireSuccess());
     }
 
     private Upgrades upgrades(Quorate quorate) {

@@ -98,7 +98,8 @@ final class GroupRows {
                 .filter(PartitionLag.EndUnknown.class::isInstance)
                 .forEach(gaps::add);
         return Result.answer(
-                gaps, f -> assertThat(group.lagByTopic().get(f.names.topic()).offsets())
+                gaps,
+                f -> assertThat(group.lagByTopic().get(f.names.topic()).offsets())
                         .isEqualTo(6));
     }
 

@@ -136,10 +136,13 @@ final class Oracle implements AutoCloseable {
         topics().forEach(name -> resources.add(topic(name)));
         brokers.running().forEach(node -> resources.add(broker(node.nodeId())));
         Set<DynamicConfig> found = new HashSet<>();
-        admin.describeConfigs(resources).all().get().forEach((resource, config) -> config.entries().stream()
-                .filter(entry ->
-                        resource.isDefault() || entry.source().name().equals("DYNAMIC_" + resource.type() + "_CONFIG"))
-                .forEach(entry -> found.add(new DynamicConfig(resource, entry.name(), entry.value()))));
+        admin.describeConfigs(resources)
+                .all()
+                .get()
+                .forEach((resource, config) -> config.entries().stream()
+                        .filter(entry -> resource.isDefault()
+                                || entry.source().name().equals("DYNAMIC_" + resource.type() + "_CONFIG"))
+                        .forEach(entry -> found.add(new DynamicConfig(resource, entry.name(), entry.value()))));
         return found;
     }
 

@@ -84,8 +84,11 @@ final class QuestionRows {
         return Result.answer(unknown, f -> {
             for (int broker : f.oracle.onlineBrokers()) {
                 var release = f.environment.cluster.node(broker).release();
-                assertThat(versions).hasEntrySatisfying(broker, version -> assertThat(version.describe())
-                        .contains(release.major() + "." + release.minor()));
+                assertThat(versions)
+                        .hasEntrySatisfying(
+                                broker,
+                                version -> assertThat(version.describe())
+                                        .contains(release.major() + "." + release.minor()));
             }
         });
     }

@@ -28,9 +28,10 @@ final class RecordRows {
                         .onlyIn("least-privilege", "denied", "dead", "frozen", "timeout", "event-hubs", "zookeeper")
                         .calls(user -> {
                             var read = user.records().last(RecordQuery.bytes(user.names.topic()), 4);
-                            return Result.of(read).implying(f -> assertThat(read.records())
-                                    .extracting(record -> record.partition() + "@" + record.offset())
-                                    .containsExactlyInAnyOrder("0@3", "1@3", "0@4", "1@4"));
+                            return Result.of(read)
+                                    .implying(f -> assertThat(read.records())
+                                            .extracting(record -> record.partition() + "@" + record.offset())
+                                            .containsExactlyInAnyOrder("0@3", "1@3", "0@4", "1@4"));
                         }),
                 new Operation("copy-records", "records().copy(query, topic)")
                         .needs(Acl.Scope.TOPICS, READ, WRITE)

@@ -108,7 +108,8 @@ class StartsDuringOperationsIT {
             assertThat(loop.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
         }
         Matrix.log("# " + starts.size() + " starts of an application during an operation");
-        assertThat(starts).hasSizeGreaterThan(1).allSatisfy(start -> assertThat(start.text())
-                .isEmpty());
+        assertThat(starts)
+                .hasSizeGreaterThan(1)
+                .allSatisfy(start -> assertThat(start.text()).isEmpty());
     }
 }

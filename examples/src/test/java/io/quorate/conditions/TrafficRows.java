@@ -29,8 +29,10 @@ final class TrafficRows {
                 .filter(text -> text.contains("Could not read") || text.contains("without a rate"))
                 .toList();
         TrafficRates.Rate idle = new TrafficRates.Rate(0, 0);
-        return Result.answer(gaps, f -> assertThat(rates.rates())
-                .containsEntry(f.names.partition(0), idle)
-                .containsEntry(f.names.partition(1), idle));
+        return Result.answer(
+                gaps,
+                f -> assertThat(rates.rates())
+                        .containsEntry(f.names.partition(0), idle)
+                        .containsEntry(f.names.partition(1), idle));
     }
 }

@@ -122,10 +122,11 @@ final class ClientTour {
     }
 
     private void otherModules() {
-        step("durability plan", () -> DurabilityPlanner.targeting(
-                        DurabilityPolicy.builder().build())
-                .plan(observe())
-                .describe());
+        step(
+                "durability plan",
+                () -> DurabilityPlanner.targeting(DurabilityPolicy.builder().build())
+                        .plan(observe())
+                        .describe());
         step("reassignment", () -> {
             var plan = ReassignmentPlanner.plan(
                     observe(),
@@ -134,10 +135,11 @@ final class ClientTour {
                 return run.await(WAIT).throwIfFailed().describe();
             }
         });
-        step("upgrade plan", () -> UpgradePlanner.targeting(
-                        UpgradeRequest.restart().build())
-                .plan(UpgradeObserver.builder(admin).build().observe())
-                .describe());
+        step(
+                "upgrade plan",
+                () -> UpgradePlanner.targeting(UpgradeRequest.restart().build())
+                        .plan(UpgradeObserver.builder(admin).build().observe())
+                        .describe());
         step("workload", () -> {
             try (TestCluster cluster = TestCluster.connect(client);
                     Workload workload = Workload.builder(cluster.clientConfig())

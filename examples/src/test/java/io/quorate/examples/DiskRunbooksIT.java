@@ -305,8 +305,9 @@ class DiskRunbooksIT {
     /** A moved replica is deleted segment by segment, and a disk that is filled meanwhile does not stay full. */
     private static void awaitRelief(SmallDisks.Disk disk, Path logDir) {
         await("the disk is relieved", () -> disk.usage() < 0.8);
-        await("the moved replicas are deleted", () -> Stream.of(logDir.toFile().list())
-                .noneMatch(name -> name.endsWith("-delete")));
+        await(
+                "the moved replicas are deleted",
+                () -> Stream.of(logDir.toFile().list()).noneMatch(name -> name.endsWith("-delete")));
     }
 
     private static void awaitCrash(TestCluster cluster, int nodeId, String logged) {

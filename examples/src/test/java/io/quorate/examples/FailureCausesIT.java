@@ -276,9 +276,10 @@ class FailureCausesIT {
                                 .copy(RecordQuery.text("orders"), "absent")
                                 .requireSuccess(),
                         () -> describe(root, "absent")),
-                row("list ACLs: denied", () -> guest.access().listAcls(AclBindingFilter.ANY), () -> guest.admin()
-                        .describeAcls(AclBindingFilter.ANY)
-                        .values()),
+                row(
+                        "list ACLs: denied",
+                        () -> guest.access().listAcls(AclBindingFilter.ANY),
+                        () -> guest.admin().describeAcls(AclBindingFilter.ANY).values()),
                 row(
                         "add ACLs: denied",
                         () -> guest.access().apply(guest.access().planAdd(ACLS)).requireSuccess(),
@@ -365,21 +366,24 @@ class FailureCausesIT {
                 row("move: denied", () -> move(guest, "orders", 1), () -> reassign(guest, "orders", 1)),
                 row("move: unreachable", () -> move(away, "orders", 1), () -> reassign(away, "orders", 1)),
                 row("move: invalid", () -> move(root, "orders", 9), () -> reassign(root, "orders", 9)),
-                row("list moves: denied", () -> Reassignments.of(guest).list().orElseThrow(), () -> guest.admin()
-                        .listPartitionReassignments()
-                        .reassignments()),
+                row(
+                        "list moves: denied",
+                        () -> Reassignments.of(guest).list().orElseThrow(),
+                        () -> guest.admin().listPartitionReassignments().reassignments()),
                 row(
                         "durability: denied",
                         () -> Reassignments.of(guest)
                                 .start(Reassignments.of(guest)
                                         .plan(DurabilityPolicy.builder().build())),
                         () -> guest.admin().listPartitionReassignments().reassignments()),
-                row("restart: denied", () -> restart(guest), () -> guest.admin()
-                        .listPartitionReassignments()
-                        .reassignments()),
-                row("restart: unreachable", () -> restart(away), () -> away.admin()
-                        .listPartitionReassignments()
-                        .reassignments()));
+                row(
+                        "restart: denied",
+                        () -> restart(guest),
+                        () -> guest.admin().listPartitionReassignments().reassignments()),
+                row(
+                        "restart: unreachable",
+                        () -> restart(away),
+                        () -> away.admin().listPartitionReassignments().reassignments()));
     }
 
     @Test
@@ -401,28 +405,41 @@ class FailureCausesIT {
                 assertStatus(
                         502,
                         () -> stranger.groupChanges().delete(List.of("busy")).requireSuccess());
-                assertStatus(502, () -> stranger.topics()
-                        .start(policy("orders", 2, 1), Mode.VALIDATE, StartUpPolicy.waitUpTo(Duration.ofMinutes(1)))
-                        .close());
+                assertStatus(
+                        502,
+                        () -> stranger.topics()
+                                .start(
+                                        policy("orders", 2, 1),
+                                        Mode.VALIDATE,
+                                        StartUpPolicy.waitUpTo(Duration.ofMinutes(1)))
+                                .close());
             }
         }
     }
 
     @Test
     void aMissingConsentHasItsOwnCause() {
-        assertStatus(428, () -> root.topicDeletion()
-                .apply(root.topicDeletion().plan("orders"))
-                .requireSuccess());
-        assertStatus(428, () -> root.recordDeletion()
-                .apply(root.recordDeletion().planPurge("orders"))
-                .requireSuccess());
+        assertStatus(
+                428,
+                () -> root.topicDeletion()
+                        .apply(root.topicDeletion().plan("orders"))
+                        .requireSuccess());
+        assertStatus(
+                428,
+                () -> root.recordDeletion()
+                        .apply(root.recordDeletion().planPurge("orders"))
+                        .requireSuccess());
         assertStatus(428, () -> set(root, "orders", "retention.ms", "1000"));
-        assertStatus(428, () -> root.topics()
-                .apply(policy("orders", 3, 1), Mode.RECONCILE)
-                .requireSuccess());
-        assertStatus(428, () -> root.topics()
-                .applyPlan(root.topicOperations().planPartitions("orders", 3))
-                .requireSuccess());
+        assertStatus(
+                428,
+                () -> root.topics()
+                        .apply(policy("orders", 3, 1), Mode.RECONCILE)
+                        .requireSuccess());
+        assertStatus(
+                428,
+                () -> root.topics()
+                        .applyPlan(root.topicOperations().planPartitions("orders", 3))
+                        .requireSuccess());
     }
 
     @Test
@@ -432,21 +449,27 @@ class FailureCausesIT {
         var backup = root.backup();
         set(root, "restored", "retention.ms", "-1");
 
-        assertStatus(428, () -> root.restore()
-                .apply(root.restore().plan(backup, RestoreOptions.defaults()))
-                .requireSuccess());
+        assertStatus(
+                428,
+                () -> root.restore()
+                        .apply(root.restore().plan(backup, RestoreOptions.defaults()))
+                        .requireSuccess());
     }
 
     @Test
     void aRefusalThatNoConsentLiftsIsABadRequest() {
         Reassignments moves = Reassignments.of(root);
 
-        assertStatus(400, () -> root.topicDeletion()
-                .apply(root.topicDeletion().plan("__consumer_offsets"))
-                .requireSuccess());
-        assertStatus(400, () -> root.records()
-                .first(RecordQuery.text("orders").fromOffset(99), 1)
-                .requireSuccess());
+        assertStatus(
+                400,
+                () -> root.topicDeletion()
+                        .apply(root.topicDeletion().plan("__consumer_offsets"))
+                        .requireSuccess());
+        assertStatus(
+                400,
+                () -> root.records()
+                        .first(RecordQuery.text("orders").fromOffset(99), 1)
+                        .requireSuccess());
         assertStatus(
                 400,
                 () -> moves.start(
@@ -455,9 +478,11 @@ class FailureCausesIT {
 
     @Test
     void theModeIsTheCauseUnlessAnotherIsMoreSpecific() {
-        assertStatus(400, () -> root.topics()
-                .apply(policy("orders", 4, 1), Mode.CREATE_MISSING)
-                .requireSuccess());
+        assertStatus(
+                400,
+                () -> root.topics()
+                        .apply(policy("orders", 4, 1), Mode.CREATE_MISSING)
+                        .requireSuccess());
         assertStatus(
                 404,
                 () -> root.topics().apply(policy("absent", 1, 1), Mode.VALIDATE).requireSuccess());
@@ -520,9 +545,10 @@ class FailureCausesIT {
     }
 
     private static void assertStatus(int expected, ThrowingCallable call) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(KafkaOperationException.class, e -> assertThat(status(e))
-                .as("%s", e)
-                .isEqualTo(expected));
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        KafkaOperationException.class,
+                        e -> assertThat(status(e)).as("%s", e).isEqualTo(expected));
     }
 
     private static Map<String, Object> wrongLogin() {

@@ -38,9 +38,10 @@ final class BrokerMetadata {
         Set<String> lines = new TreeSet<>();
         lines.add("controller " + response.data().controllerId());
         response.brokers().forEach(node -> lines.add("broker " + node.id()));
-        response.topicMetadata().forEach(topic -> topic.partitionMetadata()
-                .forEach(one -> lines.add(one.topicPartition + " " + one.leaderId + one.replicaIds
-                        + new TreeSet<>(one.inSyncReplicaIds))));
+        response.topicMetadata()
+                .forEach(topic -> topic.partitionMetadata()
+                        .forEach(one -> lines.add(one.topicPartition + " " + one.leaderId + one.replicaIds
+                                + new TreeSet<>(one.inSyncReplicaIds))));
         return lines;
     }
 

@@ -136,11 +136,13 @@ final class Events {
                             .limit(one.getValue().size())
                             .toList();
                     step.tell(one + " to " + target);
-                    byAnotherClient(one.getKey().topic(), () -> world.admin
-                            .alterPartitionReassignments(
-                                    Map.of(one.getKey(), Optional.of(new NewPartitionReassignment(target))))
-                            .all()
-                            .get());
+                    byAnotherClient(
+                            one.getKey().topic(),
+                            () -> world.admin
+                                    .alterPartitionReassignments(
+                                            Map.of(one.getKey(), Optional.of(new NewPartitionReassignment(target))))
+                                    .all()
+                                    .get());
                 }
                 case CANCEL -> attempt.cancel();
                 case TOOL_ENDS -> attempt.handOver();
@@ -153,15 +155,14 @@ final class Events {
         int node = step.random.nextInt(3) == 0 ? Target.activeController().nodeId(world.cluster) : broker;
         Faults faults = Faults.on(world.cluster);
         // A node that is being restarted may have no process to signal.
-        Fault fault =
-                switch (step.restarting.contains(node) ? Event.CUT_OFF : event) {
-                    case KILL -> {
-                        step.processes.remove(node);
-                        yield faults.kill(Target.node(node));
-                    }
-                    case FREEZE -> faults.pause(Target.node(node));
-                    default -> faults.links(Target.node(node)).cut();
-                };
+        Fault fault = switch (step.restarting.contains(node) ? Event.CUT_OFF : event) {
+            case KILL -> {
+                step.processes.remove(node);
+                yield faults.kill(Target.node(node));
+            }
+            case FREEZE -> faults.pause(Target.node(node));
+            default -> faults.links(Target.node(node)).cut();
+        };
         step.tell(fault.describe());
         repairLater(faults::close);
     }

@@ -306,9 +306,10 @@ final class Operations {
     }
 
     private void preferredReplicasLead() throws Exception {
-        world.partitions().forEach((name, info) -> assertThat(info.leader())
-                .as("leader of %s", name)
-                .isEqualTo(info.replicas().get(0)));
+        world.partitions()
+                .forEach((name, info) -> assertThat(info.leader())
+                        .as("leader of %s", name)
+                        .isEqualTo(info.replicas().get(0)));
     }
 
     /** A reassignment with any goal, or a durability run. */
@@ -327,8 +328,9 @@ final class Operations {
                         ReassignmentGoal.replaceBroker(broker, broker <= 2 ? broker + 3 : Math.max(1, broker - 3)),
                         broker);
             case 3 -> {
-                int emptiest =
-                        Collections.min(World.BROKERS, Comparator.comparingLong(id -> step.replicas.values().stream()
+                int emptiest = Collections.min(
+                        World.BROKERS,
+                        Comparator.comparingLong(id -> step.replicas.values().stream()
                                 .filter(on -> on.contains(id))
                                 .count()));
                 yield atRest(
@@ -373,10 +375,11 @@ final class Operations {
             case 12, 17, 18 -> step.random.nextBoolean() ? relieveDisks() : repairLogDirs();
             case 13 -> atRest(ReassignmentGoal.balanceLeaders(), this::preferredReplicasLead);
             case 14 ->
-                atRest(ReassignmentGoal.evacuateLeadership(broker), () -> assertThat(
-                                world.partitions().values())
-                        .noneMatch(info ->
-                                info.replicas().size() > 1 && info.leader().id() == broker));
+                atRest(
+                        ReassignmentGoal.evacuateLeadership(broker),
+                        () -> assertThat(world.partitions().values())
+                                .noneMatch(info -> info.replicas().size() > 1
+                                        && info.leader().id() == broker));
             default -> makeDurable();
         };
     }

@@ -97,8 +97,9 @@ final class Restarts {
                                 features.supportedFeatures().get("metadata.version"))
                         .maxVersion();
                 assertThat(features.finalizedFeatures())
-                        .hasEntrySatisfying("metadata.version", level -> assertThat(level.maxVersionLevel())
-                                .isEqualTo(supported));
+                        .hasEntrySatisfying(
+                                "metadata.version",
+                                level -> assertThat(level.maxVersionLevel()).isEqualTo(supported));
             };
         }
         operation.afterwards = () -> world.release = target;

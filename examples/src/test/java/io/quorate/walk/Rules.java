@@ -55,9 +55,13 @@ final class Rules {
             Map<TopicPartition, Map<Long, Long>> unread = new HashMap<>();
             world.acknowledged.forEach((partition, offsets) -> unread.put(partition, new HashMap<>(offsets)));
             if (!unread.isEmpty()) {
-                world.read(unread.keySet(), record -> Objects.requireNonNull(
-                                unread.get(new TopicPartition(record.topic(), record.partition())))
-                        .remove(record.offset(), ByteBuffer.wrap(record.value()).getLong()));
+                world.read(
+                        unread.keySet(),
+                        record -> Objects.requireNonNull(
+                                        unread.get(new TopicPartition(record.topic(), record.partition())))
+                                .remove(
+                                        record.offset(),
+                                        ByteBuffer.wrap(record.value()).getLong()));
             }
             unread.forEach((partition, offsets) ->
                     assertThat(offsets).as("lost in %s", partition).isEmpty());
@@ -69,9 +73,10 @@ final class Rules {
                     ClusterInUse.ABANDONED_GROUP,
                     ClusterInUse.OVERTAKEN_GROUP)) {
                 Map<TopicPartition, Long> now = world.commits(group);
-                commits.getOrDefault(group, Map.of()).forEach((partition, before) -> assertThat(now.get(partition))
-                        .as("commit of %s in %s", group, partition)
-                        .isBetween(before, group.equals(ClusterInUse.WORKING_GROUP) ? Long.MAX_VALUE : before));
+                commits.getOrDefault(group, Map.of())
+                        .forEach((partition, before) -> assertThat(now.get(partition))
+                                .as("commit of %s in %s", group, partition)
+                                .isBetween(before, group.equals(ClusterInUse.WORKING_GROUP) ? Long.MAX_VALUE : before));
                 commits.put(group, now);
             }
         });
@@ -150,9 +155,10 @@ final class Rules {
 
     /** After the remedy for a receiver that would have deleted old records. */
     void theRefusalWasNeeded() throws Exception {
-        rule("3. Only a move that would delete records is refused for its retention", () -> assertThat(
-                        world.replicas(OldRecords.TOPIC))
-                .anyMatch(on -> on.contains(ClusterChoice.LATE_BROKER)));
+        rule(
+                "3. Only a move that would delete records is refused for its retention",
+                () -> assertThat(world.replicas(OldRecords.TOPIC))
+                        .anyMatch(on -> on.contains(ClusterChoice.LATE_BROKER)));
     }
 
     /** A cancellation or a new tool is the user's own act, so it needs no remedy unless the cluster has changed too. */
@@ -182,10 +188,11 @@ final class Rules {
 
     /** Before any remedy, which would remove it. */
     void aSuccessLeavesNoThrottle() throws Exception {
-        rule("5. No throttle stays after a success", () -> assertThat(
-                        world.configs().keySet())
-                .filteredOn(key -> key.matches(THROTTLE))
-                .isEmpty());
+        rule(
+                "5. No throttle stays after a success",
+                () -> assertThat(world.configs().keySet())
+                        .filteredOn(key -> key.matches(THROTTLE))
+                        .isEmpty());
     }
 
     /** A claim that could not be released while a node was away stays until it expires. */
@@ -282,9 +289,11 @@ final class Rules {
 
     /** By default, a run reports a stall after a minute. */
     static void aStalledRunSaysWhy(Progress progress) throws Exception {
-        rule("8. A run that makes no progress says why", () -> assertThat(progress.unexplained())
-                .as("time without progress or a reason")
-                .isLessThan(Duration.ofSeconds(90)));
+        rule(
+                "8. A run that makes no progress says why",
+                () -> assertThat(progress.unexplained())
+                        .as("time without progress or a reason")
+                        .isLessThan(Duration.ofSeconds(90)));
     }
 
     private static void rule(String text, Await.Assertion holds) throws Exception {

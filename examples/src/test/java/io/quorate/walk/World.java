@@ -178,8 +178,11 @@ final class World implements AutoCloseable {
 
     Map<TopicPartition, TopicPartitionInfo> partitions() throws Exception {
         Map<TopicPartition, TopicPartitionInfo> all = new TreeMap<>(Comparator.comparing(TopicPartition::toString));
-        admin.describeTopics(topics()).allTopicNames().get().forEach((name, topic) -> topic.partitions()
-                .forEach(info -> all.put(new TopicPartition(name, info.partition()), info)));
+        admin.describeTopics(topics())
+                .allTopicNames()
+                .get()
+                .forEach((name, topic) ->
+                        topic.partitions().forEach(info -> all.put(new TopicPartition(name, info.partition()), info)));
         return all;
     }
 
@@ -220,9 +223,11 @@ final class World implements AutoCloseable {
             all.addAll(admin.listPartitionReassignments().reassignments().get().keySet());
         }
         for (int broker : BROKERS) {
-            logDirs(broker).values().forEach(dir -> dir.replicaInfos().entrySet().stream()
-                    .filter(replica -> replica.getValue().isFuture())
-                    .forEach(replica -> all.add(replica.getKey())));
+            logDirs(broker)
+                    .values()
+                    .forEach(dir -> dir.replicaInfos().entrySet().stream()
+                            .filter(replica -> replica.getValue().isFuture())
+                            .forEach(replica -> all.add(replica.getKey())));
         }
         return all;
     }
@@ -233,9 +238,13 @@ final class World implements AutoCloseable {
         BROKERS.forEach(id -> resources.add(new ConfigResource(ConfigResource.Type.BROKER, id.toString())));
         topics().forEach(topic -> resources.add(new ConfigResource(ConfigResource.Type.TOPIC, topic)));
         Map<String, String> all = new TreeMap<>();
-        admin.describeConfigs(resources).all().get().forEach((resource, config) -> config.entries().stream()
-                .filter(entry -> entry.source().name().endsWith(resource.type() + "_CONFIG"))
-                .forEach(entry -> all.put(resource.name() + " " + entry.name(), String.valueOf(entry.value()))));
+        admin.describeConfigs(resources)
+                .all()
+                .get()
+                .forEach((resource, config) -> config.entries().stream()
+                        .filter(entry -> entry.source().name().endsWith(resource.type() + "_CONFIG"))
+                        .forEach(
+                                entry -> all.put(resource.name() + " " + entry.name(), String.valueOf(entry.value()))));
         return all;
     }
 

@@ -67,11 +67,15 @@ public record CancellationResult(
                         "throttles",
                         JsonParts.observed(
                                 Observed.of(throttles.left(), throttles.gaps()),
-                                left -> JsonParts.array(left, throttle -> JsonObject.of(
-                                                "type",
-                                                throttle.resource().type().name())
-                                        .put("name", throttle.resource().name())
-                                        .put("key", throttle.key())
-                                        .put("value", throttle.value())))));
+                                left -> JsonParts.array(
+                                        left,
+                                        throttle -> JsonObject.of(
+                                                        "type",
+                                                        throttle.resource()
+                                                                .type()
+                                                                .name())
+                                                .put("name", throttle.resource().name())
+                                                .put("key", throttle.key())
+                                                .put("value", throttle.value())))));
     }
 }

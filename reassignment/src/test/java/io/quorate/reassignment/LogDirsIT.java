@@ -70,8 +70,11 @@ class LogDirsIT {
                     .map(dir -> dir.replicaInfos().size())
                     .containsExactlyInAnyOrder(1, 5);
             for (LogDirMove move : scaleOut.logDirMoves()) {
-                assertThat(dirs(admin, 4)).hasEntrySatisfying(move.logDir(), dir -> assertThat(dir.replicaInfos())
-                        .containsKey(new TopicPartition(move.topic(), move.partition())));
+                assertThat(dirs(admin, 4))
+                        .hasEntrySatisfying(
+                                move.logDir(),
+                                dir -> assertThat(dir.replicaInfos())
+                                        .containsKey(new TopicPartition(move.topic(), move.partition())));
             }
 
             String emptied = dirs(admin, 4).keySet().iterator().next();

@@ -55,10 +55,12 @@ class ScaledJobsIT {
                         .throttle(DataRate.ofMegabytesPerSecond(50))
                         .journal(FileJournal.in(disks.directory().resolve("journal")));
 
-                whileWriting(cluster, List.of("events", "orders"), () -> moves.start(
-                                moves.plan(DurabilityPolicy.builder().build()))
-                        .await(PATIENCE)
-                        .requireSuccess());
+                whileWriting(
+                        cluster,
+                        List.of("events", "orders"),
+                        () -> moves.start(moves.plan(DurabilityPolicy.builder().build()))
+                                .await(PATIENCE)
+                                .requireSuccess());
 
                 assertInSync(cluster, List.of("events", "orders"), 1, 2, 3);
                 assertThat(all).allMatch(disk -> disk.usage() > 0.75);
@@ -85,9 +87,12 @@ class ScaledJobsIT {
             Reassignments moves =
                     Reassignments.of(Quorate.using(cluster.admin())).throttle(DataRate.ofMegabytesPerSecond(3));
 
-            whileWriting(cluster, topics, () -> moves.start(moves.plan(ReassignmentGoal.replaceBroker(2, 3)))
-                    .await(PATIENCE)
-                    .requireSuccess());
+            whileWriting(
+                    cluster,
+                    topics,
+                    () -> moves.start(moves.plan(ReassignmentGoal.replaceBroker(2, 3)))
+                            .await(PATIENCE)
+                            .requireSuccess());
 
             assertInSync(cluster, topics, 1, 3);
         }

@@ -383,11 +383,12 @@ class ZooKeeperOutageIT {
     /** Waits until each has the topic's configs in a poll that is at most ten seconds older than this call. */
     private static void awaitConfigs(List<HealthMonitor> monitors) throws Exception {
         Instant since = Instant.now().minusSeconds(10);
-        await(() -> monitors.stream().allMatch(monitor -> monitor.latest()
-                .filter(poll -> poll.takenAt().isAfter(since))
-                .flatMap(poll -> poll.state())
-                .filter(state -> state.topicConfigs().orElse(Map.of()).containsKey("orders"))
-                .isPresent()));
+        await(() -> monitors.stream()
+                .allMatch(monitor -> monitor.latest()
+                        .filter(poll -> poll.takenAt().isAfter(since))
+                        .flatMap(poll -> poll.state())
+                        .filter(state -> state.topicConfigs().orElse(Map.of()).containsKey("orders"))
+                        .isPresent()));
     }
 
     private static boolean hasRecords(TestCluster cluster, int broker, TopicPartition partition) throws Exception {

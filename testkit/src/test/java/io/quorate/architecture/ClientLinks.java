@@ -103,8 +103,9 @@ public final class ClientLinks {
                 Map<String, List<String>> lacking = new TreeMap<>();
                 for (String version : SUPPORTED) {
                     try (OtherClient client = new OtherClient(version)) {
-                        unguarded(all, client).forEach(what -> lacking.computeIfAbsent(what, any -> new ArrayList<>())
-                                .add(version));
+                        unguarded(all, client)
+                                .forEach(what -> lacking.computeIfAbsent(what, any -> new ArrayList<>())
+                                        .add(version));
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }

@@ -237,9 +237,11 @@ public abstract class ImmutableValues {
 
     private static Stream<Method> methods(Class<?> type) {
         return METHODS
-                .computeIfAbsent(type, any -> Stream.of(type.getDeclaredMethods())
-                        .sorted(Comparator.comparing(Method::toString))
-                        .toList())
+                .computeIfAbsent(
+                        type,
+                        any -> Stream.of(type.getDeclaredMethods())
+                                .sorted(Comparator.comparing(Method::toString))
+                                .toList())
                 .stream();
     }
 

@@ -28,9 +28,11 @@ class ImmutableValuesTest extends ImmutableValues {
 
     @Override
     protected Map<Class<?>, Supplier<Object>> recipes() {
-        return Map.of(WorkloadBuilder.class, () -> Workload.builder(Map.of("bootstrap.servers", "localhost:1"))
-                .topics("first")
-                .producer(ProducerSpec.idempotent("first")));
+        return Map.of(
+                WorkloadBuilder.class,
+                () -> Workload.builder(Map.of("bootstrap.servers", "localhost:1"))
+                        .topics("first")
+                        .producer(ProducerSpec.idempotent("first")));
     }
 
     @Override

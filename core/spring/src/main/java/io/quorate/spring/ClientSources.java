@@ -137,7 +137,8 @@ final class ClientSources {
     private Optional<ConnectionProblem> testConnection(ClientSource source) {
         Map<String, Object> settings = source.settings();
         return tested.computeIfAbsent(
-                ClientSource.identity(settings), key -> ConnectionDiagnosis.of(settings, CONNECTION_TEST_TIMEOUT)
+                ClientSource.identity(settings),
+                key -> ConnectionDiagnosis.of(settings, CONNECTION_TEST_TIMEOUT)
                         .problem()
                         .filter(found -> found != ConnectionProblem.ADVERTISED_ADDRESS));
     }

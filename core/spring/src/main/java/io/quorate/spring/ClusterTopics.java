@@ -150,10 +150,12 @@ final class ClusterTopics {
             clusters.add(new ClusterTopics(admin, policies, declared.entries().namedByVariables(), own, sources));
         }
         // Such a variable belongs to no cluster, so it is reported once, with the first one.
-        declared.entries().ineffective().forEach(variable -> clusters.stream()
-                .limit(1)
-                .forEach(cluster -> cluster.unchecked.add("The environment variable " + variable
-                        + " matches no declared topic and property, and has no effect.")));
+        declared.entries()
+                .ineffective()
+                .forEach(variable -> clusters.stream()
+                        .limit(1)
+                        .forEach(cluster -> cluster.unchecked.add("The environment variable " + variable
+                                + " matches no declared topic and property, and has no effect.")));
         return clusters;
     }
 

@@ -240,12 +240,16 @@ final class TopicCheck {
         // Plain Spring would not wait for the cluster in this case, so the check waits only briefly.
         boolean brief = !admin.autoCreates() && hasOnlyBeans();
         Duration hostWait = brief ? Duration.ZERO : settings.timeout();
-        return connections.check(connection, hostWait, (topics, timeout) -> topics.ensure(
-                        policies,
-                        mode,
-                        brief ? Collections.min(List.of(timeout, TIMEOUT_WITHOUT_AUTO_CREATE)) : timeout,
-                        consents())
-                .failingOn(drift -> policies.isHarmful(drift) || (isStrict() && Connections.isUnreachable(drift))));
+        return connections.check(
+                connection,
+                hostWait,
+                (topics, timeout) -> topics.ensure(
+                                policies,
+                                mode,
+                                brief ? Collections.min(List.of(timeout, TIMEOUT_WITHOUT_AUTO_CREATE)) : timeout,
+                                consents())
+                        .failingOn(drift ->
+                                policies.isHarmful(drift) || (isStrict() && Connections.isUnreachable(drift))));
     }
 
     /**

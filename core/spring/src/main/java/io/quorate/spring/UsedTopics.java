@@ -196,17 +196,19 @@ final class UsedTopics implements AutoCloseable {
         StringBuilder text = new StringBuilder("    ")
                 .append(plain ? name : "\"[" + name + "]\"")
                 .append(":\n");
-        policy.partitions().ifPresent(range -> text.append("      partitions: ")
-                .append(range.minimum())
-                .append('\n'));
+        policy.partitions()
+                .ifPresent(range -> text.append("      partitions: ")
+                        .append(range.minimum())
+                        .append('\n'));
         policy.replicationFactor()
                 .ifPresent(factor ->
                         text.append("      replication-factor: ").append(factor).append('\n'));
-        policy.configs().forEach((key, value) -> text.append("      configs.")
-                .append(key)
-                .append(": '")
-                .append(value.replace("'", "''"))
-                .append("'\n"));
+        policy.configs()
+                .forEach((key, value) -> text.append("      configs.")
+                        .append(key)
+                        .append(": '")
+                        .append(value.replace("'", "''"))
+                        .append("'\n"));
         return text.toString();
     }
 

@@ -203,8 +203,9 @@ class OrdinaryApplicationsIT {
             create(prefix + "orders", existingPartitions);
         }
 
-        application(plain, beans).with(yaml, "quorate.enabled: false").run(context -> assertThat(overallStatus(context))
-                .isEqualTo(Status.UP));
+        application(plain, beans)
+                .with(yaml, "quorate.enabled: false")
+                .run(context -> assertThat(overallStatus(context)).isEqualTo(Status.UP));
         application(prefix, beans).with(yaml).run(context -> {
             // The first poll may come before KafkaAdmin has created the topics that are left to it.
             await(() -> Stream.of("not been read", "was not found").noneMatch(health(context)::contains));

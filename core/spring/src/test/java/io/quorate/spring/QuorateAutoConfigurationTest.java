@@ -93,9 +93,10 @@ class QuorateAutoConfigurationTest {
 
     @Test
     void theMonitorAndTheRegistryOfAnotherAutoConfigurationAreUsed() {
-        application.withConfiguration(AutoConfigurations.of(OfALibrary.class)).run(context -> assertThat(context)
-                .hasSingleBean(HealthMonitor.class)
-                .hasSingleBean(ClusterMetrics.class));
+        application
+                .withConfiguration(AutoConfigurations.of(OfALibrary.class))
+                .run(context ->
+                        assertThat(context).hasSingleBean(HealthMonitor.class).hasSingleBean(ClusterMetrics.class));
     }
 
     @Test
@@ -122,15 +123,21 @@ class QuorateAutoConfigurationTest {
 
     @Test
     void declaredTopicsWithoutAnAdminAreRefusedAndNameWhatIsMissing() {
-        withoutKafka.withPropertyValues("quorate.topics.orders.partitions=3").run(context -> assertThat(
-                        refusal(context))
-                .contains("there is no KafkaAdmin bean", "KafkaAutoConfiguration", "quorate.startup.enabled=false"));
+        withoutKafka
+                .withPropertyValues("quorate.topics.orders.partitions=3")
+                .run(context -> assertThat(refusal(context))
+                        .contains(
+                                "there is no KafkaAdmin bean",
+                                "KafkaAutoConfiguration",
+                                "quorate.startup.enabled=false"));
     }
 
     @Test
     void aClusterThatDoesNotAnswerIsToldWithItsAddressAndTheSwitchForTests() {
-        application.withPropertyValues("quorate.topics.orders.partitions=3").run(context -> assertThat(refusal(context))
-                .contains(address(), "spring.kafka.bootstrap-servers", "quorate.startup.enabled=false"));
+        application
+                .withPropertyValues("quorate.topics.orders.partitions=3")
+                .run(context -> assertThat(refusal(context))
+                        .contains(address(), "spring.kafka.bootstrap-servers", "quorate.startup.enabled=false"));
     }
 
     @Test
@@ -223,18 +230,23 @@ class QuorateAutoConfigurationTest {
                 "quorate.topcs.orders.partitions=3"
             })
     void aMisspeltPropertyIsAnErrorAndNotLeftOut(String property) {
-        application.withPropertyValues(property).run(context -> assertThat(context)
-                .getFailure()
-                .rootCause()
-                .hasMessageContaining(property.substring(property.lastIndexOf('.') + 1, property.indexOf('='))));
+        application
+                .withPropertyValues(property)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContaining(
+                                property.substring(property.lastIndexOf('.') + 1, property.indexOf('='))));
     }
 
     @Test
     void aTopicThatIsNoMappingIsRefused() {
-        application.withPropertyValues("quorate.topics.orders=3").run(context -> assertThat(context)
-                .getFailure()
-                .rootCause()
-                .hasMessageContaining("a topic must be a mapping of keys to values, such as partitions: 12"));
+        application
+                .withPropertyValues("quorate.topics.orders=3")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContaining("a topic must be a mapping of keys to values, such as partitions: 12"));
     }
 
     @Test

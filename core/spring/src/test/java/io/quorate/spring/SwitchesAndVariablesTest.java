@@ -41,11 +41,12 @@ class SwitchesAndVariablesTest {
     @ParameterizedTest
     @ValueSource(strings = {"QUORATE_TOPICS_FILE", "QUORATE_TOPICSFILE"})
     void aVariableNamesTheTopicsFile(String variable) {
-        unchecked(variable, "classpath:topics.yml").run(context -> assertThat(
-                        new DeclaredTopics(context.getBean(QuorateProperties.class), context.getEnvironment(), Set.of())
+        unchecked(variable, "classpath:topics.yml")
+                .run(context -> assertThat(new DeclaredTopics(
+                                        context.getBean(QuorateProperties.class), context.getEnvironment(), Set.of())
                                 .of(Set.of(DeclaredTopics.PRIMARY))
                                 .topics())
-                .containsExactly("orders"));
+                        .containsExactly("orders"));
     }
 
     @Test
@@ -70,9 +71,10 @@ class SwitchesAndVariablesTest {
         "QUORATE_STARTUP_NEW_TOPICS, false, newTopics=false"
     })
     void anUnderscoreStandsForAHyphen(String variable, String value, String bound) {
-        unchecked(variable, value).run(context -> assertThat(
-                        context.getBean(QuorateProperties.class).toString())
-                .contains(bound));
+        unchecked(variable, value)
+                .run(context -> assertThat(
+                                context.getBean(QuorateProperties.class).toString())
+                        .contains(bound));
     }
 
     private ApplicationContextRunner unchecked(String variable, String value) {

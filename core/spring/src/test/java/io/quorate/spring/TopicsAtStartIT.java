@@ -132,10 +132,11 @@ class TopicsAtStartIT {
 
     @Test
     void aMissingTopicIsToldAtOnceIfNothingMayBeCreated() {
-        application.withPropertyValues("quorate.topics.nowhere.partitions=3").run(context -> assertThat(
-                        refusal(context.getStartupFailure()))
-                .hasRootCauseInstanceOf(UnknownTopicOrPartitionException.class)
-                .hasMessageContainingAll("nowhere", "does not exist", "mode create-missing"));
+        application
+                .withPropertyValues("quorate.topics.nowhere.partitions=3")
+                .run(context -> assertThat(refusal(context.getStartupFailure()))
+                        .hasRootCauseInstanceOf(UnknownTopicOrPartitionException.class)
+                        .hasMessageContainingAll("nowhere", "does not exist", "mode create-missing"));
         application
                 .withPropertyValues(
                         "quorate.topics.nowhere.partitions=3", "quorate.topics.nowhere.replication-factor=5")

@@ -121,9 +121,11 @@ public final class AccessOperations {
         if (filter.isUnknown()) {
             throw new IllegalArgumentException("The filter has an UNKNOWN part: " + filter);
         }
-        return RequiredReads.orThrow("ACLs", () -> calls.access().describeAcls(filter).get().stream()
-                .sorted(Comparator.comparing(AclText::of))
-                .toList());
+        return RequiredReads.orThrow(
+                "ACLs",
+                () -> calls.access().describeAcls(filter).get().stream()
+                        .sorted(Comparator.comparing(AclText::of))
+                        .toList());
     }
 
     /**

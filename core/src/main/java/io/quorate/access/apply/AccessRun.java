@@ -57,8 +57,8 @@ final class AccessRun {
         boolean needsOpenAccess =
                 lockOut.steps().isEmpty() && !lockOutIfClosed.steps().isEmpty();
         Optional<String> objection = needsOpenAccess ? objectionToOpenAccess.get() : Optional.empty();
-        objection.ifPresent(
-                why -> lockOutIfClosed.steps().forEach(step -> recordResult(stale(step, describeLockOut(why)))));
+        objection.ifPresent(why ->
+                lockOutIfClosed.steps().forEach(step -> recordResult(stale(step, describeLockOut(why)))));
         Predicate<AccessStep> goesLast = step -> needsOpenAccess && objection.isEmpty() && isRemovalFromCluster(step);
         StepStates states = new StepStates(now.access());
         changes.steps()

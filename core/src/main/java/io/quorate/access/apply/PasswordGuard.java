@@ -84,8 +84,9 @@ record PasswordGuard(Caller caller, Set<String> brokerUsers) {
     }
 
     private Optional<String> callerName() {
-        return caller.principal().filter(principal -> principal.contains(":")).map(principal -> principal
-                .substring(principal.indexOf(':') + 1)
-                .strip());
+        return caller.principal()
+                .filter(principal -> principal.contains(":"))
+                .map(principal ->
+                        principal.substring(principal.indexOf(':') + 1).strip());
     }
 }

@@ -260,9 +260,10 @@ final class DrainedPartition {
                 && target.start() > 0
                 && !target.isEmpty()
                 && lost.get(lost.size() - 1).offset() < copiedFrom
-                && Stream.of("retention.bytes", "retention.ms").allMatch(key -> cutover.sourceConfigs(topic)
-                        .value(key)
-                        .equals(cutover.targetConfigs(topic).value(key)))) {
+                && Stream.of("retention.bytes", "retention.ms")
+                        .allMatch(key -> cutover.sourceConfigs(topic)
+                                .value(key)
+                                .equals(cutover.targetConfigs(topic).value(key)))) {
             reportUndecided(
                     seen + "; either they exceed retention.bytes at the source too, or the copy takes more space",
                     "If you can do without them, set requiredHistory or use acceptUnknown; otherwise raise retention.bytes at the source,"

@@ -58,12 +58,13 @@ final class GroupCutoverRules {
     private void reportUncomparedGroupTypes(CutoverRuleFindings findings) {
         findings.valueOrReportGaps(
                         "groups of every type of the source", cutover.source().members())
-                .ifPresent(all -> new TreeMap<>(all).forEach((id, group) -> group.value()
-                        .filter(one -> cutover.settings().groups().test(id) && !COMPARED.contains(one.type()))
-                        .ifPresent(one -> findings.addUnverified(
-                                "group " + id,
-                                "is of type " + one.type() + ", whose offsets are not compared",
-                                "Migrate it manually, and exclude it with groups(...)"))));
+                .ifPresent(all -> new TreeMap<>(all)
+                        .forEach((id, group) -> group.value()
+                                .filter(one -> cutover.settings().groups().test(id) && !COMPARED.contains(one.type()))
+                                .ifPresent(one -> findings.addUnverified(
+                                        "group " + id,
+                                        "is of type " + one.type() + ", whose offsets are not compared",
+                                        "Migrate it manually, and exclude it with groups(...)"))));
     }
 
     private void checkCommitAtTarget(String id, TopicPartition partition, long commit, CutoverRuleFindings findings) {
@@ -174,8 +175,9 @@ final class GroupCutoverRules {
                     "is " + Text.duration(age) + " old; the limit is " + Text.duration(maxAge),
                     "Take a new backup of the source");
         }
-        findings.valueOrReportGaps("groups in the backup", backup.groups()).ifPresent(saved -> cutover.commits()
-                .forEach((id, commits) -> checkGroupInBackup(id, commits, saved.get(id), findings)));
+        findings.valueOrReportGaps("groups in the backup", backup.groups())
+                .ifPresent(saved -> cutover.commits()
+                        .forEach((id, commits) -> checkGroupInBackup(id, commits, saved.get(id), findings)));
     }
 
     private static void checkGroupInBackup(

@@ -84,8 +84,12 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
     public String toJson() {
         return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
                 .put("plan", JsonWriter.embedded(plan.toJson()))
-                .put("steps", JsonParts.array(steps, step -> JsonParts.beginResult(step.isSuccess(), step.describe())
-                        .put("subject", step.step().subject())))
+                .put(
+                        "steps",
+                        JsonParts.array(
+                                steps,
+                                step -> JsonParts.beginResult(step.isSuccess(), step.describe())
+                                        .put("subject", step.step().subject())))
                 .put("outdated", outdated));
     }
 

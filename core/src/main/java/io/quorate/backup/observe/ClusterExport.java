@@ -190,10 +190,12 @@ public final class ClusterExport {
                                 recordTimes,
                                 topic -> EffectiveConfigs.of(state, topic).isTiered(),
                                 mayHaveMarkers)
-                        .addRangesAndTimes(groups, ids -> new OfflineShareOffsets(calls, state)
-                                .recheck(observeGroupsIntoBackup(state, ids::contains)
-                                        .groups())
-                                .orElse(Map.of()));
+                        .addRangesAndTimes(
+                                groups,
+                                ids -> new OfflineShareOffsets(calls, state)
+                                        .recheck(observeGroupsIntoBackup(state, ids::contains)
+                                                .groups())
+                                        .orElse(Map.of()));
     }
 
     /**

@@ -62,10 +62,11 @@ final class CommitEnricher {
         // the two reads. Such groups are read again, so that their offsets are read after the log start and before the
         // log end.
         Map<String, GroupBackup> suspects = new HashMap<>(all);
-        suspects.values().removeIf(group -> positions(List.of(group)).stream().noneMatch(position -> {
-            LogRange log = firstRanges.get(position.partition());
-            return log != null && position.offset() < log.start();
-        }));
+        suspects.values()
+                .removeIf(group -> positions(List.of(group)).stream().noneMatch(position -> {
+                    LogRange log = firstRanges.get(position.partition());
+                    return log != null && position.offset() < log.start();
+                }));
         if (!suspects.isEmpty()) {
             Map<String, GroupBackup> later = new HashMap<>(rereadGroups.apply(suspects.keySet()));
             later.values().removeIf(group -> !group.offsets().isComplete());

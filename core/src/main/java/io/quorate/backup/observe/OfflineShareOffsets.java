@@ -47,9 +47,10 @@ record OfflineShareOffsets(AdminCalls calls, ClusterState state) {
                         .map(partition -> topic.topicPartition(partition.index())))
                 .toList();
         Map<String, GroupBackup> all = new TreeMap<>(groups.orElse(Map.of()));
-        new HiddenShareOffsets(calls, offline, name -> state.topic(name)
-                        .map(Topic::partitionCount)
-                        .orElse(0))
+        new HiddenShareOffsets(
+                        calls,
+                        offline,
+                        name -> state.topic(name).map(Topic::partitionCount).orElse(0))
                 .recheck(saved)
                 .forEach((id, outcome) -> all.put(id, withOutcome(requireNonNull(all.get(id)), outcome)));
         return Observed.of(all, groups.gaps());

@@ -130,10 +130,13 @@ public final class RestoreObserver {
             atRisk.addAll(ReplicaDefaults.topicsAtRisk(state, values));
         }
         if (options.sections().contains(RestoreSection.TOPICS)) {
-            backup.topics().orElse(Map.of()).forEach((name, saved) -> state.topic(name)
-                    .filter(topic -> topic.partitionCount() < saved.replicas().size())
-                    .filter(topic -> InheritedConfigs.mayInheritCompactionElsewhere(state, name))
-                    .ifPresent(atRisk::add));
+            backup.topics()
+                    .orElse(Map.of())
+                    .forEach((name, saved) -> state.topic(name)
+                            .filter(topic ->
+                                    topic.partitionCount() < saved.replicas().size())
+                            .filter(topic -> InheritedConfigs.mayInheritCompactionElsewhere(state, name))
+                            .ifPresent(atRisk::add));
         }
         return new TopicDefaultsReader(calls).readInto(state, atRisk);
     }

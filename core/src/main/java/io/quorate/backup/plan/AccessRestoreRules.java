@@ -194,16 +194,15 @@ final class AccessRestoreRules {
         LimitChange.of(quota.limits(), now).forEach((key, change) -> {
             Double there = now.get(key);
             Double limit = quota.limits().getOrDefault(key, 0.0);
-            Optional<String> harm =
-                    switch (change) {
-                        case SAME, RAISED -> Optional.empty();
-                        case LOWERED ->
-                            Optional.of("it is " + there + ", but the backup has " + limit
-                                    + "; clients that are within the current quota would be throttled");
-                        case MISSING ->
-                            tightening.apply(new AccessStep.ChangeLimit(
-                                    quota.entity(), key, Optional.empty(), Optional.of(limit)));
-                    };
+            Optional<String> harm = switch (change) {
+                case SAME, RAISED -> Optional.empty();
+                case LOWERED ->
+                    Optional.of("it is " + there + ", but the backup has " + limit
+                            + "; clients that are within the current quota would be throttled");
+                case MISSING ->
+                    tightening.apply(
+                            new AccessStep.ChangeLimit(quota.entity(), key, Optional.empty(), Optional.of(limit)));
+            };
             if (change != LimitChange.SAME && confirmConsentOrRefuse(item(quota, Optional.of(key)), harm, steps)) {
                 set.put(key, limit);
                 if (there != null) {
@@ -230,17 +229,18 @@ final class AccessRestoreRules {
         if (saved.isEmpty()) {
             return;
         }
-        steps.observedOrRefuse(section, target.scramUsers()).ifPresent(there -> saved.get()
-                .forEach((user, byMechanism) -> byMechanism.forEach((mechanism, any) -> {
-                    RestoreItem item = new RestoreItem.OfScramUser(user, mechanism);
-                    String name = EncodedUserNames.resolveStoredName(user, there.keySet());
-                    if (there.getOrDefault(name, Map.of()).containsKey(mechanism)) {
-                        steps.addSame(item);
-                    } else if (steps.confirmAbsentOrRefuse(item, target.scramUsers())) {
-                        steps.addNotPossible(
-                                item,
-                                "backups contain no credentials; set a password with quorate.access().setPassword(...)");
-                    }
-                })));
+        steps.observedOrRefuse(section, target.scramUsers())
+                .ifPresent(there -> saved.get()
+                        .forEach((user, byMechanism) -> byMechanism.forEach((mechanism, any) -> {
+                            RestoreItem item = new RestoreItem.OfScramUser(user, mechanism);
+                            String name = EncodedUserNames.resolveStoredName(user, there.keySet());
+                            if (there.getOrDefault(name, Map.of()).containsKey(mechanism)) {
+                                steps.addSame(item);
+                            } else if (steps.confirmAbsentOrRefuse(item, target.scramUsers())) {
+                                steps.addNotPossible(
+                                        item,
+                                        "backups contain no credentials; set a password with quorate.access().setPassword(...)");
+                            }
+                        })));
     }
 }

@@ -161,9 +161,11 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
             Map<String, String> inheritedBefore = new HashMap<>(defaults);
             inheritedBefore.keySet().retainAll(Set.of(topicKey));
             Map<String, String> inheritedAfter = topicDefaults(Map.of(key, value));
-            InheritedConfigs.gapThatMayHideTopics(target.state()).ifPresent(gap -> ConfigRisk.between(
-                            InheritedConfigs.UNOBSERVED_TOPIC, topicKey, inheritedBefore, inheritedAfter)
-                    .forEach(risk -> risks.add(new ConfigRisk(risk.risk(), risk.reason() + "; " + gap.cause()))));
+            InheritedConfigs.gapThatMayHideTopics(target.state())
+                    .ifPresent(gap -> ConfigRisk.between(
+                                    InheritedConfigs.UNOBSERVED_TOPIC, topicKey, inheritedBefore, inheritedAfter)
+                            .forEach(risk ->
+                                    risks.add(new ConfigRisk(risk.risk(), risk.reason() + "; " + gap.cause()))));
             for (Topic topic : new TreeMap<>(target.state().topics().orElse(Map.of())).values()) {
                 if (InheritedConfigs.replicaBrokers(topic, Set.of(nodeId)).contains(nodeId)
                         && !currentOverrides(TOPIC, topic.name()).containsKey(topicKey)) {

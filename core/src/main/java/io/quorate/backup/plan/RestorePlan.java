@@ -289,11 +289,16 @@ public record RestorePlan(
         return PlannedSteps.approvalOf(steps)
                 .writeTicket(PlanFacts.beginJson(isExecutable(), facts())
                         .put("targetId", targetId)
-                        .put("steps", JsonParts.array(steps, step -> JsonObject.of(
-                                        "section", step.section().name())
-                                .put("subject", step.subject())
-                                .put("outcome", step.outcome().name())
-                                .put("detail", step.detail())))
+                        .put(
+                                "steps",
+                                JsonParts.array(
+                                        steps,
+                                        step -> JsonObject.of(
+                                                        "section",
+                                                        step.section().name())
+                                                .put("subject", step.subject())
+                                                .put("outcome", step.outcome().name())
+                                                .put("detail", step.detail())))
                         .put("kept", kept)
                         .put(OfflineTopics.FIELD, Optional.of(offlineTopics()).filter(all -> !all.isEmpty()))
                         .put(RISKY_ACCESS_FIELD, riskyAccess())

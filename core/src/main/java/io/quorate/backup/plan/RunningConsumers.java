@@ -45,9 +45,12 @@ final class RunningConsumers {
 
     private void addTopicsOf(String id, GroupBackup group) {
         if (!OffsetRules.isShare(group)) {
-            group.offsets().orElse(Map.of()).keySet().forEach(partition -> groupsByTopic
-                    .computeIfAbsent(partition.topic(), any -> new TreeSet<>())
-                    .add(id));
+            group.offsets()
+                    .orElse(Map.of())
+                    .keySet()
+                    .forEach(partition -> groupsByTopic
+                            .computeIfAbsent(partition.topic(), any -> new TreeSet<>())
+                            .add(id));
         }
     }
 

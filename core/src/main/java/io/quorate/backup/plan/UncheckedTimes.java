@@ -25,8 +25,10 @@ final class UncheckedTimes {
         this.backup = backup;
         this.target = target;
         backup.gaps().forEach(gap -> gapsBySubject.put(gap.subject(), gap));
-        backup.groups().orElse(Map.of()).forEach((id, group) -> group.uncheckedRecordTimes()
-                .forEach(partition -> marked.add(new RestoreItem.OfGroup(id, Optional.of(partition)))));
+        backup.groups()
+                .orElse(Map.of())
+                .forEach((id, group) -> group.uncheckedRecordTimes()
+                        .forEach(partition -> marked.add(new RestoreItem.OfGroup(id, Optional.of(partition)))));
     }
 
     /** Returns why the time of a group's offset may be that of a marker, if the check failed or could not be tried. */

@@ -32,13 +32,15 @@ final class AddressSyntaxRules implements Rules {
     }
 
     private static void checkListeners(KafkaNode node, String key, LintFindingCollector findings) {
-        ListenerEntry.parseAll(literalValue(node, key).orElse("")).forEach(entry -> entry.refusal()
-                .ifPresent(why -> findings.error(
-                        LintRule.K34,
-                        node,
-                        key,
-                        "\"" + entry.text() + "\" in " + key + " is invalid, because " + why + ": Kafka does not start",
-                        "Use NAME://host:port for each listener")));
+        ListenerEntry.parseAll(literalValue(node, key).orElse(""))
+                .forEach(entry -> entry.refusal()
+                        .ifPresent(why -> findings.error(
+                                LintRule.K34,
+                                node,
+                                key,
+                                "\"" + entry.text() + "\" in " + key + " is invalid, because " + why
+                                        + ": Kafka does not start",
+                                "Use NAME://host:port for each listener")));
     }
 
     private static void checkShellSyntax(

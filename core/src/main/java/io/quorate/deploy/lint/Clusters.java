@@ -32,9 +32,11 @@ final class Clusters {
                 .values()
                 .forEach(nodes -> composeCluster.putAll(ComposeClusters.of(nodes, found)));
         Map<String, Set<String>> projectHosts = new HashMap<>();
-        composeCluster.keySet().forEach(node -> projectHosts
-                .computeIfAbsent(node.project, any -> new HashSet<>())
-                .addAll(node.hosts));
+        composeCluster
+                .keySet()
+                .forEach(node -> projectHosts
+                        .computeIfAbsent(node.project, any -> new HashSet<>())
+                        .addAll(node.hosts));
         return groupBySharedKey(
                         found.nodes,
                         node -> groupingKeys(node, composeCluster.getOrDefault(node, ""), projectHosts, found))

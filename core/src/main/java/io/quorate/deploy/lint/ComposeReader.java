@@ -92,9 +92,12 @@ final class ComposeReader {
         node.project = project.file();
         service.at("hostname").text().ifPresent(node.hosts::add);
         service.at("container_name").text().ifPresent(node.hosts::add);
-        service.at("networks").entries().values().forEach(network -> network.at("aliases")
-                .items()
-                .forEach(alias -> alias.text().ifPresent(node.hosts::add)));
+        service.at("networks")
+                .entries()
+                .values()
+                .forEach(network -> network.at("aliases")
+                        .items()
+                        .forEach(alias -> alias.text().ifPresent(node.hosts::add)));
         if (service.at("network_mode").is("host")) {
             node.hosts.addAll(Set.of("localhost", "127.0.0.1"));
         }

@@ -158,8 +158,10 @@ final class KubernetesReader {
 
     private static String initCommandLines(Workload workload) {
         StringBuilder all = new StringBuilder();
-        workload.pod().at("initContainers").items().forEach(init -> all.append(' ')
-                .append(commandLine(init)));
+        workload.pod()
+                .at("initContainers")
+                .items()
+                .forEach(init -> all.append(' ').append(commandLine(init)));
         return all.toString();
     }
 

@@ -31,8 +31,10 @@ final class KubernetesServiceRules implements Rules {
     /** Whether the pods need their own DNS names. A single pod does only if it advertises its DNS name. */
     private static boolean needsPodDnsNames(Workload workload) {
         return workload.replicas() > 1
-                || workload.nodes().stream().anyMatch(node -> node.listeners("advertised.listeners").values().stream()
-                        .anyMatch(address -> address.host().contains(".") && node.hosts.contains(address.host())));
+                || workload.nodes().stream()
+                        .anyMatch(node -> node.listeners("advertised.listeners").values().stream()
+                                .anyMatch(address ->
+                                        address.host().contains(".") && node.hosts.contains(address.host())));
     }
 
     private static void checkStartup(Workload workload, LintedCluster cluster, LintFindingCollector findings) {

@@ -61,9 +61,11 @@ final class Neighbours {
 
     private static Map<String, List<Text>> index(List<Text> texts) {
         Map<String, List<Text>> index = new HashMap<>();
-        texts.forEach(text -> NOT_IN_LABEL.splitAsStream(text.text()).distinct().forEach(word -> index.computeIfAbsent(
-                        word, any -> new ArrayList<>())
-                .add(text)));
+        texts.forEach(text -> NOT_IN_LABEL
+                .splitAsStream(text.text())
+                .distinct()
+                .forEach(word ->
+                        index.computeIfAbsent(word, any -> new ArrayList<>()).add(text)));
         return index;
     }
 
@@ -86,8 +88,11 @@ final class Neighbours {
             resource.document()
                     .at("spec", "template", "spec", "containers")
                     .items()
-                    .forEach(container -> container.at("env").items().forEach(variable -> text.append(' ')
-                            .append(variable.at("value").textOr(""))));
+                    .forEach(container -> container
+                            .at("env")
+                            .items()
+                            .forEach(variable ->
+                                    text.append(' ').append(variable.at("value").textOr(""))));
             texts.add(new Text(texts.size(), resource.name(), resource.document(), text.toString()));
         }
         return texts;

@@ -35,9 +35,11 @@ final class NodeSettings {
                         node.variables.put(name, new LintedSetting(name, Commands.literal(value), node.place)));
         boolean fileReplacesVariables = mounted.isPresent() && node.image.facts.isTrue("file.alone");
         if (node.stockEntryPoint && !fileReplacesVariables) {
-            node.variables.values().forEach(variable -> node.image
-                    .property(variable.key())
-                    .ifPresent(key -> node.settings.put(key, variable.named(key))));
+            node.variables
+                    .values()
+                    .forEach(variable -> node.image
+                            .property(variable.key())
+                            .ifPresent(key -> node.settings.put(key, variable.named(key))));
             applySpecialVariables(node);
         }
         Commands.overrides(command)

@@ -107,8 +107,9 @@ final class PublishedPorts implements Rules {
         Map<String, WrittenAddress> listeners =
                 new LinkedHashMap<>(node.listeners(node.isSet("listeners") ? "listeners" : ADVERTISED));
         listeners.keySet().removeAll(node.list("controller.listener.names"));
-        return ports(node.service).anyMatch(port -> listeners.values().stream()
-                .anyMatch(address -> covers(port.target(), address.port())));
+        return ports(node.service)
+                .anyMatch(
+                        port -> listeners.values().stream().anyMatch(address -> covers(port.target(), address.port())));
     }
 
     private static boolean mayPublish(Port port, String number) {

@@ -72,8 +72,9 @@ final class StorageRules implements Rules {
     }
 
     private static Optional<Mount> innermostMount(String dir, List<Mount> mounts) {
-        return mounts.stream().filter(each -> each.containsDir(dir)).max(Comparator.comparingInt(each -> each.path()
-                .length()));
+        return mounts.stream()
+                .filter(each -> each.containsDir(dir))
+                .max(Comparator.comparingInt(each -> each.path().length()));
     }
 
     /** Reports the first problem of one log dir, judged by the innermost mount that contains it. */
@@ -303,8 +304,10 @@ final class StorageRules implements Rules {
     }
 
     private static boolean isForData(Workload workload, Yaml volume) {
-        return workload.nodes().stream().limit(1).anyMatch(node -> Mount.of(node).stream()
-                .filter(mount -> volume.at("name").is(mount.source()))
-                .anyMatch(mount -> logDirs(node).stream().anyMatch(mount::containsDir)));
+        return workload.nodes().stream()
+                .limit(1)
+                .anyMatch(node -> Mount.of(node).stream()
+                        .filter(mount -> volume.at("name").is(mount.source()))
+                        .anyMatch(mount -> logDirs(node).stream().anyMatch(mount::containsDir)));
     }
 }

@@ -24,9 +24,10 @@ final class VoterListRules implements Rules {
         /** Empty unless the files hold all of them, each with an id of its own. */
         static Optional<Controllers> of(LintedCluster cluster) {
             Map<String, KafkaNode> byId = new TreeMap<>();
-            cluster.controllers().forEach(each -> each.value("node.id")
-                    .filter(VoterListRules::isNumber)
-                    .ifPresent(id -> byId.put(id, each)));
+            cluster.controllers()
+                    .forEach(each -> each.value("node.id")
+                            .filter(VoterListRules::isNumber)
+                            .ifPresent(id -> byId.put(id, each)));
             Set<String> voting = byId.entrySet().stream()
                     .filter(each -> listsItselfAsVoter(each.getValue(), each.getKey()))
                     .map(Map.Entry::getKey)

@@ -19,9 +19,10 @@ final class VoterMachines implements Rules {
         for (KafkaNode node : cluster.nodes()) {
             if (node.origin == KafkaNode.Origin.FILE) {
                 Map<String, Set<String>> idsByMachine = new TreeMap<>();
-                Voters.of(node).forEach(voter -> idsByMachine
-                        .computeIfAbsent(machine(voter), any -> new TreeSet<>())
-                        .add(voter.id()));
+                Voters.of(node)
+                        .forEach(voter -> idsByMachine
+                                .computeIfAbsent(machine(voter), any -> new TreeSet<>())
+                                .add(voter.id()));
                 idsByMachine.forEach((machine, ids) -> {
                     if (ids.size() > 1) {
                         reportSharedMachine(node, machine, ids, findings);

@@ -41,10 +41,11 @@ final class ZooKeepers implements Rules {
     }
 
     private static Optional<Yaml> service(ComposeProject project, String host) {
-        return Optional.ofNullable(project.services().get(host)).or(() -> project.services().values().stream()
-                .filter(service -> service.at("hostname").is(host)
-                        || service.at("container_name").is(host))
-                .findFirst());
+        return Optional.ofNullable(project.services().get(host))
+                .or(() -> project.services().values().stream()
+                        .filter(service -> service.at("hostname").is(host)
+                                || service.at("container_name").is(host))
+                        .findFirst());
     }
 
     private static List<String> hosts(KafkaNode node) {

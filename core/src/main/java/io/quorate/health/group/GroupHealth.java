@@ -58,11 +58,14 @@ public record GroupHealth(
         return JsonWriter.lines(JsonObject.of("groupId", groupId)
                 .put("status", status.name())
                 .put("reason", reason)
-                .put("lag", lag.map(sum -> JsonObject.of("offsets", sum.offsets())
-                        .put("exact", sum.isExact())))
+                .put(
+                        "lag",
+                        lag.map(sum -> JsonObject.of("offsets", sum.offsets()).put("exact", sum.isExact())))
                 .put("maxLag", maxLag)
-                .put("behind", behind.map(time -> JsonObject.of("atLeast", time.atLeast())
-                        .put("exact", time.exact())))
+                .put(
+                        "behind",
+                        behind.map(
+                                time -> JsonObject.of("atLeast", time.atLeast()).put("exact", time.exact())))
                 .put("members", members));
     }
 

@@ -206,9 +206,10 @@ public final class HealthMonitor implements AutoCloseable {
             return ownTopics.map(
                     any -> new TopicReadiness(closed ? Status.DOWN : Status.UNKNOWN, describeMissingSnapshot()));
         }
-        return last.topics().map(topics -> reasonIfOutdated(last)
-                .map(reason -> new TopicReadiness(Status.DOWN, reason))
-                .orElse(topics));
+        return last.topics()
+                .map(topics -> reasonIfOutdated(last)
+                        .map(reason -> new TopicReadiness(Status.DOWN, reason))
+                        .orElse(topics));
     }
 
     private String describeMissingSnapshot() {

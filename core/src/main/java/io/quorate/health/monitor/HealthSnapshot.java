@@ -143,17 +143,16 @@ public final class HealthSnapshot {
      */
     public Optional<Duration> age(HealthSection section) {
         Optional<?> value = state.flatMap(section::in).flatMap(Observed::value);
-        Optional<Instant> read =
-                switch (section) {
-                    case BROKERS, QUORUM, TOPICS, REASSIGNMENTS -> value.map(any -> takenAt);
-                    case FEATURES -> value.map(any -> readAt.getOrDefault(Section.FEATURES, takenAt));
-                    case TOPIC_CONFIGS -> value.map(any -> readAt.getOrDefault(Section.TOPIC_CONFIGS, takenAt));
-                    case BROKER_CONFIGS, CLUSTER_DEFAULTS ->
-                        value.map(any -> readAt.getOrDefault(Section.BROKER_CONFIGS, takenAt));
-                    case LOG_DIRS -> value.map(any -> readAt.getOrDefault(Section.LOG_DIRS, takenAt));
-                    case TRANSACTIONS -> transactions.value().map(any -> transactionsAt);
-                    case TIERED_STORAGE -> tiered.value().map(any -> tieredAt);
-                };
+        Optional<Instant> read = switch (section) {
+            case BROKERS, QUORUM, TOPICS, REASSIGNMENTS -> value.map(any -> takenAt);
+            case FEATURES -> value.map(any -> readAt.getOrDefault(Section.FEATURES, takenAt));
+            case TOPIC_CONFIGS -> value.map(any -> readAt.getOrDefault(Section.TOPIC_CONFIGS, takenAt));
+            case BROKER_CONFIGS, CLUSTER_DEFAULTS ->
+                value.map(any -> readAt.getOrDefault(Section.BROKER_CONFIGS, takenAt));
+            case LOG_DIRS -> value.map(any -> readAt.getOrDefault(Section.LOG_DIRS, takenAt));
+            case TRANSACTIONS -> transactions.value().map(any -> transactionsAt);
+            case TIERED_STORAGE -> tiered.value().map(any -> tieredAt);
+        };
         return read.map(at -> at.isAfter(takenAt) ? Duration.ZERO : Duration.between(at, takenAt));
     }
 

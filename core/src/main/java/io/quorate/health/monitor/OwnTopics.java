@@ -105,8 +105,9 @@ final class OwnTopics {
     /** Judges the topics. One whose absence is expected makes the result {@code UNKNOWN}, and hides no failure of another. */
     private TopicReadiness judge(ClusterState state) {
         Map<String, String> absent = new TreeMap<>();
-        topics.stream().filter(name -> state.topic(name).isEmpty()).forEach(name -> describeExpectedAbsence(name, state)
-                .ifPresent(reason -> absent.put(name, reason)));
+        topics.stream()
+                .filter(name -> state.topic(name).isEmpty())
+                .forEach(name -> describeExpectedAbsence(name, state).ifPresent(reason -> absent.put(name, reason)));
         Set<String> others = new HashSet<>(topics);
         others.removeAll(absent.keySet());
         TopicReadiness readiness = permissions.applyTo(TopicReadiness.of(others, state));

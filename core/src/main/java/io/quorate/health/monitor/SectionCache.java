@@ -248,8 +248,12 @@ final class SectionCache {
      */
     Map<Section, Instant> readTimesBefore(Instant pollTime) {
         Map<Section, Instant> times = new EnumMap<>(Section.class);
-        intervals.keySet().forEach(section -> entriesOf(section).forEach(entry -> entry.readTimeIfBefore(pollTime)
-                .ifPresent(at -> times.merge(section, at, (one, other) -> one.isBefore(other) ? one : other))));
+        intervals
+                .keySet()
+                .forEach(section -> entriesOf(section)
+                        .forEach(entry -> entry.readTimeIfBefore(pollTime)
+                                .ifPresent(at ->
+                                        times.merge(section, at, (one, other) -> one.isBefore(other) ? one : other))));
         return times;
     }
 

@@ -56,11 +56,13 @@ final class ThrottleRefresh {
     /** Returns the topic names or broker ids whose configs have a value for a replication throttle, either a rate or a list of replicas. */
     private static <K> Set<K> throttledResources(Observed<Map<K, ConfigSet>> section) {
         Set<K> resources = new HashSet<>();
-        section.orElse(Map.of()).forEach((resource, configs) -> configs.values().forEach((key, config) -> {
-            if (key.contains(".replication.throttled.") && !config.value().isEmpty()) {
-                resources.add(resource);
-            }
-        }));
+        section.orElse(Map.of())
+                .forEach((resource, configs) -> configs.values().forEach((key, config) -> {
+                    if (key.contains(".replication.throttled.")
+                            && !config.value().isEmpty()) {
+                        resources.add(resource);
+                    }
+                }));
         return resources;
     }
 }

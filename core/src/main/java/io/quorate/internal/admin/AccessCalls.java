@@ -48,16 +48,19 @@ public final class AccessCalls {
 
     /** Reads the ACLs that match the filter. The reply is an error on a cluster without an authorizer. */
     public Reply<Collection<AclBinding>> describeAcls(AclBindingFilter filter) {
-        return calls.read(Call.withoutKeys("DescribeAcls", timeoutMs -> admin.describeAcls(
-                                filter, new DescribeAclsOptions().timeoutMs(timeoutMs))
-                        .values())
+        return calls.read(Call.withoutKeys(
+                        "DescribeAcls",
+                        timeoutMs -> admin.describeAcls(filter, new DescribeAclsOptions().timeoutMs(timeoutMs))
+                                .values())
                 .needsClusterAcl(AclOperation.DESCRIBE));
     }
 
     public Reply<Map<ClientQuotaEntity, Map<String, Double>>> describeQuotas() {
-        return calls.read(Call.withoutKeys("DescribeClientQuotas", timeoutMs -> admin.describeClientQuotas(
-                                ClientQuotaFilter.all(), new DescribeClientQuotasOptions().timeoutMs(timeoutMs))
-                        .entities())
+        return calls.read(Call.withoutKeys(
+                        "DescribeClientQuotas",
+                        timeoutMs -> admin.describeClientQuotas(
+                                        ClientQuotaFilter.all(), new DescribeClientQuotasOptions().timeoutMs(timeoutMs))
+                                .entities())
                 .readsZooKeeper(key -> true, (client, keys) -> probeWithQuotaRead(client))
                 .needsClusterAcl(AclOperation.DESCRIBE_CONFIGS));
     }
@@ -75,9 +78,10 @@ public final class AccessCalls {
     private Map<String, UserScramCredentialsDescription> withPlainNames(
             Map<String, UserScramCredentialsDescription> listed) {
         Map<String, String> decodedNames = new TreeMap<>();
-        listed.keySet().forEach(name -> EncodedUserNames.decode(name)
-                .filter(decoded -> !decoded.equals(name))
-                .ifPresent(decoded -> decodedNames.put(name, decoded)));
+        listed.keySet()
+                .forEach(name -> EncodedUserNames.decode(name)
+                        .filter(decoded -> !decoded.equals(name))
+                        .ifPresent(decoded -> decodedNames.put(name, decoded)));
         if (decodedNames.isEmpty()) {
             return listed;
         }
@@ -101,12 +105,13 @@ public final class AccessCalls {
 
     /** An empty list asks for all users. A named user that does not exist is described without credentials. */
     private Reply<Map<String, UserScramCredentialsDescription>> describeScramUsers(List<String> names) {
-        return calls.read(
-                Call.withoutKeys("DescribeUserScramCredentials", timeoutMs -> admin.describeUserScramCredentials(
+        return calls.read(Call.withoutKeys(
+                        "DescribeUserScramCredentials",
+                        timeoutMs -> admin.describeUserScramCredentials(
                                         names, new DescribeUserScramCredentialsOptions().timeoutMs(timeoutMs))
                                 .all())
-                        .readsZooKeeper(key -> true, (client, keys) -> probeWithScramUserRead(client))
-                        .needsClusterAcl(AclOperation.DESCRIBE));
+                .readsZooKeeper(key -> true, (client, keys) -> probeWithScramUserRead(client))
+                .needsClusterAcl(AclOperation.DESCRIBE));
     }
 
     /** The ZooKeeper probe for reads and writes of quotas. */
@@ -124,9 +129,11 @@ public final class AccessCalls {
 
     /** Sets or deletes one credential. It takes a single change, because a request may name a user only once. */
     public void alterScramCredential(UserScramCredentialAlteration change) {
-        calls.write(Call.withoutKeys("AlterUserScramCredentials", timeoutMs -> admin.alterUserScramCredentials(
-                                List.of(change), new AlterUserScramCredentialsOptions().timeoutMs(timeoutMs))
-                        .all())
+        calls.write(Call.withoutKeys(
+                        "AlterUserScramCredentials",
+                        timeoutMs -> admin.alterUserScramCredentials(
+                                        List.of(change), new AlterUserScramCredentialsOptions().timeoutMs(timeoutMs))
+                                .all())
                 .writesZooKeeper(key -> true, (client, keys) -> probeWithScramUserRead(client))
                 .needsClusterAcl(AclOperation.ALTER));
     }

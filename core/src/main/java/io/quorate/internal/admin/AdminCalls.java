@@ -303,8 +303,10 @@ public final class AdminCalls {
                             // Only the first attempt has no failures yet.
                             List<K> toSend = failures.isEmpty()
                                     ? batch
-                                    : keysWithError(failures, error -> AdminErrors.throttleTime(error)
-                                            .isPresent());
+                                    : keysWithError(
+                                            failures,
+                                            error -> AdminErrors.throttleTime(error)
+                                                    .isPresent());
                             toSend.forEach(failures::remove);
                             failures.putAll(withoutRetries().read(toSend, call).failures());
                             return longestThrottleWait(failures);

@@ -219,14 +219,13 @@ public final class AdminErrors {
 
     /** The gap that an error leaves. */
     public static Gap gap(String subject, Throwable error) {
-        Gap.Kind kind =
-                switch (classify(error)) {
-                    case RETRIABLE, OUTCOME_UNKNOWN -> Gap.Kind.UNREACHABLE;
-                    case DENIED -> Gap.Kind.DENIED;
-                    case UNSUPPORTED -> Gap.Kind.UNSUPPORTED;
-                    case NOT_FOUND -> Gap.Kind.VANISHED;
-                    case ALREADY_DONE, REJECTED -> Gap.Kind.FAILED;
-                };
+        Gap.Kind kind = switch (classify(error)) {
+            case RETRIABLE, OUTCOME_UNKNOWN -> Gap.Kind.UNREACHABLE;
+            case DENIED -> Gap.Kind.DENIED;
+            case UNSUPPORTED -> Gap.Kind.UNSUPPORTED;
+            case NOT_FOUND -> Gap.Kind.VANISHED;
+            case ALREADY_DONE, REJECTED -> Gap.Kind.FAILED;
+        };
         return new Gap(subject, kind, Reasons.concat(kind == Gap.Kind.VANISHED ? "not found, " : "", reason(error)));
     }
 

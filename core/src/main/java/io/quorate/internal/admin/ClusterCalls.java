@@ -76,7 +76,8 @@ public final class ClusterCalls {
      */
     public Reply<Optional<Integer>> readControllerId() {
         return calls.read(Call.withoutKeys(
-                "DescribeCluster", timeoutMs -> admin.describeCluster(new DescribeClusterOptions().timeoutMs(timeoutMs))
+                "DescribeCluster",
+                timeoutMs -> admin.describeCluster(new DescribeClusterOptions().timeoutMs(timeoutMs))
                         .controller()
                         .thenApply(node -> Optional.ofNullable(node).map(Node::id))));
     }
@@ -88,9 +89,11 @@ public final class ClusterCalls {
      */
     public boolean isControllerEndpoint() {
         TopicCollection madeUpTopic = TopicCollection.ofTopicIds(List.of(new Uuid(1, 1)));
-        Optional<KafkaException> error = calls.read(Call.withoutKeys("Metadata", timeoutMs -> admin.describeTopics(
-                                        madeUpTopic, new DescribeTopicsOptions().timeoutMs(timeoutMs))
-                                .allTopicIds())
+        Optional<KafkaException> error = calls.read(Call.withoutKeys(
+                                "Metadata",
+                                timeoutMs -> admin.describeTopics(
+                                                madeUpTopic, new DescribeTopicsOptions().timeoutMs(timeoutMs))
+                                        .allTopicIds())
                         .bootstrapping())
                 .error();
         if (error.isPresent() && AdminErrors.classify(error.get()) == AdminErrors.Kind.OUTCOME_UNKNOWN) {
@@ -101,32 +104,41 @@ public final class ClusterCalls {
 
     /** Reads what the principal may do on the cluster resource. The set is empty before Kafka 2.3, which does not report that. */
     public Reply<Set<AclOperation>> readAuthorizedOperations() {
-        return calls.read(Call.withoutKeys("DescribeCluster", timeoutMs -> admin.describeCluster(
-                        new DescribeClusterOptions().timeoutMs(timeoutMs).includeAuthorizedOperations(true))
-                .authorizedOperations()
-                .thenApply(allowed -> allowed == null ? Set.of() : allowed)));
+        return calls.read(Call.withoutKeys(
+                "DescribeCluster",
+                timeoutMs -> admin.describeCluster(new DescribeClusterOptions()
+                                .timeoutMs(timeoutMs)
+                                .includeAuthorizedOperations(true))
+                        .authorizedOperations()
+                        .thenApply(allowed -> allowed == null ? Set.of() : allowed)));
     }
 
     public Reply<QuorumInfo> describeQuorum() {
-        return calls.read(Call.withoutKeys("DescribeQuorum", timeoutMs -> admin.describeMetadataQuorum(
-                                new DescribeMetadataQuorumOptions().timeoutMs(timeoutMs))
-                        .quorumInfo())
+        return calls.read(Call.withoutKeys(
+                        "DescribeQuorum",
+                        timeoutMs -> admin.describeMetadataQuorum(
+                                        new DescribeMetadataQuorumOptions().timeoutMs(timeoutMs))
+                                .quorumInfo())
                 .needsClusterAcl(AclOperation.DESCRIBE));
     }
 
     /** Reads the supported and finalized features from a node that the client chooses. */
     public Reply<FeatureMetadata> describeFeatures() {
         return calls.read(Call.withoutKeys(
-                "ApiVersions", timeoutMs -> admin.describeFeatures(new DescribeFeaturesOptions().timeoutMs(timeoutMs))
+                "ApiVersions",
+                timeoutMs -> admin.describeFeatures(new DescribeFeaturesOptions().timeoutMs(timeoutMs))
                         .featureMetadata()));
     }
 
     /** Reads the supported and finalized features from one node. Throws if kafka-clients is older than 4.2. */
     public Reply<FeatureMetadata> describeFeatures(int nodeId) {
         ClientFeature.NODE_FEATURES.require();
-        return calls.read(Call.withoutKeys("ApiVersions", timeoutMs -> admin.describeFeatures(
-                        new DescribeFeaturesOptions().timeoutMs(timeoutMs).nodeId(nodeId))
-                .featureMetadata()));
+        return calls.read(Call.withoutKeys(
+                "ApiVersions",
+                timeoutMs -> admin.describeFeatures(new DescribeFeaturesOptions()
+                                .timeoutMs(timeoutMs)
+                                .nodeId(nodeId))
+                        .featureMetadata()));
     }
 
     /**
@@ -140,40 +152,50 @@ public final class ClusterCalls {
     }
 
     public void updateFeature(String feature, FeatureUpdate update, WriteMode mode) {
-        calls.write(Call.withoutKeys("UpdateFeatures", timeoutMs -> admin.updateFeatures(
-                                Map.of(feature, update),
-                                new UpdateFeaturesOptions()
-                                        .timeoutMs(timeoutMs)
-                                        .validateOnly(mode == WriteMode.VALIDATE_ONLY))
-                        .all())
+        calls.write(Call.withoutKeys(
+                        "UpdateFeatures",
+                        timeoutMs -> admin.updateFeatures(
+                                        Map.of(feature, update),
+                                        new UpdateFeaturesOptions()
+                                                .timeoutMs(timeoutMs)
+                                                .validateOnly(mode == WriteMode.VALIDATE_ONLY))
+                                .all())
                 .needsClusterAcl(AclOperation.ALTER));
     }
 
     public void addVoter(String clusterId, int nodeId, Uuid directoryId, Set<RaftVoterEndpoint> endpoints) {
-        calls.write(Call.withoutKeys("AddRaftVoter", timeoutMs -> admin.addRaftVoter(
-                                nodeId,
-                                directoryId,
-                                endpoints,
-                                new AddRaftVoterOptions().timeoutMs(timeoutMs).setClusterId(Optional.of(clusterId)))
-                        .all())
+        calls.write(Call.withoutKeys(
+                        "AddRaftVoter",
+                        timeoutMs -> admin.addRaftVoter(
+                                        nodeId,
+                                        directoryId,
+                                        endpoints,
+                                        new AddRaftVoterOptions()
+                                                .timeoutMs(timeoutMs)
+                                                .setClusterId(Optional.of(clusterId)))
+                                .all())
                 .needsClusterAcl(AclOperation.ALTER));
     }
 
     public void removeVoter(String clusterId, int nodeId, Uuid directoryId) {
-        calls.write(Call.withoutKeys("RemoveRaftVoter", timeoutMs -> admin.removeRaftVoter(
-                                nodeId,
-                                directoryId,
-                                new RemoveRaftVoterOptions()
-                                        .timeoutMs(timeoutMs)
-                                        .setClusterId(Optional.of(clusterId)))
-                        .all())
+        calls.write(Call.withoutKeys(
+                        "RemoveRaftVoter",
+                        timeoutMs -> admin.removeRaftVoter(
+                                        nodeId,
+                                        directoryId,
+                                        new RemoveRaftVoterOptions()
+                                                .timeoutMs(timeoutMs)
+                                                .setClusterId(Optional.of(clusterId)))
+                                .all())
                 .needsClusterAcl(AclOperation.ALTER));
     }
 
     public void unregisterBroker(int brokerId) {
-        calls.write(Call.withoutKeys("UnregisterBroker", timeoutMs -> admin.unregisterBroker(
-                                brokerId, new UnregisterBrokerOptions().timeoutMs(timeoutMs))
-                        .all())
+        calls.write(Call.withoutKeys(
+                        "UnregisterBroker",
+                        timeoutMs -> admin.unregisterBroker(
+                                        brokerId, new UnregisterBrokerOptions().timeoutMs(timeoutMs))
+                                .all())
                 .needsClusterAcl(AclOperation.ALTER));
     }
 }

@@ -130,8 +130,11 @@ public final class ConfigCalls {
     }
 
     public Reply<Config> describeWithSynonyms(ConfigResource resource) {
-        return describe(List.of(resource), key -> key, (key, config) -> config, () -> new DescribeConfigsOptions()
-                        .includeSynonyms(true))
+        return describe(
+                        List.of(resource),
+                        key -> key,
+                        (key, config) -> config,
+                        () -> new DescribeConfigsOptions().includeSynonyms(true))
                 .only();
     }
 
@@ -224,9 +227,11 @@ public final class ConfigCalls {
     /** Lists the names of the resources of this type that have configs. */
     public Reply<List<String>> listResourceNames(ConfigResource.Type type) {
         ClientFeature.CONFIG_RESOURCES.require();
-        return calls.read(Call.withoutKeys("ListConfigResources", timeoutMs -> admin.listConfigResources(
-                                        Set.of(type), new ListConfigResourcesOptions().timeoutMs(timeoutMs))
-                                .all())
+        return calls.read(Call.withoutKeys(
+                                "ListConfigResources",
+                                timeoutMs -> admin.listConfigResources(
+                                                Set.of(type), new ListConfigResourcesOptions().timeoutMs(timeoutMs))
+                                        .all())
                         .needsClusterAcl(AclOperation.DESCRIBE_CONFIGS))
                 .map(resources -> resources.stream().map(ConfigResource::name).toList());
     }
@@ -236,9 +241,11 @@ public final class ConfigCalls {
         if (ClientFeature.CONFIG_RESOURCES.isAvailable()) {
             return listResourceNames(ConfigResource.Type.CLIENT_METRICS);
         }
-        return calls.read(Call.withoutKeys("ListClientMetricsResources", timeoutMs -> admin.listClientMetricsResources(
-                                        new ListClientMetricsResourcesOptions().timeoutMs(timeoutMs))
-                                .all())
+        return calls.read(Call.withoutKeys(
+                                "ListClientMetricsResources",
+                                timeoutMs -> admin.listClientMetricsResources(
+                                                new ListClientMetricsResourcesOptions().timeoutMs(timeoutMs))
+                                        .all())
                         .needsClusterAcl(AclOperation.DESCRIBE_CONFIGS))
                 .map(subscriptions -> subscriptions.stream()
                         .map(ClientMetricsResourceListing::name)

@@ -46,9 +46,11 @@ final class CordonedLogDirs {
     List<Gap> markCordonedDirs(Map<Integer, List<LogDir>> dirsByBroker) {
         List<Gap> failedReads = pathsByBroker.forEachValueCollectingGaps(
                 nodeId -> "cordoned log dirs of broker " + nodeId,
-                (nodeId, cordonedPaths) -> dirsByBroker.computeIfPresent(nodeId, (any, dirs) -> dirs.stream()
-                        .map(dir -> markedIfCordoned(dir, cordonedPaths))
-                        .toList()));
+                (nodeId, cordonedPaths) -> dirsByBroker.computeIfPresent(
+                        nodeId,
+                        (any, dirs) -> dirs.stream()
+                                .map(dir -> markedIfCordoned(dir, cordonedPaths))
+                                .toList()));
         return failedReads.stream()
                 .map(gap -> ClientFeature.CORDONED_LOG_DIRS.gap(gap.subject()))
                 .toList();

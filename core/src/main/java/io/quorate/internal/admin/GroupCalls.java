@@ -137,7 +137,8 @@ public final class GroupCalls {
     private <L> Listing<L> listOnce(IntFunction<KafkaFuture<Listing<L>>> send) {
         AtomicReference<Listing<L>> lastListing = new AtomicReference<>();
         Optional<KafkaException> error = calls.read(Call.withoutKeys(
-                                "ListGroups", timeoutMs -> send.apply(timeoutMs).thenApply(listing -> {
+                                "ListGroups",
+                                timeoutMs -> send.apply(timeoutMs).thenApply(listing -> {
                                     lastListing.set(listing);
                                     for (Throwable failure : listing.errors()) {
                                         if (failure instanceof KafkaException kafkaError

@@ -222,8 +222,9 @@ public final class LeaderCalls {
                             keys.forEach(partition -> leaderIfAloneInIsr(partition)
                                     .ifPresent(leader -> pings.computeIfAbsent(leader, calls.cluster()::ping)));
                             Function<TopicPartition, Optional<KafkaException>> leaderError =
-                                    partition -> errorIfNoLeader(partition).or(() -> leaderIfAloneInIsr(partition)
-                                            .flatMap(leader -> errorIfPingFailed(leader, partition)));
+                                    partition -> errorIfNoLeader(partition)
+                                            .or(() -> leaderIfAloneInIsr(partition)
+                                                    .flatMap(leader -> errorIfPingFailed(leader, partition)));
                             // On a retry, test the partitions without a leaderError for a leader that cannot report the
                             // end of its log. A leader that is alone in the ISR is tested from the second attempt on.
                             // Other leaders usually know the end again soon, so their second attempt gets the rest of

@@ -133,10 +133,12 @@ public final class ListingVisibility {
             return Optional.empty();
         }
         return toGap(
-                        calls.groups().errorIfCoordinatorOffline(UNUSED_NAME).or(() -> calls.groups()
-                                .describeConsumerGroups(List.of(UNUSED_NAME), group -> group)
-                                .only()
-                                .error()),
+                        calls.groups()
+                                .errorIfCoordinatorOffline(UNUSED_NAME)
+                                .or(() -> calls.groups()
+                                        .describeConsumerGroups(List.of(UNUSED_NAME), group -> group)
+                                        .only()
+                                        .error()),
                         HIDDEN_GROUPS_SUBJECT)
                 .filter(gap -> gap.kind() != Gap.Kind.VANISHED);
     }

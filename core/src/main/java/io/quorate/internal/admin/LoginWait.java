@@ -191,8 +191,8 @@ public final class LoginWait {
      *     new read first
      */
     public <G> G repeatingProxy(Class<G> type, Set<String> notRepeated, Target target) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
                     Supplier<Optional<Object>> call = () -> invoke(target, method, arguments);
                     return (notRepeated.contains(method.getName())
                                     ? call.get()

@@ -50,9 +50,11 @@ public final class ReplicaCalls {
     }
 
     public Reply<Map<TopicPartition, PartitionReassignment>> listReassignments() {
-        return calls.read(Call.withoutKeys("ListPartitionReassignments", timeoutMs -> admin.listPartitionReassignments(
-                                new ListPartitionReassignmentsOptions().timeoutMs(timeoutMs))
-                        .reassignments())
+        return calls.read(Call.withoutKeys(
+                        "ListPartitionReassignments",
+                        timeoutMs -> admin.listPartitionReassignments(
+                                        new ListPartitionReassignmentsOptions().timeoutMs(timeoutMs))
+                                .reassignments())
                 .needsClusterAcl(AclOperation.DESCRIBE));
     }
 
@@ -61,9 +63,11 @@ public final class ReplicaCalls {
         if (partitions.isEmpty()) {
             return Map::of;
         }
-        return calls.read(Call.withoutKeys("ListPartitionReassignments", timeoutMs -> admin.listPartitionReassignments(
-                                partitions, new ListPartitionReassignmentsOptions().timeoutMs(timeoutMs))
-                        .reassignments())
+        return calls.read(Call.withoutKeys(
+                        "ListPartitionReassignments",
+                        timeoutMs -> admin.listPartitionReassignments(
+                                        partitions, new ListPartitionReassignmentsOptions().timeoutMs(timeoutMs))
+                                .reassignments())
                 .needsClusterAcl(AclOperation.DESCRIBE));
     }
 

@@ -192,11 +192,13 @@ public final class Replies<K, V> {
         Map<KafkaException, KafkaException> explained = new HashMap<>();
         for (Slot slot : slots) {
             if (slot.failure != null) {
-                slot.failure = explained.computeIfAbsent(slot.failure, failure -> libraryConnection
-                        .zooKeeperProbe
-                        .explain(failure)
-                        .filter(named -> call.needsZooKeeper(slot.key))
-                        .orElseGet(() -> libraryConnection.context.explain(failure, wait.timeLeft())));
+                slot.failure = explained.computeIfAbsent(
+                        slot.failure,
+                        failure -> libraryConnection
+                                .zooKeeperProbe
+                                .explain(failure)
+                                .filter(named -> call.needsZooKeeper(slot.key))
+                                .orElseGet(() -> libraryConnection.context.explain(failure, wait.timeLeft())));
             }
         }
     }

@@ -69,8 +69,9 @@ public final class ShareOffsets {
             return Observed.unavailable(unknownCount.get());
         }
         List<TopicPartition> all = new ArrayList<>();
-        counts.orElse(Map.of()).forEach((topic, count) -> IntStream.range(0, count)
-                .forEach(index -> all.add(new TopicPartition(topic, index))));
+        counts.orElse(Map.of())
+                .forEach((topic, count) ->
+                        IntStream.range(0, count).forEach(index -> all.add(new TopicPartition(topic, index))));
         return readPartitions(calls, Map.of(groupId, all))
                 .only()
                 .map(starts -> all.stream()

@@ -42,9 +42,11 @@ public final class TopicCalls {
 
     /** Lists the topics that the principal may describe, including internal topics. */
     public Reply<Set<String>> listNames() {
-        return calls.read(Call.withoutKeys("Metadata", timeoutMs -> admin.listTopics(
-                        new ListTopicsOptions().timeoutMs(timeoutMs).listInternal(true))
-                .names()));
+        return calls.read(Call.withoutKeys(
+                "Metadata",
+                timeoutMs -> admin.listTopics(
+                                new ListTopicsOptions().timeoutMs(timeoutMs).listInternal(true))
+                        .names()));
     }
 
     /**
@@ -90,12 +92,14 @@ public final class TopicCalls {
                                                         .retryOnQuotaViolation(false)
                                                         .validateOnly(mode == WriteMode.VALIDATE_ONLY))
                                         .values()::get)
-                        .writesZooKeeper(name -> true, (client, batch) -> client.createTopics(
-                                        batch.stream().map(byName::get).toList(),
-                                        new CreateTopicsOptions()
-                                                .retryOnQuotaViolation(false)
-                                                .validateOnly(true))
-                                .all())
+                        .writesZooKeeper(
+                                name -> true,
+                                (client, batch) -> client.createTopics(
+                                                batch.stream().map(byName::get).toList(),
+                                                new CreateTopicsOptions()
+                                                        .retryOnQuotaViolation(false)
+                                                        .validateOnly(true))
+                                        .all())
                         .recordsPerKey(name -> estimateMetadataRecords(requireNonNull(byName.get(name))))
                         .needsAcl(name -> RequiredAcl.topic(AclOperation.CREATE, name)));
     }
@@ -120,12 +124,14 @@ public final class TopicCalls {
                                                         .retryOnQuotaViolation(false)
                                                         .validateOnly(mode == WriteMode.VALIDATE_ONLY))
                                         .values()::get)
-                        .writesZooKeeper(name -> true, (client, batch) -> client.createPartitions(
-                                        AdminCalls.subset(partitions, batch),
-                                        new CreatePartitionsOptions()
-                                                .retryOnQuotaViolation(false)
-                                                .validateOnly(true))
-                                .all())
+                        .writesZooKeeper(
+                                name -> true,
+                                (client, batch) -> client.createPartitions(
+                                                AdminCalls.subset(partitions, batch),
+                                                new CreatePartitionsOptions()
+                                                        .retryOnQuotaViolation(false)
+                                                        .validateOnly(true))
+                                        .all())
                         .recordsPerKey(
                                 name -> requireNonNull(partitions.get(name)).totalCount())
                         .needsAcl(name -> RequiredAcl.topic(AclOperation.ALTER, name)));
@@ -136,12 +142,17 @@ public final class TopicCalls {
         TopicCollection topic = id.equals(Uuid.ZERO_UUID)
                 ? TopicCollection.ofTopicNames(List.of(name))
                 : TopicCollection.ofTopicIds(List.of(id));
-        calls.write(Call.withoutKeys("DeleteTopics", timeoutMs -> admin.deleteTopics(
-                                topic,
-                                new DeleteTopicsOptions().timeoutMs(timeoutMs).retryOnQuotaViolation(false))
-                        .all())
+        calls.write(Call.withoutKeys(
+                        "DeleteTopics",
+                        timeoutMs -> admin.deleteTopics(
+                                        topic,
+                                        new DeleteTopicsOptions()
+                                                .timeoutMs(timeoutMs)
+                                                .retryOnQuotaViolation(false))
+                                .all())
                 .writesZooKeeper(
-                        key -> true, (client, keys) -> client.describeConfigs(List.of(ConfigCalls.topicResource(name)))
+                        key -> true,
+                        (client, keys) -> client.describeConfigs(List.of(ConfigCalls.topicResource(name)))
                                 .all())
                 .needsAcl(key -> RequiredAcl.topic(AclOperation.DELETE, name)));
     }

@@ -164,9 +164,10 @@ public final class TopicDefaultsReader {
 
     private static Map<String, ConfigValue> inheritedValues(Config topic) {
         Map<String, ConfigValue> values = new HashMap<>();
-        topic.entries().forEach(entry -> ConfigCalls.toConfigValue(entry, entry.value(), entry.source())
-                .filter(value -> value.source() != ConfigValue.Source.DYNAMIC_TOPIC)
-                .ifPresent(value -> values.put(entry.name(), value)));
+        topic.entries()
+                .forEach(entry -> ConfigCalls.toConfigValue(entry, entry.value(), entry.source())
+                        .filter(value -> value.source() != ConfigValue.Source.DYNAMIC_TOPIC)
+                        .ifPresent(value -> values.put(entry.name(), value)));
         values.keySet().retainAll(InheritedConfigs.topicKeys());
         return values;
     }

@@ -29,9 +29,10 @@ public final class TransactionCalls {
     }
 
     public Reply<Collection<TransactionListing>> list(UnaryOperator<ListTransactionsOptions> filter) {
-        return calls.read(Call.withoutKeys("ListTransactions", timeoutMs -> admin.listTransactions(
-                        filter.apply(new ListTransactionsOptions().timeoutMs(timeoutMs)))
-                .all()));
+        return calls.read(Call.withoutKeys(
+                "ListTransactions",
+                timeoutMs -> admin.listTransactions(filter.apply(new ListTransactionsOptions().timeoutMs(timeoutMs)))
+                        .all()));
     }
 
     /** Reads the state of each transactional id. An id whose coordinator is known to be offline fails without being sent. */
@@ -51,17 +52,20 @@ public final class TransactionCalls {
      * {@code Admin.forceTerminateTransaction} sends the same request, but older clients lack that method.
      */
     public void fenceProducer(String transactionalId) {
-        calls.write(Call.withoutKeys("InitProducerId", timeoutMs -> admin.fenceProducers(
-                                List.of(transactionalId), new FenceProducersOptions().timeoutMs(timeoutMs))
-                        .all())
+        calls.write(Call.withoutKeys(
+                        "InitProducerId",
+                        timeoutMs -> admin.fenceProducers(
+                                        List.of(transactionalId), new FenceProducersOptions().timeoutMs(timeoutMs))
+                                .all())
                 .needsAcl(key -> RequiredAcl.transaction(AclOperation.WRITE, transactionalId)));
     }
 
     /** Writes an abort marker directly to one partition, without the coordinator. */
     public void abort(AbortTransactionSpec spec) {
-        calls.write(Call.withoutKeys("WriteTxnMarkers", timeoutMs -> admin.abortTransaction(
-                                spec, new AbortTransactionOptions().timeoutMs(timeoutMs))
-                        .all())
+        calls.write(Call.withoutKeys(
+                        "WriteTxnMarkers",
+                        timeoutMs -> admin.abortTransaction(spec, new AbortTransactionOptions().timeoutMs(timeoutMs))
+                                .all())
                 .needsClusterAcl(AclOperation.CLUSTER_ACTION)
                 .needsAcl(key -> RequiredAcl.topic(
                         AclOperation.DESCRIBE, spec.topicPartition().topic())));

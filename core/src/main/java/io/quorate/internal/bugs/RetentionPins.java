@@ -113,8 +113,9 @@ public final class RetentionPins {
     private static boolean needsPin(Collection<BrokerSettings> brokers, String key) {
         return brokers.stream()
                         .anyMatch(broker -> RetentionReset.mayAffect(broker) && RetentionReset.isAtRisk(broker, key))
-                && brokers.stream().allMatch(broker -> broker.valueFrom(DYNAMIC_CLUSTER_DEFAULT, key)
-                        .isEmpty());
+                && brokers.stream()
+                        .allMatch(broker ->
+                                broker.valueFrom(DYNAMIC_CLUSTER_DEFAULT, key).isEmpty());
     }
 
     /**

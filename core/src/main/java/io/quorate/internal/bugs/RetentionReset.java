@@ -64,8 +64,9 @@ public final class RetentionReset {
     public static SortedMap<String, Long> lostTimes(BrokerSettings broker) {
         SortedMap<String, Long> lost = new TreeMap<>();
         if (broker.values().keySet().stream().anyMatch(key -> broker.isDynamic(key) && isTrigger(key))) {
-            RESET_KEYS.stream().filter(key -> isAtRisk(broker, key)).forEach(key -> configuredMillis(broker, key)
-                    .ifPresent(time -> lost.put(key, time)));
+            RESET_KEYS.stream()
+                    .filter(key -> isAtRisk(broker, key))
+                    .forEach(key -> configuredMillis(broker, key).ifPresent(time -> lost.put(key, time)));
         }
         return lost;
     }

@@ -153,16 +153,13 @@ public final class BrokerKeys {
      * spelling. Otherwise returns it unchanged. For a key that Kafka does not define, only the case of a boolean is taken to be ignored.
      */
     public static String normalizeCase(String key, String value) {
-        boolean isCaseIgnored =
-                switch (typeOf(key).orElse("")) {
-                    case "BOOLEAN", "DOUBLE" -> true;
-                    case "" -> value.strip().matches("(?i)true|false");
-                    default ->
-                        Stream.concat(Stream.of(key), unprefixedKeys(key).stream())
-                                .anyMatch(CASE_INSENSITIVE_KEY
-                                        .asMatchPredicate()
-                                        .or(SINGLE_SPELLING_KEY.asMatchPredicate()));
-                };
+        boolean isCaseIgnored = switch (typeOf(key).orElse("")) {
+            case "BOOLEAN", "DOUBLE" -> true;
+            case "" -> value.strip().matches("(?i)true|false");
+            default ->
+                Stream.concat(Stream.of(key), unprefixedKeys(key).stream())
+                        .anyMatch(CASE_INSENSITIVE_KEY.asMatchPredicate().or(SINGLE_SPELLING_KEY.asMatchPredicate()));
+        };
         return isCaseIgnored ? value.toLowerCase(Locale.ROOT) : value;
     }
 

@@ -46,8 +46,9 @@ public record VoterEntry(String text, String id, WrittenAddress address) {
         if (!id.matches("[+-]?\\d{1,10}") || Long.parseLong(id) != (int) Long.parseLong(id)) {
             return Optional.of("it does not start with a node id and @");
         }
-        return address.refusal().or(() -> address.endpoint()
-                .filter(endpoint -> endpoint.port() < 0 || endpoint.port() > 65535)
-                .map(endpoint -> "its port is out of range"));
+        return address.refusal()
+                .or(() -> address.endpoint()
+                        .filter(endpoint -> endpoint.port() < 0 || endpoint.port() > 65535)
+                        .map(endpoint -> "its port is out of range"));
     }
 }

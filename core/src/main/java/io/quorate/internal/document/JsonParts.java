@@ -35,9 +35,11 @@ public final class JsonParts {
 
     /** Returns an array with an object for each gap, that is, for each thing that could not be read or done. */
     public static List<JsonObject> gaps(List<Gap> gaps) {
-        return array(gaps, gap -> JsonObject.of("subject", gap.subject())
-                .put("kind", gap.kind())
-                .put("cause", gap.cause()));
+        return array(
+                gaps,
+                gap -> JsonObject.of("subject", gap.subject())
+                        .put("kind", gap.kind())
+                        .put("cause", gap.cause()));
     }
 
     /** Returns the object for an observed section, with its gaps. The field {@code value} is left out if nothing could be read. */

@@ -170,8 +170,11 @@ public final class Approval {
                         ? facts.getOrDefault(subject, value)
                         : value;
             });
-            List<String> differences = PlanFacts.differences(approved, facts, subject -> toleranceRules.stream()
-                    .anyMatch(rule -> rule.test(subject, Optional.ofNullable(approved.get(subject)))));
+            List<String> differences = PlanFacts.differences(
+                    approved,
+                    facts,
+                    subject -> toleranceRules.stream()
+                            .anyMatch(rule -> rule.test(subject, Optional.ofNullable(approved.get(subject)))));
             return differences.isEmpty() ? differencesBesideFacts(stored) : differences;
         });
     }

@@ -37,12 +37,13 @@ record CreatedTopic(List<String> differences, List<String> unverified) {
             differences.add("expected " + Text.count(partitions, "partition") + ", found " + found.partitionCount());
         } else if (assignment != null || wanted.replicationFactor() > 0) {
             found.replicaGap()
-                    .ifPresentOrElse(gap -> unverified.add("could not read " + gap.describe()), () -> IntStream.range(
-                                    0, found.partitionCount())
-                            .mapToObj(index -> replicaDifference(wanted, index, found.targetReplicas(index)))
-                            .flatMap(Optional::stream)
-                            .findFirst()
-                            .ifPresent(differences::add));
+                    .ifPresentOrElse(
+                            gap -> unverified.add("could not read " + gap.describe()),
+                            () -> IntStream.range(0, found.partitionCount())
+                                    .mapToObj(index -> replicaDifference(wanted, index, found.targetReplicas(index)))
+                                    .flatMap(Optional::stream)
+                                    .findFirst()
+                                    .ifPresent(differences::add));
         }
         Map<String, String> given = new TreeMap<>(Objects.requireNonNullElse(wanted.configs(), Map.of()));
         ConfigSet configs = state.topicConfigs().orElse(Map.of()).get(wanted.name());

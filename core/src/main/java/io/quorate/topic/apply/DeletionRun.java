@@ -92,8 +92,9 @@ final class DeletionRun {
         }
         LeaderCalls leaders = calls.leaders(List.of());
         Map<TopicPartition, Integer> epochs = leaders.listOffsets(
-                        OffsetQuery.END, ofPlannedTopics, end -> end.leaderEpoch()
-                                .orElse(-1))
+                        OffsetQuery.END,
+                        ofPlannedTopics,
+                        end -> end.leaderEpoch().orElse(-1))
                 .observed(TopicPartition::toString)
                 .orElse(Map.of());
         notRepeated.putAll(plan.findTruncations(TruncationSearch.using(leaders), epochs));

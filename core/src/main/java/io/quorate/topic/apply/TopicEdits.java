@@ -169,9 +169,12 @@ final class TopicEdits {
         try {
             seen = Poller.every(Duration.ofMillis(50), Time.system())
                     .timeout(calls.callTimeout())
-                    .until("topic " + name, () -> lookup.find(name), found -> found.filter(
-                                    topic -> topic.partitions().stream().noneMatch(Partition::isOffline))
-                            .isPresent());
+                    .until(
+                            "topic " + name,
+                            () -> lookup.find(name),
+                            found -> found.filter(
+                                            topic -> topic.partitions().stream().noneMatch(Partition::isOffline))
+                                    .isPresent());
         } catch (TopicOperationException | ClusterObservationException e) {
             throw new TopicOperationException(
                     "Created topic " + name + ", but could not read it back: " + e.getMessage(), e.getCause());

@@ -13,13 +13,16 @@ record TopicInspector(TopicUsage usage, TopicReads reads) {
         ClusterState state = reads.state(UsageRules.topicsToRead(usage));
         UsageRules rules = new UsageRules(usage, state);
         List<String> warnings = new ArrayList<>(rules.topicWarnings(reads.nearestNames(rules.missingTopics())));
-        usage.streams().forEach((application, factor) -> rules.streamsWarning(
-                        application, factor, () -> defaultFactor(application, state))
-                .ifPresent(warnings::add));
+        usage.streams()
+                .forEach((application, factor) -> rules.streamsWarning(
+                                application, factor, () -> defaultFactor(application, state))
+                        .ifPresent(warnings::add));
         if (!usage.expanded().isEmpty()) {
             reads.streamsReaders(usage.expanded())
-                    .ifPresent(readers -> usage.expanded().forEach(topic -> readers.growthWarnings(topic)
-                            .forEach(warning -> warnings.add("More partitions for topic " + topic + ": " + warning))));
+                    .ifPresent(readers -> usage.expanded()
+                            .forEach(topic -> readers.growthWarnings(topic)
+                                    .forEach(warning ->
+                                            warnings.add("More partitions for topic " + topic + ": " + warning))));
         }
         return new TopicInspection(warnings, rules.declarations());
     }

@@ -393,9 +393,12 @@ public final class TopicOperations {
      * @throws TopicOperationException if one of the partitions does not exist or could not be read
      */
     public SortedMap<Integer, Long> offsets(String topic, Set<Integer> partitions, OffsetSpec spec) {
-        return withoutAbsent(lookup.offsets(topic, query(spec), seen -> partitions.stream()
-                .map(index -> new TopicPartition(topic, index))
-                .toList()));
+        return withoutAbsent(lookup.offsets(
+                topic,
+                query(spec),
+                seen -> partitions.stream()
+                        .map(index -> new TopicPartition(topic, index))
+                        .toList()));
     }
 
     private static OffsetQuery query(OffsetSpec spec) {

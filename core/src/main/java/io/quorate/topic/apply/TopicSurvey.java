@@ -129,14 +129,12 @@ final class TopicSurvey {
                 int inSync = partition.isr().size();
                 // An unknown min ISR is -1, which no ISR size equals or falls below.
                 int minIsr = state.minIsr().of(topic.name(), partition.leader()).orElse(-1);
-                boolean matches =
-                        switch (condition) {
-                            case UNAVAILABLE -> partition.isOffline();
-                            case UNDER_REPLICATED ->
-                                inSync < partition.replicas().size() - adding.getOrDefault(name, 0);
-                            case UNDER_MIN_ISR -> partition.isOffline() || inSync < minIsr;
-                            case AT_MIN_ISR -> inSync == minIsr;
-                        };
+                boolean matches = switch (condition) {
+                    case UNAVAILABLE -> partition.isOffline();
+                    case UNDER_REPLICATED -> inSync < partition.replicas().size() - adding.getOrDefault(name, 0);
+                    case UNDER_MIN_ISR -> partition.isOffline() || inSync < minIsr;
+                    case AT_MIN_ISR -> inSync == minIsr;
+                };
                 if (matches) {
                     found.add(name);
                 }

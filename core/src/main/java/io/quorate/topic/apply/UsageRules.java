@@ -64,13 +64,17 @@ record UsageRules(TopicUsage usage, ClusterState state) {
             warnings.add("Topic " + topic + " is consumed, but does not exist. "
                     + (nearest == null ? "Create it, or correct the name." : "Did you mean " + nearest + "?"));
         }
-        usage.consumed().forEach(topic -> gap(topic)
-                .ifPresent(
-                        gap -> warnings.add("Topic " + topic + " is consumed, but was not verified: " + gap.cause())));
-        state.topics().orElse(Map.of()).values().forEach(topic -> mainTopic(topic.name(), usage)
-                .flatMap(state::topic)
-                .flatMap(main -> lessDurableWarning(topic, main))
-                .ifPresent(warnings::add));
+        usage.consumed()
+                .forEach(topic -> gap(topic)
+                        .ifPresent(gap ->
+                                warnings.add("Topic " + topic + " is consumed, but was not verified: " + gap.cause())));
+        state.topics()
+                .orElse(Map.of())
+                .values()
+                .forEach(topic -> mainTopic(topic.name(), usage)
+                        .flatMap(state::topic)
+                        .flatMap(main -> lessDurableWarning(topic, main))
+                        .ifPresent(warnings::add));
         return warnings;
     }
 

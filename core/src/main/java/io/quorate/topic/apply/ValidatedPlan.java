@@ -125,12 +125,14 @@ final class ValidatedPlan {
 
     /** The plan, with a warning in the log if brokers have not confirmed a step. */
     TopicChanges changes() {
-        unconfirmed.entrySet().stream().findFirst().ifPresent(first -> LoggerFactory.getLogger(TopicReconciler.class)
-                .warn(
-                        "Brokers did not validate all planned steps (unvalidated: {}). For topic {}: {}",
-                        unconfirmed.size(),
-                        first.getKey().topic(),
-                        first.getValue()));
+        unconfirmed.entrySet().stream()
+                .findFirst()
+                .ifPresent(first -> LoggerFactory.getLogger(TopicReconciler.class)
+                        .warn(
+                                "Brokers did not validate all planned steps (unvalidated: {}). For topic {}: {}",
+                                unconfirmed.size(),
+                                first.getKey().topic(),
+                                first.getValue()));
         return accepted();
     }
 

@@ -87,8 +87,11 @@ final class AccessSections {
 
     private void readOwnedNames(Declared value) {
         for (Declared name : list(value, "owns")) {
-            values.text(name, "owns", text -> LikelyMistakes.mistakeInResourceName(ResourceType.ANY, text)
-                            .filter(any -> !text.isEmpty() && !text.contains("=")))
+            values.text(
+                            name,
+                            "owns",
+                            text -> LikelyMistakes.mistakeInResourceName(ResourceType.ANY, text)
+                                    .filter(any -> !text.isEmpty() && !text.contains("=")))
                     .ifPresent(text -> values.applyOrReport(name, text, t -> {
                         inventory.addOwnedName(t, name);
                         owned.add(t);
@@ -178,11 +181,14 @@ final class AccessSections {
         // An empty name stands for the default of all users, client ids or addresses, which no file owns.
         Map<String, Optional<String>> entity = new TreeMap<>();
         Map<String, Double> limits = new TreeMap<>();
-        new TreeMap<>(ENTITIES).forEach((word, type) -> text(
-                        entries,
-                        word,
-                        word.equals("user") ? LikelyMistakes::mistakeInQuotaUser : LikelyMistakes::mistakeInClientId)
-                .ifPresent(name -> entity.put(type, Optional.of(name).filter(n -> !n.equals(DEFAULT)))));
+        new TreeMap<>(ENTITIES)
+                .forEach((word, type) -> text(
+                                entries,
+                                word,
+                                word.equals("user")
+                                        ? LikelyMistakes::mistakeInQuotaUser
+                                        : LikelyMistakes::mistakeInClientId)
+                        .ifPresent(name -> entity.put(type, Optional.of(name).filter(n -> !n.equals(DEFAULT)))));
         new TreeMap<>(LIMITS).forEach((word, key) -> {
             Declared value = entries.get(word);
             if (value != null) {
@@ -202,8 +208,11 @@ final class AccessSections {
         }
         QuotaBackup quota = new QuotaBackup(entity, limits);
         values.applyOrReport(at, quota, policy::quota);
-        inventory.addUniqueDeclaration("the " + quota.subject(), at, owned -> entity.values().stream()
-                .allMatch(name -> name.filter(owned::owns).isPresent()));
+        inventory.addUniqueDeclaration(
+                "the " + quota.subject(),
+                at,
+                owned -> entity.values().stream()
+                        .allMatch(name -> name.filter(owned::owns).isPresent()));
     }
 
     private Optional<Double> number(Declared value, String word) {
@@ -265,8 +274,9 @@ final class AccessSections {
                         value,
                         "'hosts: []' would mean every host; list the addresses, or remove 'hosts' if every host is meant");
             }
-            list(value, "hosts").forEach(item -> values.text(item, "host", AclHosts::likelyMistake)
-                    .ifPresent(hosts::add));
+            list(value, "hosts")
+                    .forEach(item ->
+                            values.text(item, "host", AclHosts::likelyMistake).ifPresent(hosts::add));
         }
         return hosts;
     }

@@ -147,9 +147,11 @@ final class PolicyReader {
                 }
                 case "topics" -> readTopics(value);
                 case Verbatim.KEY ->
-                    value.items().orElse(List.of(value)).forEach(item -> values.text(item, key)
-                            .filter(text -> !item.isBlank())
-                            .ifPresent(values.verbatim()::acceptAsWritten));
+                    value.items()
+                            .orElse(List.of(value))
+                            .forEach(item -> values.text(item, key)
+                                    .filter(text -> !item.isBlank())
+                                    .ifPresent(values.verbatim()::acceptAsWritten));
                 case "defaults" -> {
                     // already read above
                 }

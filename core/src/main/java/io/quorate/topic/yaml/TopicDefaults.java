@@ -61,9 +61,11 @@ record TopicDefaults(Map<String, Declared> words) {
 
         @Override
         public Optional<List<Member>> members() {
-            return whole.members().map(all -> all.stream()
-                    .filter(one -> one.key().text().filter(taken::contains).isEmpty())
-                    .toList());
+            return whole.members()
+                    .map(all -> all.stream()
+                            .filter(one ->
+                                    one.key().text().filter(taken::contains).isEmpty())
+                            .toList());
         }
 
         @Override

@@ -247,8 +247,9 @@ class CommitRuleTest {
     }
 
     private static Move atEndOfSource() {
-        Move move = new Move().source(side -> side.groups(group("billing", ORDERS, 200))
-                .logs(logs(ORDERS, new SeenLog(100, 200, 200, last(199, 199)))));
+        Move move = new Move()
+                .source(side -> side.groups(group("billing", ORDERS, 200))
+                        .logs(logs(ORDERS, new SeenLog(100, 200, 200, last(199, 199)))));
         return move.rollback(Optional.of(Move.backup(move.source())));
     }
 }

@@ -108,9 +108,11 @@ class CompactedCopyProperties {
                 .groups(Observed.present(Map.of()))
                 .records(Observed.present(Map.of()))
                 .samples(Observed.present(Stream.of(0L, (end - RUN) / 2, end - RUN)
-                        .collect(Collectors.toMap(from -> new RecordPosition(ORDERS, from), from -> log.stream()
-                                .filter(record -> record.offset() >= from)
-                                .limit(RUN)
-                                .toList()))));
+                        .collect(Collectors.toMap(
+                                from -> new RecordPosition(ORDERS, from),
+                                from -> log.stream()
+                                        .filter(record -> record.offset() >= from)
+                                        .limit(RUN)
+                                        .toList()))));
     }
 }

@@ -88,14 +88,16 @@ class CutoverCheckTest {
 
     @Test
     void topicsOfKafkaAndOfMirrorsDoNotMove() {
-        Move move = new Move().sourceState(state -> state.topics(Clusters.topics(
-                        Clusters.topic("orders", Clusters.partition(0, List.of(1), List.of(1))),
-                        Clusters.topic("heartbeats", Clusters.partition(0, List.of(1), List.of(1))),
-                        Clusters.topic("mm2-offset-syncs.a.internal", Clusters.partition(0, List.of(1), List.of(1)))))
-                .topicConfigs(Observed.present(Map.of(
-                        "orders", Move.configs(Map.of()),
-                        "heartbeats", Move.configs(Map.of()),
-                        "mm2-offset-syncs.a.internal", Move.configs(Map.of())))));
+        Move move = new Move()
+                .sourceState(state -> state.topics(Clusters.topics(
+                                Clusters.topic("orders", Clusters.partition(0, List.of(1), List.of(1))),
+                                Clusters.topic("heartbeats", Clusters.partition(0, List.of(1), List.of(1))),
+                                Clusters.topic(
+                                        "mm2-offset-syncs.a.internal", Clusters.partition(0, List.of(1), List.of(1)))))
+                        .topicConfigs(Observed.present(Map.of(
+                                "orders", Move.configs(Map.of()),
+                                "heartbeats", Move.configs(Map.of()),
+                                "mm2-offset-syncs.a.internal", Move.configs(Map.of())))));
 
         assertThat(move.check().isGreen()).isTrue();
     }

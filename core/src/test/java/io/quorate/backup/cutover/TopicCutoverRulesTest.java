@@ -113,8 +113,9 @@ class TopicCutoverRulesTest {
     @Test
     void partitionsUnderMinIsrOrWithoutLeaderHoldBackOnEitherSide() {
         Partition behind = partition(0, List.of(1, 2), List.of(1));
-        Move under = new Move().targetState(state -> orders(Map.of("min.insync.replicas", "2"))
-                .apply(state.topics(topics(topic("orders", behind)))));
+        Move under = new Move()
+                .targetState(state -> orders(Map.of("min.insync.replicas", "2"))
+                        .apply(state.topics(topics(topic("orders", behind)))));
         Move offline = new Move()
                 .sourceState(state -> state.topics(topics(topic(
                         "orders",

@@ -132,8 +132,9 @@ class ClusterRestoreIT {
         assertThat(after.topics().value().orElseThrow().get("wiped")).isNotEqualTo(topic(saved, "wiped"));
 
         assertThat(restore.plan(saved, asItWas).writes()).isEmpty();
-        assertThat(restore.apply(plan).steps()).isNotEmpty().allSatisfy(step -> assertThat(step)
-                .isInstanceOf(StepResult.AlreadyDone.class));
+        assertThat(restore.apply(plan).steps())
+                .isNotEmpty()
+                .allSatisfy(step -> assertThat(step).isInstanceOf(StepResult.AlreadyDone.class));
     }
 
     @Test

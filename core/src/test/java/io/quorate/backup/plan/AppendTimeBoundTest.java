@@ -38,9 +38,12 @@ class AppendTimeBoundTest {
 
         assertThat(plan.writes())
                 .singleElement()
-                .isInstanceOfSatisfying(RestoreStep.CommitOffsets.class, step -> assertThat(step.commits())
-                        .hasEntrySatisfying(
-                                ORDERS, commit -> assertThat(commit.offset()).isEqualTo(offset)));
+                .isInstanceOfSatisfying(
+                        RestoreStep.CommitOffsets.class,
+                        step -> assertThat(step.commits())
+                                .hasEntrySatisfying(
+                                        ORDERS,
+                                        commit -> assertThat(commit.offset()).isEqualTo(offset)));
     }
 
     @Test

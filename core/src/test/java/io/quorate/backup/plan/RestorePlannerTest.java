@@ -121,8 +121,9 @@ class RestorePlannerTest {
     void placesReplicasAsInTheBackupIfThatIsWanted() {
         topic(source, List.of(List.of(2, 1), List.of(1, 2)), Map.of());
 
-        assertThat(plan(placed()).writes()).singleElement().satisfies(step -> assertThat(step.describe())
-                .contains("replicas [[2, 1], [1, 2]]"));
+        assertThat(plan(placed()).writes())
+                .singleElement()
+                .satisfies(step -> assertThat(step.describe()).contains("replicas [[2, 1], [1, 2]]"));
     }
 
     @Test
@@ -233,9 +234,10 @@ class RestorePlannerTest {
         topic(source, List.of(List.of(1)), Map.of("cleanup.policy", "delete"));
         topic(target, List.of(List.of(1)), Map.of());
 
-        assertThat(plan(RestoreOptions.defaults()).writes()).singleElement().satisfies(step -> assertThat(
-                        step.describe())
-                .isEqualTo("create configs of topic orders: cleanup.policy = delete"));
+        assertThat(plan(RestoreOptions.defaults()).writes())
+                .singleElement()
+                .satisfies(step -> assertThat(step.describe())
+                        .isEqualTo("create configs of topic orders: cleanup.policy = delete"));
     }
 
     @Test
@@ -373,8 +375,10 @@ class RestorePlannerTest {
                 backup, new RestoreTarget(seen.state(), partial, Map.of(), Map.of()), RestoreOptions.defaults());
 
         assertThat(plan.writes()).isEmpty();
-        assertThat(refusals(plan)).hasSize(2).allSatisfy(text -> assertThat(text)
-                .contains("it may exist, because the target could be read only in part"));
+        assertThat(refusals(plan))
+                .hasSize(2)
+                .allSatisfy(text ->
+                        assertThat(text).contains("it may exist, because the target could be read only in part"));
     }
 
     @Test

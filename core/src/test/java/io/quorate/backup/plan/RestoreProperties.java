@@ -94,8 +94,9 @@ class RestoreProperties {
                     .anyMatch(first ->
                             first.item().equals(step.item()) && first.describe().contains("it is compacted"));
         });
-        Statistics.label("writes").collect(!plan.writes().isEmpty()).coverage(cover -> cover.check(true)
-                .percentage(share -> share > 50));
+        Statistics.label("writes")
+                .collect(!plan.writes().isEmpty())
+                .coverage(cover -> cover.check(true).percentage(share -> share > 50));
     }
 
     @Property(tries = 500)
@@ -120,8 +121,9 @@ class RestoreProperties {
             assertThat(commit.offset()).isLessThanOrEqualTo(right);
             assertThat(commit.leaderEpoch()).isEmpty();
         }));
-        Statistics.label("restored").collect(!copy.groups.isEmpty()).coverage(cover -> cover.check(true)
-                .percentage(share -> share > 30));
+        Statistics.label("restored")
+                .collect(!copy.groups.isEmpty())
+                .coverage(cover -> cover.check(true).percentage(share -> share > 30));
     }
 
     @Property(tries = 300)
@@ -199,10 +201,14 @@ class RestoreProperties {
         }
         Map<Object, Map<String, Double>> quotas = new HashMap<>();
         after.access().quotas().value().orElseThrow().forEach(quota -> quotas.put(quota.entity(), quota.limits()));
-        before.access().quotas().value().orElseThrow().forEach(quota -> quota.limits()
-                .forEach((key, limit) -> assertThat(Objects.requireNonNull(quotas.get(quota.entity()))
-                                .get(key))
-                        .isGreaterThanOrEqualTo(limit)));
+        before.access()
+                .quotas()
+                .value()
+                .orElseThrow()
+                .forEach(quota -> quota.limits()
+                        .forEach((key, limit) -> assertThat(Objects.requireNonNull(quotas.get(quota.entity()))
+                                        .get(key))
+                                .isGreaterThanOrEqualTo(limit)));
     }
 
     private static void assertCommitsDoNotGoBack(ClusterBackup before, ClusterBackup after) {
@@ -210,9 +216,12 @@ class RestoreProperties {
         before.groups().value().orElseThrow().forEach((id, was) -> {
             Map<TopicPartition, CommittedOffset> is =
                     Objects.requireNonNull(groups.get(id)).commits().value().orElseThrow();
-            was.commits().value().orElseThrow().forEach((partition, commit) -> assertThat(
-                            Objects.requireNonNull(is.get(partition)).offset())
-                    .isGreaterThanOrEqualTo(commit.offset()));
+            was.commits()
+                    .value()
+                    .orElseThrow()
+                    .forEach((partition, commit) -> assertThat(
+                                    Objects.requireNonNull(is.get(partition)).offset())
+                            .isGreaterThanOrEqualTo(commit.offset()));
         });
     }
 

@@ -196,13 +196,16 @@ final class SimulatedCluster {
                         Observed.present(topic.logs().get(index).range()));
             }
         });
-        backup.groups().orElse(Map.of()).values().forEach(group -> group.offsets()
+        backup.groups()
                 .orElse(Map.of())
-                .forEach((partition, offset) -> offset.recordTime()
-                        .filter(at -> logs.containsKey(partition))
-                        .ifPresent(at -> byTime.put(
-                                new PartitionTime(partition, at),
-                                Observed.present(log(partition).firstNotOlder(at))))));
+                .values()
+                .forEach(group -> group.offsets()
+                        .orElse(Map.of())
+                        .forEach((partition, offset) -> offset.recordTime()
+                                .filter(at -> logs.containsKey(partition))
+                                .ifPresent(at -> byTime.put(
+                                        new PartitionTime(partition, at),
+                                        Observed.present(log(partition).firstNotOlder(at))))));
         return new RestoreTarget(state(), backup(), logs, byTime);
     }
 

@@ -108,10 +108,12 @@ class OpenTransactionsIT {
     }
 
     private static OpenTransaction found(TestCluster cluster, String topic, Standing standing) {
-        return Live.until(() -> look(cluster, topic), seen -> seen.orElse(List.of()).stream()
-                        .map(OpenTransaction::standing)
-                        .toList()
-                        .equals(List.of(standing)))
+        return Live.until(
+                        () -> look(cluster, topic),
+                        seen -> seen.orElse(List.of()).stream()
+                                .map(OpenTransaction::standing)
+                                .toList()
+                                .equals(List.of(standing)))
                 .orElse(List.of())
                 .get(0);
     }

@@ -58,9 +58,11 @@ final class RawCalls {
         await(asked);
         Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
         for (KafkaFuture<Map<String, Map<TopicPartition, OffsetAndMetadata>>> commit : commits) {
-            commit.get().values().forEach(offsets -> offsets.keySet().forEach(partition -> {
-                ends.put(partition, OffsetSpec.latest());
-            }));
+            commit.get()
+                    .values()
+                    .forEach(offsets -> offsets.keySet().forEach(partition -> {
+                        ends.put(partition, OffsetSpec.latest());
+                    }));
         }
         offsets(admin, List.copyOf(ends.keySet()), OffsetSpec.latest());
         offsets(admin, List.copyOf(ends.keySet()), OffsetSpec.earliest());

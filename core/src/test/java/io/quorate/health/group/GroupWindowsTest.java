@@ -253,8 +253,9 @@ class GroupWindowsTest {
 
         Observed<Map<String, GroupHealth>> missing = looks.look(partial);
 
-        assertThat(missing.value().orElseThrow()).hasEntrySatisfying("billing", health -> assertThat(health.status())
-                .isEqualTo(GroupStatus.UNKNOWN));
+        assertThat(missing.value().orElseThrow())
+                .hasEntrySatisfying(
+                        "billing", health -> assertThat(health.status()).isEqualTo(GroupStatus.UNKNOWN));
         assertThat(looks.look(Observed.unavailable(SILENT)).value()).isEmpty();
         for (int look = 0; look < 10; look++) {
             looks.look(partial);

@@ -66,8 +66,9 @@ class AlertsTest {
             List<String> used = assertSeriesExist(rule, labels);
             Matcher label = LABEL.matcher(rule);
             while (label.find()) {
-                assertThat(used).as(rule).anySatisfy(metric -> assertThat(labels.get(metric))
-                        .contains(label.group(1)));
+                assertThat(used)
+                        .as(rule)
+                        .anySatisfy(metric -> assertThat(labels.get(metric)).contains(label.group(1)));
             }
         }
     }

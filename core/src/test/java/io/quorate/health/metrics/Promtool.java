@@ -113,11 +113,13 @@ final class Promtool {
                 .map(scrape -> samples(scrape).stream()
                         .collect(Collectors.toMap(line -> line.substring(0, line.lastIndexOf(' ')), Promtool::number)))
                 .toList();
-        values.stream().flatMap(one -> one.keySet().stream()).distinct().forEach(series -> test.append(
-                        "  - series: '" + series + "'\n")
-                .append(values.stream()
-                        .map(one -> one.getOrDefault(series, "stale"))
-                        .collect(Collectors.joining(" ", "    values: '", "'\n"))));
+        values.stream()
+                .flatMap(one -> one.keySet().stream())
+                .distinct()
+                .forEach(series -> test.append("  - series: '" + series + "'\n")
+                        .append(values.stream()
+                                .map(one -> one.getOrDefault(series, "stale"))
+                                .collect(Collectors.joining(" ", "    values: '", "'\n"))));
         test.append("  promql_expr_test:\n");
         String firing = "ALERTS{alertstate=\"firing\"}";
         for (int minute = 0; minute < scrapes.size(); minute++) {

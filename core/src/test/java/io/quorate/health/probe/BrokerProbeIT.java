@@ -63,9 +63,11 @@ class BrokerProbeIT {
             until(probe, report -> answered(report, 1) && report.answer(2).isEmpty());
 
             cluster.resume(2);
-            ProbeReport follower = until(probe, report -> report.answer(2)
-                    .filter(BrokerAnswer.LeadsNothing.class::isInstance)
-                    .isPresent());
+            ProbeReport follower = until(
+                    probe,
+                    report -> report.answer(2)
+                            .filter(BrokerAnswer.LeadsNothing.class::isInstance)
+                            .isPresent());
             assertThat(follower.describe())
                     .contains("broker 2 was not probed: quorate-probe-1 is currently led by broker 1");
 

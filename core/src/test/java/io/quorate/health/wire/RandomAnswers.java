@@ -115,7 +115,8 @@ record RandomAnswers(RandomCluster cluster) {
                 .setGroupState(state(id))
                 .setProtocolType(listed(id).protocolType())
                 .setMembers(each(
-                        cluster.group(id).assigned(), partition -> new DescribeGroupsResponseData.DescribedGroupMember()
+                        cluster.group(id).assigned(),
+                        partition -> new DescribeGroupsResponseData.DescribedGroupMember()
                                 .setMemberId(partition.toString())
                                 .setMemberAssignment(Utils.toArray(ConsumerProtocol.serializeAssignment(
                                         new ConsumerPartitionAssignor.Assignment(List.of(partition)))))));
@@ -175,12 +176,13 @@ record RandomAnswers(RandomCluster cluster) {
             return answer.setErrorCode(Errors.GROUP_AUTHORIZATION_FAILED.code());
         }
         if (group.kind() != RandomCluster.Kind.SHARE) {
-            group.commits().forEach((partition, offset) -> answer.topics()
-                    .add(new OffsetFetchResponseData.OffsetFetchResponseTopics()
-                            .setName(partition.topic())
-                            .setPartitions(List.of(new OffsetFetchResponseData.OffsetFetchResponsePartitions()
-                                    .setPartitionIndex(partition.partition())
-                                    .setCommittedOffset(offset)))));
+            group.commits()
+                    .forEach((partition, offset) -> answer.topics()
+                            .add(new OffsetFetchResponseData.OffsetFetchResponseTopics()
+                                    .setName(partition.topic())
+                                    .setPartitions(List.of(new OffsetFetchResponseData.OffsetFetchResponsePartitions()
+                                            .setPartitionIndex(partition.partition())
+                                            .setCommittedOffset(offset)))));
         }
         return answer;
     }
@@ -231,13 +233,12 @@ record RandomAnswers(RandomCluster cluster) {
         var quorum = new DescribeQuorumResponseData.PartitionData().setLeaderId(1);
         for (int id = 1; id <= cluster.voters().size(); id++) {
             Voter voter = cluster.voters().get(id - 1);
-            long fetched =
-                    switch (voter) {
-                        case BEHIND -> NOW - 60_000;
-                        case NEVER_SEEN -> -1;
-                        case NEW_DISK -> NOW - 1_000;
-                        default -> NOW;
-                    };
+            long fetched = switch (voter) {
+                case BEHIND -> NOW - 60_000;
+                case NEVER_SEEN -> -1;
+                case NEW_DISK -> NOW - 1_000;
+                default -> NOW;
+            };
             quorum.currentVoters()
                     .add(replica(id, voter == Voter.WITHOUT_DIRECTORY_ID ? Uuid.ZERO_UUID : new Uuid(id, 1), fetched));
             if (voter == Voter.NEW_DISK || voter == Voter.OLD_DISK_STILL_LISTED) {

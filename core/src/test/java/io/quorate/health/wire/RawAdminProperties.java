@@ -134,8 +134,9 @@ class RawAdminProperties implements AutoCloseable {
             IsolationLevel all = IsolationLevel.READ_UNCOMMITTED;
             Optional<RawGroup> possible = RawGroup.read(admin, listed)
                     .filter(raw -> raw.members().isEmpty() && !raw.commits().isEmpty())
-                    .filter(raw -> raw.commits().keySet().stream().allMatch(partition -> raw.lag(admin, partition, all)
-                            .isPresent()));
+                    .filter(raw -> raw.commits().keySet().stream()
+                            .allMatch(
+                                    partition -> raw.lag(admin, partition, all).isPresent()));
             assertThat(plan.problems().isEmpty()).as(plan.describe()).isEqualTo(possible.isPresent());
             possible.ifPresent(raw -> assertThat(plan.changes())
                     .hasSize(raw.commits().size())
@@ -197,7 +198,8 @@ class RawAdminProperties implements AutoCloseable {
     }
 
     private static Map<TopicPartition, Long> offsets(Map<TopicPartition, CommittedOffset> commits) {
-        return commits.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue()
-                .offset()));
+        return commits.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, entry -> entry.getValue().offset()));
     }
 }

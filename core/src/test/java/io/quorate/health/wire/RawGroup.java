@@ -119,8 +119,9 @@ record RawGroup(
     Set<TopicPartition> partitions(Admin admin) {
         Set<TopicPartition> all = new HashSet<>();
         members.forEach(all::addAll);
-        Live.get(admin.describeTopics(topics).allTopicNames()).forEach((name, topic) -> topic.partitions()
-                .forEach(one -> all.add(new TopicPartition(name, one.partition()))));
+        Live.get(admin.describeTopics(topics).allTopicNames())
+                .forEach((name, topic) ->
+                        topic.partitions().forEach(one -> all.add(new TopicPartition(name, one.partition()))));
         return all;
     }
 

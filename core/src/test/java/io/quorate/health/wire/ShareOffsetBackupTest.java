@@ -56,8 +56,9 @@ class ShareOffsetBackupTest {
         GroupBackup group = backUp(second -> second.setErrorCode(Errors.LEADER_NOT_AVAILABLE.code()));
 
         assertThat(group.offsets().orElse(Map.of())).containsOnlyKeys(FIRST);
-        assertThat(group.offsets().gaps()).singleElement().satisfies(gap -> assertThat(gap.describe())
-                .contains("no leader for " + SECOND));
+        assertThat(group.offsets().gaps())
+                .singleElement()
+                .satisfies(gap -> assertThat(gap.describe()).contains("no leader for " + SECOND));
     }
 
     @Test

@@ -64,9 +64,10 @@ class KafkaClientsTest {
     void aPasswordInTheAddressIsNotQuoted(String address) {
         Map<String, Object> settings = Map.of("bootstrap.servers", address);
 
-        assertThat(failures(settings)).allSatisfy(failure -> assertThat(trace(failure))
-                .contains("Give only HOST:PORT")
-                .doesNotContain("Hunter2"));
+        assertThat(failures(settings))
+                .allSatisfy(failure -> assertThat(trace(failure))
+                        .contains("Give only HOST:PORT")
+                        .doesNotContain("Hunter2"));
         assertThat(catchThrowable(() -> HealthMonitor.builder(settings).start()))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageNotContaining("Hunter2");
@@ -79,9 +80,10 @@ class KafkaClientsTest {
 
         Map<String, Object> settings = sasl(LOGIN + "password=Hunter2;");
         settings.remove("sasl.mechanism");
-        assertThat(failures(settings)).allSatisfy(failure -> assertThat(failure.getMessage())
-                .containsOnlyOnce("No serviceName")
-                .contains("sasl.mechanism is not set"));
+        assertThat(failures(settings))
+                .allSatisfy(failure -> assertThat(failure.getMessage())
+                        .containsOnlyOnce("No serviceName")
+                        .contains("sasl.mechanism is not set"));
     }
 
     @Test
@@ -157,9 +159,10 @@ class KafkaClientsTest {
                     "ssl.keystore.location",
                     key);
 
-            assertThat(failures(settings)).allSatisfy(failure -> assertThat(trace(failure))
-                    .contains("ssl.keystore.key")
-                    .doesNotContain("Hunter2"));
+            assertThat(failures(settings))
+                    .allSatisfy(failure -> assertThat(trace(failure))
+                            .contains("ssl.keystore.key")
+                            .doesNotContain("Hunter2"));
             assertThat(ConnectionDiagnosis.of(settings).toJson())
                     .contains("UNREADABLE_KEY_STORE")
                     .doesNotContain("Hunter2");

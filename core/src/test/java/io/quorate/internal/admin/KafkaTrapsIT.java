@@ -334,9 +334,10 @@ class KafkaTrapsIT {
             var groups = Quorate.using(admin).groups().observe();
 
             assertThat(groups.gaps()).isEmpty();
-            assertThat(groups.orElse(Map.of()).values()).hasSize(100).allSatisfy(group -> assertThat(
-                            group.partitions().orElse(Map.of()))
-                    .containsOnlyKeys(partition));
+            assertThat(groups.orElse(Map.of()).values())
+                    .hasSize(100)
+                    .allSatisfy(group ->
+                            assertThat(group.partitions().orElse(Map.of())).containsOnlyKeys(partition));
             assertThat(requests(old, "FindCoordinator") - before).isLessThan(300);
         }
     }

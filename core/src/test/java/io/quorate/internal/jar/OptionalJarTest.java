@@ -24,10 +24,14 @@ class OptionalJarTest {
     void whateverReadsOrWritesYamlNamesTheJarThatItNeeds() throws Exception {
         Map<?, ?> answers = (Map<?, ?>) ClassPathWithout.run(EveryDoorToYaml.class, "org.snakeyaml.");
 
-        assertThat(answers).hasSize(5).allSatisfy((door, answer) -> assertThat(answer)
-                .asString()
-                .startsWith("java.lang.IllegalStateException: Cannot ")
-                .endsWith(": org.snakeyaml:snakeyaml-engine is not on the class path. Add it to your dependencies."));
+        assertThat(answers)
+                .hasSize(5)
+                .allSatisfy(
+                        (door, answer) -> assertThat(answer)
+                                .asString()
+                                .startsWith("java.lang.IllegalStateException: Cannot ")
+                                .endsWith(
+                                        ": org.snakeyaml:snakeyaml-engine is not on the class path. Add it to your dependencies."));
     }
 
     @Test

@@ -46,8 +46,8 @@ class RepeatsTest {
 
     @Test
     void aRepeatedKindIsCountedAndARareOneKept() {
-        assertThat(Repeats.similar(
-                        many(100, i -> "a-" + i + (i < 98 ? " lacks " + Text.count(i, "offset") : " is lost"))))
+        assertThat(Repeats.similar(many(
+                        100, i -> "a-" + i + (i < 98 ? " lacks " + Text.count(i, "offset") : " is lost"))))
                 .containsExactly(
                         "a-0 lacks 0 offsets [97 more like this: a-1, a-2, a-3, a-4, a-5, ...]",
                         "a-98 is lost",

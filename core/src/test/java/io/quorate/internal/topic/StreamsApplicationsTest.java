@@ -38,10 +38,11 @@ class StreamsApplicationsTest {
                 "shop-join-subscription-response-topic");
         var joining = new StreamsApplications(Set.of("shop", "shop-join", "shop-KTABLE"), topics);
 
-        assertThat(topics).allSatisfy(topic -> assertThat(joining.warningsForDeletion(topic, List.of()))
-                .singleElement()
-                .asString()
-                .contains("application shop ("));
+        assertThat(topics)
+                .allSatisfy(topic -> assertThat(joining.warningsForDeletion(topic, List.of()))
+                        .singleElement()
+                        .asString()
+                        .contains("application shop ("));
         assertThat(topics).allMatch(StreamsApplications::isPurgedByStreams);
         assertThat(joining.changelogs("shop")).isEmpty();
         assertThat(StreamsApplications.isPurgedByStreams("shop-counts-changelog"))

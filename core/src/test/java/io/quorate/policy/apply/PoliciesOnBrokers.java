@@ -125,8 +125,10 @@ public final class PoliciesOnBrokers {
 
         PolicyChanges changes = policy.plan(exact, Mode.RECONCILE, consents);
 
-        assertThat(changes.topics().steps()).singleElement().satisfies(step -> assertThat(step.describe())
-                .isEqualTo("alter topic kept.hour: remove retention.ms (3600000 -> 604800000)"));
+        assertThat(changes.topics().steps())
+                .singleElement()
+                .satisfies(step -> assertThat(step.describe())
+                        .isEqualTo("alter topic kept.hour: remove retention.ms (3600000 -> 604800000)"));
         assertThat(changes.describe()).contains("consent to DATA_LOSS is required", "default 604800000 applies");
         try (Admin reader = readerOf("kept.")) {
             assertThat(Quorate.using(reader)

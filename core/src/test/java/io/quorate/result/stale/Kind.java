@@ -109,8 +109,11 @@ enum Kind {
     private static Planned planConfig(Quorate quorate, Cell cell, String key, String value) {
         ConfigPlan plan = quorate.configs()
                 .plan(ConfigUpdate.of(Configs.topic(cell.topic())).set(key, value));
-        return new Planned(plan, plan.isExecutable() && !plan.effects().isEmpty(), plan.risks(), () -> quorate.configs()
-                .apply(plan, plan.risks().toArray(Risk[]::new)));
+        return new Planned(
+                plan,
+                plan.isExecutable() && !plan.effects().isEmpty(),
+                plan.risks(),
+                () -> quorate.configs().apply(plan, plan.risks().toArray(Risk[]::new)));
     }
 
     private static Planned planReset(Quorate quorate, Cell cell, ResetTarget target) {

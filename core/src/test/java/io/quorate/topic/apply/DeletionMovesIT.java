@@ -83,8 +83,9 @@ class DeletionMovesIT {
         settings.put("enable.auto.commit", "false");
         try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.subscribe(List.of("running"));
-            Live.until(() -> consumer.poll(Duration.ofMillis(100)), any -> !consumer.assignment()
-                    .isEmpty());
+            Live.until(
+                    () -> consumer.poll(Duration.ofMillis(100)),
+                    any -> !consumer.assignment().isEmpty());
             RecordDeletionPlan plan = deletion.plan(Map.of(partition, 5L));
             assertThat(apply(deletion, early).describe()).contains("Did not delete", "running now has members");
             assertThat(apply(deletion, plan.movingGroups()).describe()).contains("Did not delete", "GROUP_NOT_EMPTY");

@@ -128,17 +128,18 @@ class DuringReassignmentIT {
         TopicReport report = TopicReconciler.using(root)
                 .observe(TopicPolicies.merge(List.of(names, replicas)).forOwnTopics());
 
-        assertThat(report.violations()).as(report.describe()).singleElement().satisfies(drift -> assertThat(
-                        drift.describe())
-                .contains("replication factor"));
+        assertThat(report.violations())
+                .as(report.describe())
+                .singleElement()
+                .satisfies(drift -> assertThat(drift.describe()).contains("replication factor"));
     }
 
     @Test
     void kafkaGivesNewPartitionsTheOldAndTheNewReplicas() {
         startMove("raw");
 
-        assertThatThrownBy(
-                        () -> get(root.createPartitions(Map.of("raw", NewPartitions.increaseTo(2, List.of(List.of(1)))))
+        assertThatThrownBy(() ->
+                        get(root.createPartitions(Map.of("raw", NewPartitions.increaseTo(2, List.of(List.of(1)))))
                                 .all()))
                 .isInstanceOf(InvalidReplicaAssignmentException.class);
         get(root.createPartitions(Map.of("raw", NewPartitions.increaseTo(2))).all());

@@ -87,8 +87,9 @@ class GuardedCallsIT {
         settings.putAll(Map.of("group.id", "running", "enable.auto.commit", "false"));
         try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.subscribe(List.of("used"));
-            Live.until(() -> consumer.poll(Duration.ofMillis(100)), any -> !consumer.assignment()
-                    .isEmpty());
+            Live.until(
+                    () -> consumer.poll(Duration.ofMillis(100)),
+                    any -> !consumer.assignment().isEmpty());
             assertFails(deletion.apply(early, consent("used")), "group running has started to read it");
 
             TopicDeletionPlan plan = deletion.plan("used");

@@ -86,8 +86,10 @@ class StartUpCheckIT {
                         () -> ensure(producer, "shop.orders: {partitions: 1, retention: 7d}"),
                         StartUpResult::isSuccess);
 
-                assertThat(result.warnings()).singleElement().satisfies(warning -> assertThat(warning.describe())
-                        .contains("not verified", "DESCRIBE_CONFIGS"));
+                assertThat(result.warnings())
+                        .singleElement()
+                        .satisfies(
+                                warning -> assertThat(warning.describe()).contains("not verified", "DESCRIBE_CONFIGS"));
                 assertDurability(cluster, "shop.orders", 4, 3);
             }
         }

@@ -137,9 +137,9 @@ class StreamsDependentsIT {
                 .all());
         try (Quorate shop = Quorate.connect(cluster.principal("shop"))) {
             TopicConsent consent = new TopicConsent(ORDERS, Risk.ORDERING);
-            TopicChanges plan =
-                    Live.until(() -> shop.topics().plan(wider(ORDERS), Mode.RECONCILE, consent), found -> !found.steps()
-                            .isEmpty());
+            TopicChanges plan = Live.until(
+                    () -> shop.topics().plan(wider(ORDERS), Mode.RECONCILE, consent),
+                    found -> !found.steps().isEmpty());
             assertThat(plan.findings()).isEmpty();
 
             StartUpResult started = shop.topics().ensure(wider(ORDERS), Mode.RECONCILE, Duration.ofMinutes(1), consent);

@@ -152,11 +152,13 @@ class SlipsTest {
             """)
     void aSlipIsRefusedWithItsLineAndTheLikelyIntent(String yaml, String intent) {
         assertThatThrownBy(() -> ClusterPolicyFile.parse("\n" + yaml, "f"))
-                .isInstanceOfSatisfying(TopicPolicyFileException.class, e -> assertThat(e.problems())
-                        .singleElement()
-                        .asString()
-                        .startsWith("f:2: ")
-                        .contains(intent));
+                .isInstanceOfSatisfying(
+                        TopicPolicyFileException.class,
+                        e -> assertThat(e.problems())
+                                .singleElement()
+                                .asString()
+                                .startsWith("f:2: ")
+                                .contains(intent));
     }
 
     @ParameterizedTest
@@ -210,8 +212,9 @@ class SlipsTest {
 
             assertThat(acls(access))
                     .extracting(
-                            acl -> acl.entry().principal(), acl -> acl.entry().host(), acl -> acl.pattern()
-                                    .name())
+                            acl -> acl.entry().principal(),
+                            acl -> acl.entry().host(),
+                            acl -> acl.pattern().name())
                     .containsExactlyInAnyOrder(
                             tuple("User:User:shop", "localhost", "*.orders"),
                             tuple("User:User:shop", "localhost", "orders, payments"),

@@ -123,24 +123,31 @@ class TopicPolicyFileTest {
                             name: b
                         rules: strict
                         """, "topics.yaml"))
-                .isInstanceOfSatisfying(TopicPolicyFileException.class, e -> assertThat(e.problems())
-                        .satisfiesExactly(
-                                p -> assertThat(p)
-                                        .startsWith(
-                                                "topics.yaml:3: a topic has unknown key 'partitons'; expected one of ["),
-                                p -> assertThat(p).startsWith("topics.yaml:4: partitions must be a number like 12"),
-                                p -> assertThat(p).startsWith("topics.yaml:5: replicationFactor must be an integer"),
-                                p -> assertThat(p)
-                                        .startsWith("topics.yaml:6: keyed must be true or false, not 'maybe'"),
-                                p -> assertThat(p).startsWith("topics.yaml:7: retention must be a duration such as 7d"),
-                                p -> assertThat(p)
-                                        .contains("topics.yaml:9: ")
-                                        .contains("segment.ms must be an integer"),
-                                p -> assertThat(p)
-                                        .contains("topics.yaml:10: a topic needs either 'name' or 'matching'"),
-                                p -> assertThat(p).contains("topics.yaml:11: ").contains("bad name"),
-                                p -> assertThat(p).startsWith("topics.yaml:13: a topic has 'name' twice"),
-                                p -> assertThat(p).startsWith("topics.yaml:14: rules must be a mapping")));
+                .isInstanceOfSatisfying(
+                        TopicPolicyFileException.class,
+                        e -> assertThat(e.problems())
+                                .satisfiesExactly(
+                                        p -> assertThat(p)
+                                                .startsWith(
+                                                        "topics.yaml:3: a topic has unknown key 'partitons'; expected one of ["),
+                                        p -> assertThat(p)
+                                                .startsWith("topics.yaml:4: partitions must be a number like 12"),
+                                        p -> assertThat(p)
+                                                .startsWith("topics.yaml:5: replicationFactor must be an integer"),
+                                        p -> assertThat(p)
+                                                .startsWith("topics.yaml:6: keyed must be true or false, not 'maybe'"),
+                                        p -> assertThat(p)
+                                                .startsWith("topics.yaml:7: retention must be a duration such as 7d"),
+                                        p -> assertThat(p)
+                                                .contains("topics.yaml:9: ")
+                                                .contains("segment.ms must be an integer"),
+                                        p -> assertThat(p)
+                                                .contains("topics.yaml:10: a topic needs either 'name' or 'matching'"),
+                                        p -> assertThat(p)
+                                                .contains("topics.yaml:11: ")
+                                                .contains("bad name"),
+                                        p -> assertThat(p).startsWith("topics.yaml:13: a topic has 'name' twice"),
+                                        p -> assertThat(p).startsWith("topics.yaml:14: rules must be a mapping")));
     }
 
     @ParameterizedTest

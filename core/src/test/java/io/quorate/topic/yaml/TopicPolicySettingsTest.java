@@ -53,17 +53,19 @@ class TopicPolicySettingsTest {
         orders.put("owner", Arrays.asList("a", "b"));
 
         assertThatThrownBy(() -> read(Map.of("topics", Map.of("orders", orders))))
-                .isInstanceOfSatisfying(TopicPolicyFileException.class, e -> assertThat(e.problems())
-                        .satisfiesExactly(
-                                p -> assertThat(p)
-                                        .startsWith(
-                                                "shop.topics.orders.partitons: a topic has unknown key 'partitons'; expected one of"),
-                                p -> assertThat(p)
-                                        .isEqualTo(
-                                                "shop.topics.orders.replicationFactor: replicationFactor must be an integer, not 'three'"),
-                                p -> assertThat(p).startsWith("shop.topics.orders.configs.segment.ms: "),
-                                p -> assertThat(p)
-                                        .isEqualTo("shop.topics.orders.owner: owner must be a single value")));
+                .isInstanceOfSatisfying(
+                        TopicPolicyFileException.class,
+                        e -> assertThat(e.problems())
+                                .satisfiesExactly(
+                                        p -> assertThat(p)
+                                                .startsWith(
+                                                        "shop.topics.orders.partitons: a topic has unknown key 'partitons'; expected one of"),
+                                        p -> assertThat(p)
+                                                .isEqualTo(
+                                                        "shop.topics.orders.replicationFactor: replicationFactor must be an integer, not 'three'"),
+                                        p -> assertThat(p).startsWith("shop.topics.orders.configs.segment.ms: "),
+                                        p -> assertThat(p)
+                                                .isEqualTo("shop.topics.orders.owner: owner must be a single value")));
     }
 
     private static TopicPolicies read(Map<String, ?> settings) {

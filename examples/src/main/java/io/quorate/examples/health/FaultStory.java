@@ -33,10 +33,12 @@ final class FaultStory {
         time.sleep(pause);
         out.println("\n== Broker " + VICTIM + " is killed");
         cluster.kill(VICTIM);
-        good &= await("The quorum is reported as degraded", health -> health.findingIds()
-                .contains("quorum-degraded"));
-        good &= await("The broker is reported as missing", health -> health.findingIds()
-                .contains("brokers-missing"));
+        good &= await(
+                "The quorum is reported as degraded",
+                health -> health.findingIds().contains("quorum-degraded"));
+        good &= await(
+                "The broker is reported as missing",
+                health -> health.findingIds().contains("brokers-missing"));
         monitor.latest()
                 .ifPresent(snapshot ->
                         out.println(snapshot.health().describe().indent(2).stripTrailing()));

@@ -87,8 +87,11 @@ final class DurabilityJob {
     }
 
     void check(Checklist list) {
-        check(list, Looks.until(ClusterObserver.using(admin), seen -> DurabilityChecklist.of(POLICY, seen)
-                .isMet()));
+        check(
+                list,
+                Looks.until(
+                        ClusterObserver.using(admin),
+                        seen -> DurabilityChecklist.of(POLICY, seen).isMet()));
     }
 
     static void check(Checklist list, ClusterState state) {

@@ -169,9 +169,9 @@ final class FourthBroker {
     }
 
     private static void checkCluster(TestCluster cluster, ReassignmentRequest request, Checklist list) {
-        ClusterState state =
-                Looks.until(ClusterObserver.using(cluster.admin()), seen -> ReassignmentPlanner.plan(seen, request)
-                        .isEmpty());
+        ClusterState state = Looks.until(
+                ClusterObserver.using(cluster.admin()),
+                seen -> ReassignmentPlanner.plan(seen, request).isEmpty());
         ThrottleReport throttles = ThrottleJanitor.using(cluster.admin()).observe();
         ReassignmentPlan again = ReassignmentPlanner.plan(state, request);
         list.add("replicas per broker", true, replicas(state));

@@ -88,9 +88,10 @@ final class EmbeddedPath {
 
     private static boolean isSeen(@Nullable ConfigSet seen, Map<String, String> configs) {
         return seen != null
-                && configs.entrySet().stream().allMatch(entry -> seen.value(entry.getKey())
-                        .filter(entry.getValue()::equals)
-                        .isPresent());
+                && configs.entrySet().stream()
+                        .allMatch(entry -> seen.value(entry.getKey())
+                                .filter(entry.getValue()::equals)
+                                .isPresent());
     }
 
     private static ReconcileResult printResult(String title, ReconcileResult result) {

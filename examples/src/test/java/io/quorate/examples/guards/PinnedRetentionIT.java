@@ -76,8 +76,9 @@ class PinnedRetentionIT {
 
             DurabilityPlan plan = slow.restoreDurabilityPlan(slow.plan(policy).toJson());
             assertThat(plan.describe()).contains("2592000000 (30d) on the cluster", "1728000000 (20d) on broker 3");
-            assertThat(List.of(plan.toJson(), plan.findings().toString())).allSatisfy(text -> assertThat(text)
-                    .contains("2592000000 on the cluster", "1728000000 on broker 3"));
+            assertThat(List.of(plan.toJson(), plan.findings().toString()))
+                    .allSatisfy(
+                            text -> assertThat(text).contains("2592000000 on the cluster", "1728000000 on broker 3"));
             DurabilityExecution detached = slow.start(plan);
             awaitCopy(cluster);
             detached.close();

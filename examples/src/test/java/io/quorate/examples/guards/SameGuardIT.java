@@ -287,8 +287,10 @@ class SameGuardIT {
                 .plan(empty.toBuilder().configs(scope, Observed.present(saved)).build(), RestoreOptions.defaults());
         assertThat(restore.writes()).as(restore.describe()).hasSize(risks.isEmpty() ? 1 : 0);
         assertThat(restore.steps(RestoreStep.Outcome.REFUSED)).hasSize(risks.isEmpty() ? 0 : 1);
-        plan.effects().forEach(effect -> effect.risks().values().forEach(reason -> assertThat(restore.describe())
-                .contains(reason)));
+        plan.effects()
+                .forEach(effect -> effect.risks()
+                        .values()
+                        .forEach(reason -> assertThat(restore.describe()).contains(reason)));
     }
 
     /** A restart needs consent only if a topic's records are the victim, and gives every other reason as a warning. */
@@ -309,8 +311,9 @@ class SameGuardIT {
         quorate.configs()
                 .plan(ConfigUpdate.of(Configs.cluster()).setUnchecked(key, value))
                 .effects()
-                .forEach(effect -> effect.risks().values().forEach(reason -> assertThat(plan.describe())
-                        .contains(reason)));
+                .forEach(effect -> effect.risks()
+                        .values()
+                        .forEach(reason -> assertThat(plan.describe()).contains(reason)));
     }
 
     private static void writeAnOldRecord(String topic) throws Exception {

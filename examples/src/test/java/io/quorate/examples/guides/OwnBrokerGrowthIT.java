@@ -276,9 +276,11 @@ class OwnBrokerGrowthIT extends GrowthFixture {
         awaitEveryReplicaInSync(1, 2, 3);
         if (broker.isKRaft()) {
             hosts.awaitVoters(admin, 1, 2, 3);
-            assertThat(quorum().nodes()).hasSize(3).allSatisfy((id, node) -> assertThat(node.endpoints())
-                    .map(endpoint -> endpoint.host() + ":" + endpoint.port())
-                    .containsExactly(steps.controller(id)));
+            assertThat(quorum().nodes())
+                    .hasSize(3)
+                    .allSatisfy((id, node) -> assertThat(node.endpoints())
+                            .map(endpoint -> endpoint.host() + ":" + endpoint.port())
+                            .containsExactly(steps.controller(id)));
         }
         assertEachClientWorks(1, 2, 3);
     }

@@ -30,10 +30,11 @@ class TopologyGuideTest {
                 guide.run(sample(guide, "ComposeFile.of("), Map.of(), directory).strip();
 
         assertThat(guide.text()).contains("`" + servers + "`");
-        assertThat(servers.split(",", -1)).hasSize(3).allSatisfy(server -> assertThat(
-                        directory.resolve("compose/compose.yaml"))
-                .content()
-                .contains(server + server.substring(server.indexOf(':'))));
+        assertThat(servers.split(",", -1))
+                .hasSize(3)
+                .allSatisfy(server -> assertThat(directory.resolve("compose/compose.yaml"))
+                        .content()
+                        .contains(server + server.substring(server.indexOf(':'))));
         assertThat(lint("compose")).isEqualTo("3 Kafka nodes, 0 errors, 0 warnings\n");
     }
 

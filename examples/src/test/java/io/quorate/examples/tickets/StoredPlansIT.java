@@ -158,8 +158,9 @@ class StoredPlansIT {
         String topic = ticket.topic("valid");
         var reader = ticket.reader(quorate, topic, directory);
 
-        assertThat(JsonEdits.unnoticed(Files.readString(directory.resolve(topic + ".json")), json -> reader.apply(json)
-                        .requireSameAs(json)))
+        assertThat(JsonEdits.unnoticed(
+                        Files.readString(directory.resolve(topic + ".json")),
+                        json -> reader.apply(json).requireSameAs(json)))
                 .isSubsetOf("text", "steps", "leftOut", "kept", "topics", "access", "checksums");
     }
 

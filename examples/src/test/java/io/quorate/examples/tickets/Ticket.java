@@ -165,21 +165,20 @@ enum Ticket {
         TopicConsent loss = new TopicConsent(topic, Risk.DATA_LOSS);
         Plan again = reader(quorate, topic, directory).apply(json);
         again.requireSameAs(json);
-        OperationResult result =
-                switch (this) {
-                    case TOPICS -> quorate.topics().applyPlan((TopicChanges) again);
-                    case ACCESS -> AccessReconciler.using(quorate.admin()).applyPlan((AccessChanges) again);
-                    case POLICY -> quorate.policy().applyPlan((PolicyChanges) again);
-                    case CONFIGS -> quorate.configs().apply((ConfigPlan) again);
-                    case RESET -> quorate.groupChanges().apply((ResetPlan) again);
-                    case RECORDS -> quorate.recordDeletion().apply((RecordDeletionPlan) again, loss);
-                    case TOPIC_DELETION -> quorate.topicDeletion().apply((TopicDeletionPlan) again, loss);
-                    case TRANSACTION -> quorate.transactionChanges().apply((TransactionPlan) again);
-                    case RESTORE -> quorate.restore().apply((RestorePlan) again);
-                    case REASSIGNMENT -> moves.start((ReassignmentPlan) again).await(LONG);
-                    case DURABILITY -> moves.start((DurabilityPlan) again).await(LONG);
-                    case ELECTION -> quorate.elections().apply((ElectionPlan) again, Set.of(loss));
-                };
+        OperationResult result = switch (this) {
+            case TOPICS -> quorate.topics().applyPlan((TopicChanges) again);
+            case ACCESS -> AccessReconciler.using(quorate.admin()).applyPlan((AccessChanges) again);
+            case POLICY -> quorate.policy().applyPlan((PolicyChanges) again);
+            case CONFIGS -> quorate.configs().apply((ConfigPlan) again);
+            case RESET -> quorate.groupChanges().apply((ResetPlan) again);
+            case RECORDS -> quorate.recordDeletion().apply((RecordDeletionPlan) again, loss);
+            case TOPIC_DELETION -> quorate.topicDeletion().apply((TopicDeletionPlan) again, loss);
+            case TRANSACTION -> quorate.transactionChanges().apply((TransactionPlan) again);
+            case RESTORE -> quorate.restore().apply((RestorePlan) again);
+            case REASSIGNMENT -> moves.start((ReassignmentPlan) again).await(LONG);
+            case DURABILITY -> moves.start((DurabilityPlan) again).await(LONG);
+            case ELECTION -> quorate.elections().apply((ElectionPlan) again, Set.of(loss));
+        };
         var _ = result.throwIfFailed();
     }
 }

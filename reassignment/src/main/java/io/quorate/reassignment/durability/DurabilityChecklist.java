@@ -189,12 +189,14 @@ public record DurabilityChecklist(List<Line> lines) {
     private static Line retired(DurabilityPolicy policy, ClusterState state) {
         Set<Integer> running = new TreeSet<>(state.onlineBrokers());
         Set<Integer> voting = new TreeSet<>();
-        state.quorum().value().ifPresent(quorum -> quorum.voters().forEach(voter -> {
-            voting.add(voter.nodeId());
-            if (quorum.isCaughtUp(voter, QuorumImpact.TOLERANCE)) {
-                running.add(voter.nodeId());
-            }
-        }));
+        state.quorum()
+                .value()
+                .ifPresent(quorum -> quorum.voters().forEach(voter -> {
+                    voting.add(voter.nodeId());
+                    if (quorum.isCaughtUp(voter, QuorumImpact.TOLERANCE)) {
+                        running.add(voter.nodeId());
+                    }
+                }));
         running.retainAll(policy.retired());
         voting.retainAll(policy.retired());
         Set<Integer> left = new TreeSet<>(running);

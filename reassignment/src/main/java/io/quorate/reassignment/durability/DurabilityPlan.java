@@ -253,9 +253,12 @@ public final class DurabilityPlan implements Plan {
                         .put("clusterId", clusterId())
                         .put("steps", JsonParts.array(steps(), DurabilityStep::describe))
                         .put("bytes", bytesToCopy())
-                        .put("problems", JsonParts.array(problems(), problem -> JsonObject.of(
-                                        "text", problem.describe())
-                                .put("remedy", problem.remedy())))
+                        .put(
+                                "problems",
+                                JsonParts.array(
+                                        problems(),
+                                        problem -> JsonObject.of("text", problem.describe())
+                                                .put("remedy", problem.remedy())))
                         .put("advice", JsonParts.array(advice(), DurabilityAdvice::describe))
                         .put("notes", Optional.of(notes).filter(all -> !all.isEmpty())));
     }

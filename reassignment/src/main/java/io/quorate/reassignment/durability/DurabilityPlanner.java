@@ -136,8 +136,10 @@ public final class DurabilityPlanner {
         }
         ReplicaGrowth growth = ReplicaGrowth.plan(
                 policy, state, stored.map(StoredDurability::targets).orElse(Map.of()));
-        QuorumGrowth quorum = QuorumGrowth.plan(policy, state, node -> stored.filter(plan -> plan.changesVoter(node))
-                .isPresent());
+        QuorumGrowth quorum = QuorumGrowth.plan(
+                policy,
+                state,
+                node -> stored.filter(plan -> plan.changesVoter(node)).isPresent());
         List<DurabilityProblem> problems = new ArrayList<>(Preconditions.check(policy, state));
         problems.addAll(growth.problems());
         problems.addAll(DiskCheck.check(state, growth.steps()));
@@ -266,8 +268,9 @@ public final class DurabilityPlanner {
         List<PartitionMove> reorders = stored.map(plan -> plan.reorders().stream()
                         .filter(move -> move.from().equals(after.get(move.partition())))
                         .toList())
-                .or(() -> growth.after().map(map -> ReassignmentPlanner.plan(state.clusterId(), map, balance)
-                        .moves()))
+                .or(() -> growth.after()
+                        .map(map -> ReassignmentPlanner.plan(state.clusterId(), map, balance)
+                                .moves()))
                 .orElse(List.of());
         reorders.forEach(move -> after.put(move.partition(), move.to()));
         Set<TopicPartition> elections = new HashSet<>();

@@ -80,11 +80,12 @@ final class Preconditions {
                 .forEach(copy -> adding.put(copy.partition(), copy.adding()));
         Set<Integer> online = state.onlineBrokers();
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
-            topic.partitions().forEach(partition -> partition.replicas().stream()
-                    .filter(node -> !online.contains(node))
-                    .filter(node -> !adding.getOrDefault(topic.topicPartition(partition.index()), List.of())
-                            .contains(node))
-                    .forEach(node -> dead.merge(node, 1, Integer::sum)));
+            topic.partitions()
+                    .forEach(partition -> partition.replicas().stream()
+                            .filter(node -> !online.contains(node))
+                            .filter(node -> !adding.getOrDefault(topic.topicPartition(partition.index()), List.of())
+                                    .contains(node))
+                            .forEach(node -> dead.merge(node, 1, Integer::sum)));
         }
         return dead;
     }

@@ -131,16 +131,17 @@ public final class DurabilityExecutor {
      * @return the run; empty if there is none
      */
     public Optional<DurabilityExecution> resume() {
-        return executor.unfinished().flatMap(run -> run.field(UnfinishedRun.DURABILITY)
-                .map(approved -> new DurabilityExecutor(executor.resuming(run), listener)
-                        .start(
-                                DurabilityCancellation.isRecordedIn(
-                                                run.history().state())
-                                        ? planAgain(approved, executor.observeAll())
-                                        : planRemainingSteps(approved),
-                                run.field(UnfinishedRun.DURABILITY_RUN).orElseThrow(),
-                                approved,
-                                Optional.of(run))));
+        return executor.unfinished()
+                .flatMap(run -> run.field(UnfinishedRun.DURABILITY)
+                        .map(approved -> new DurabilityExecutor(executor.resuming(run), listener)
+                                .start(
+                                        DurabilityCancellation.isRecordedIn(
+                                                        run.history().state())
+                                                ? planAgain(approved, executor.observeAll())
+                                                : planRemainingSteps(approved),
+                                        run.field(UnfinishedRun.DURABILITY_RUN).orElseThrow(),
+                                        approved,
+                                        Optional.of(run))));
     }
 
     /**

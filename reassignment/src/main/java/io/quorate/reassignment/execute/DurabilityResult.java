@@ -91,8 +91,9 @@ public record DurabilityResult(
                 .put("took", took)
                 .put(
                         "checklist",
-                        checklist.map(
-                                list -> JsonParts.array(list.lines(), line -> JsonObject.of("question", line.question())
+                        checklist.map(list -> JsonParts.array(
+                                list.lines(),
+                                line -> JsonObject.of("question", line.question())
                                         .put("met", line.met())
                                         .put("seen", line.seen()))))
                 .put("failure", failure.map(Throwable::getMessage)));

@@ -173,9 +173,13 @@ public record ReassignmentResult(
                 .put("took", took)
                 .put("moves", new TreeMap<>(progress.moves()))
                 .put("copiedBytes", progress.copied().bytes())
-                .put("unfinished", JsonParts.array(unfinished, move -> JsonParts.partition(move.partition())
-                        .put("state", move.state().name())
-                        .put("detail", move.detail())))
+                .put(
+                        "unfinished",
+                        JsonParts.array(
+                                unfinished,
+                                move -> JsonParts.partition(move.partition())
+                                        .put("state", move.state().name())
+                                        .put("detail", move.detail())))
                 .put("facts", facts)
                 .put("owed", owed)
                 .put("failure", failure.map(Throwable::getMessage)));

@@ -495,14 +495,13 @@ final class ReassignmentRun {
     private List<String> cleanUp(Outcome outcome, Optional<KafkaOperationException> failure) {
         Set<Integer> retired = outcome == Outcome.COMPLETED ? emptied : Set.of();
         Cleanup cleanup = new Cleanup(context, this::online, retired, uncancelled);
-        List<String> pending =
-                switch (outcome) {
-                    case DETACHED -> List.of();
-                    case COMPLETED -> cleanup.run(Optional.of(JournalRecord.Ended.Outcome.FINISHED));
-                    case CANCELLED, DRAINED -> cleanup.run(Optional.of(JournalRecord.Ended.Outcome.CANCELLED));
-                    // No end is recorded in the journal, so that the same plan can resume the run.
-                    case INCOMPLETE, FAILED -> cleanup.run(Optional.empty());
-                };
+        List<String> pending = switch (outcome) {
+            case DETACHED -> List.of();
+            case COMPLETED -> cleanup.run(Optional.of(JournalRecord.Ended.Outcome.FINISHED));
+            case CANCELLED, DRAINED -> cleanup.run(Optional.of(JournalRecord.Ended.Outcome.CANCELLED));
+            // No end is recorded in the journal, so that the same plan can resume the run.
+            case INCOMPLETE, FAILED -> cleanup.run(Optional.empty());
+        };
         if (outcome != Outcome.DETACHED
                 && outcome != Outcome.COMPLETED
                 && !cordons.all().isEmpty()) {

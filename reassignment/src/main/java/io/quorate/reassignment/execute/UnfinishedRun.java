@@ -87,11 +87,12 @@ record UnfinishedRun(String planId, String stored, RunHistory history) {
     private boolean canFinishRollback(ClusterState state) {
         Ongoing ongoing = Ongoing.in(state);
         Set<Integer> needed = new HashSet<>();
-        history.topicIds().forEach((name, id) -> state.topic(name)
-                .filter(topic -> topic.id().equals(id))
-                .ifPresent(topic -> topic.partitions()
-                        .forEach(partition -> needed.addAll(
-                                replicasToRestore(topic.topicPartition(partition.index()), partition, ongoing)))));
+        history.topicIds()
+                .forEach((name, id) -> state.topic(name)
+                        .filter(topic -> topic.id().equals(id))
+                        .ifPresent(topic -> topic.partitions()
+                                .forEach(partition -> needed.addAll(replicasToRestore(
+                                        topic.topicPartition(partition.index()), partition, ongoing)))));
         return !needed.isEmpty() && state.onlineBrokers().containsAll(needed);
     }
 

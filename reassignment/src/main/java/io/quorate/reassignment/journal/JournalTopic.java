@@ -190,9 +190,10 @@ final class JournalTopic {
                 error -> AdminErrors.isTransient(error) || AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND;
         return Poller.every(PAUSE, time)
                 .timeout(callTimeout)
-                .until("the end of topic " + topic, read, reply -> reply.error()
-                        .filter(isRetriable)
-                        .isEmpty())
+                .until(
+                        "the end of topic " + topic,
+                        read,
+                        reply -> reply.error().filter(isRetriable).isEmpty())
                 .last()
                 .get();
     }

@@ -164,17 +164,18 @@ final class TrafficEstimator {
         Set<String> advanced = new HashSet<>();
         Set<String> silent = new HashSet<>();
         for (TopicHistory topic : topics.values()) {
-            topic.partitions().forEach(log -> log.commits().forEach((group, commits) -> {
-                committing.add(group);
-                if (commits.advanced()) {
-                    advanced.add(group);
-                } else if (commits.isSilent()) {
-                    silent.add(group);
-                }
-                if (commits.jumped()) {
-                    limitations.add(Kind.JUMPED, group);
-                }
-            }));
+            topic.partitions()
+                    .forEach(log -> log.commits().forEach((group, commits) -> {
+                        committing.add(group);
+                        if (commits.advanced()) {
+                            advanced.add(group);
+                        } else if (commits.isSilent()) {
+                            silent.add(group);
+                        }
+                        if (commits.jumped()) {
+                            limitations.add(Kind.JUMPED, group);
+                        }
+                    }));
         }
         // Report a group with members if it has no commit at all, or is silent in some partition and advanced in none.
         groupsWithMembers.stream()

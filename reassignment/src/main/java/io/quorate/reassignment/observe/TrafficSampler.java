@@ -156,8 +156,8 @@ public final class TrafficSampler {
         List<Gap> gaps = endReplies.forEachValueCollectingGaps(partition -> "offsets of " + partition, ends::put);
         sizeGaps.addAll(sizeReplies.forEachValueCollectingGaps(broker -> "log dirs of broker " + broker, sizes::put));
         Map<TopicPartition, LogReading> logs = new HashMap<>();
-        gaps.addAll(
-                startReplies.forEachValueCollectingGaps(partition -> "offsets of " + partition, (partition, start) -> {
+        gaps.addAll(startReplies.forEachValueCollectingGaps(
+                partition -> "offsets of " + partition, (partition, start) -> {
                     End end = ends.get(partition);
                     if (end != null) {
                         int leader = leaderOf.getOrDefault(partition, Partition.NO_LEADER);
@@ -170,11 +170,12 @@ public final class TrafficSampler {
 
     private static Map<TopicPartition, Long> sizes(Map<String, LogDirDescription> logDirs) {
         Map<TopicPartition, Long> sizes = new HashMap<>();
-        logDirs.values().forEach(logDir -> logDir.replicaInfos().forEach((partition, replica) -> {
-            if (!replica.isFuture()) {
-                sizes.put(partition, replica.size());
-            }
-        }));
+        logDirs.values()
+                .forEach(logDir -> logDir.replicaInfos().forEach((partition, replica) -> {
+                    if (!replica.isFuture()) {
+                        sizes.put(partition, replica.size());
+                    }
+                }));
         return sizes;
     }
 }

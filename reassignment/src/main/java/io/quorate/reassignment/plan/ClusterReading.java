@@ -284,7 +284,8 @@ final class ClusterReading {
     /** The broker's log dirs that have not failed. A log dir's index in the replica map is its position in this list. */
     private List<LogDir> healthyLogDirs(int nodeId) {
         return healthyDirsByNode.computeIfAbsent(
-                nodeId, id -> state.logDirs().orElse(Map.of()).getOrDefault(id, List.of()).stream()
+                nodeId,
+                id -> state.logDirs().orElse(Map.of()).getOrDefault(id, List.of()).stream()
                         .filter(dir -> dir.problem().isEmpty())
                         .toList());
     }

@@ -129,9 +129,10 @@ final class LogDirChoice {
         for (int partition : changed) {
             List<Integer> oldReplicas = before.replicas(partition);
             List<Integer> newReplicas = after.replicas(partition);
-            newReplicas.stream().filter(node -> !oldReplicas.contains(node)).forEach(node -> incomingByBroker
-                    .get(before.brokerIndex(node))
-                    .add(partition));
+            newReplicas.stream()
+                    .filter(node -> !oldReplicas.contains(node))
+                    .forEach(node ->
+                            incomingByBroker.get(before.brokerIndex(node)).add(partition));
             for (int position = 0; position < oldReplicas.size(); position++) {
                 int slot = before.firstSlot(partition) + position;
                 if (before.logDirAt(slot) >= 0 && !newReplicas.contains(oldReplicas.get(position))) {

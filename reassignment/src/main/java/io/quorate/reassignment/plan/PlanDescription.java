@@ -111,13 +111,12 @@ final class PlanDescription {
                 ? "leader counts"
                 : request.weight() == BalanceWeight.BYTES ? "disk usage" : "replica counts";
         String spread = onlyLeaders ? "each topic's leaders" : "each topic's replicas and leaders";
-        String balance =
-                switch (request.strategy()) {
-                    case TOTALS_ONLY -> "only the brokers' " + totals + ", not topics or traffic";
-                    case TRAFFIC_ONLY -> "traffic, not topics or disk usage";
-                    case SPREAD_TOPICS ->
-                        spread + ", and the brokers' " + (request.traffic().isPresent() ? "traffic" : totals);
-                };
+        String balance = switch (request.strategy()) {
+            case TOTALS_ONLY -> "only the brokers' " + totals + ", not topics or traffic";
+            case TRAFFIC_ONLY -> "traffic, not topics or disk usage";
+            case SPREAD_TOPICS ->
+                spread + ", and the brokers' " + (request.traffic().isPresent() ? "traffic" : totals);
+        };
         boolean isForced = !onlyLeaders && request.movement() == MovementPolicy.FORCED_ONLY;
         return Optional.of("The plan balances " + balance + (isForced ? ", as far as the required moves allow." : "."));
     }

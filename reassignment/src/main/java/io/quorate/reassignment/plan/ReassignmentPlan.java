@@ -223,9 +223,13 @@ public final class ReassignmentPlan implements Plan {
         return approval()
                 .writeTicket(StoredPlan.addHeader(this, PlanFacts.beginJson(isExecutable(), facts()))
                         .put("moves", JsonParts.array(moves(), StoredMoves::write))
-                        .put("warnings", JsonParts.array(warnings(), warning -> JsonObject.of(
-                                        "kind", warning.kind().name())
-                                .put("text", warning.text())))
+                        .put(
+                                "warnings",
+                                JsonParts.array(
+                                        warnings(),
+                                        warning -> JsonObject.of(
+                                                        "kind", warning.kind().name())
+                                                .put("text", warning.text())))
                         .put("problems", JsonParts.array(problems(), PlanProblem::describe))
                         .put("text", PlanDescription.describe(this)));
     }

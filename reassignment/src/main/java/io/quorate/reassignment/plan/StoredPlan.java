@@ -41,10 +41,14 @@ public final class StoredPlan {
                 .put("clusterId", plan.clusterId())
                 .put("request", StoredRequest.write(plan.request(), plan.before()))
                 .put("placements", StoredRequest.writePlacements(plan.request().goal()))
-                .put("logDirMoves", JsonParts.array(plan.logDirMoves(), move -> JsonObject.of("topic", move.topic())
-                        .put("partition", move.partition())
-                        .put("broker", move.broker())
-                        .put("logDir", move.logDir())))
+                .put(
+                        "logDirMoves",
+                        JsonParts.array(
+                                plan.logDirMoves(),
+                                move -> JsonObject.of("topic", move.topic())
+                                        .put("partition", move.partition())
+                                        .put("broker", move.broker())
+                                        .put("logDir", move.logDir())))
                 .put("bytes", bound.bytes())
                 .put(
                         "bound",

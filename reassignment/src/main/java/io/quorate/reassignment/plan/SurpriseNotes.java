@@ -194,9 +194,10 @@ final class SurpriseNotes {
     private void warnOfHigherPeakLoads() {
         // Where disk sizes are known, warnOfNearlyFullDisks warns of those that get full.
         if (IntStream.range(0, capacities.length).anyMatch(this::growsOnUnknownDisks)) {
-            warnIfPeakLoadGrows("stores", NEGLIGIBLE_BYTES, map -> map.loads().stream()
-                    .mapToDouble(BrokerLoad::bytes)
-                    .toArray());
+            warnIfPeakLoadGrows(
+                    "stores",
+                    NEGLIGIBLE_BYTES,
+                    map -> map.loads().stream().mapToDouble(BrokerLoad::bytes).toArray());
         }
         request.traffic().ifPresent(rates -> {
             TrafficRates.Rate[] rate = new TrafficRates.Rate[before.partitionCount()];
@@ -208,9 +209,10 @@ final class SurpriseNotes {
         if (request.traffic().isEmpty()
                 && leaving.isEmpty()
                 && !(request.goal() instanceof ReassignmentGoal.RepairLogDirs)) {
-            warnIfLargerDisksAttractLoad("leads", 1, map -> map.loads().stream()
-                    .mapToDouble(BrokerLoad::leaders)
-                    .toArray());
+            warnIfLargerDisksAttractLoad(
+                    "leads",
+                    1,
+                    map -> map.loads().stream().mapToDouble(BrokerLoad::leaders).toArray());
         }
     }
 

@@ -114,8 +114,11 @@ public record ReassignmentProgress(
                 .put("totalBytes", copied.bytesTotal())
                 .put("bytesPerSecond", Math.round(copied.bytesPerSecond()))
                 .put("eta", eta)
-                .put("inFlight", JsonParts.array(inFlight, one -> JsonParts.partition(one.partition())
-                        .put("adding", one.adding())))
+                .put(
+                        "inFlight",
+                        JsonParts.array(
+                                inFlight,
+                                one -> JsonParts.partition(one.partition()).put("adding", one.adding())))
                 .put("text", describe()));
     }
 }

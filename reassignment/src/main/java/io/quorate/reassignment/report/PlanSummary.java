@@ -122,14 +122,13 @@ final class PlanSummary {
 
     /** Where the bound comes from, in a sentence. */
     static String proof(MovementBound bound) {
-        String words =
-                switch (bound.proof()) {
-                    case FORCED -> "replicas that cannot stay where they are, and new ones";
-                    case OVERFLOW -> "brokers must shed what they host above their share";
-                    case UNDERFLOW -> "brokers must receive what they lack of their share";
-                    case POOLS -> "the brokers' deficit or surplus, counted for each rack or topic";
-                    case FLOW_DUAL -> "the exact optimum of a flow problem, with its dual as the proof";
-                };
+        String words = switch (bound.proof()) {
+            case FORCED -> "replicas that cannot stay where they are, and new ones";
+            case OVERFLOW -> "brokers must shed what they host above their share";
+            case UNDERFLOW -> "brokers must receive what they lack of their share";
+            case POOLS -> "the brokers' deficit or surplus, counted for each rack or topic";
+            case FLOW_DUAL -> "the exact optimum of a flow problem, with its dual as the proof";
+        };
         return bound.proof() + ": " + words + (bound.cut().isEmpty() ? "" : " (" + brokers(bound.cut()) + ")");
     }
 

@@ -26,10 +26,11 @@ public abstract class CallCostCases {
             var large = costs.smallJobs();
             costs.deleteAll();
 
-            assertThat(small).allSatisfy((job, bytes) -> assertThat(
-                            Objects.requireNonNull(large.get(job)).ours())
-                    .as(job)
-                    .isBetween(1L, bytes.ours() * 12 / 10));
+            assertThat(small)
+                    .allSatisfy((job, bytes) -> assertThat(
+                                    Objects.requireNonNull(large.get(job)).ours())
+                            .as(job)
+                            .isBetween(1L, bytes.ours() * 12 / 10));
         }
     }
 }

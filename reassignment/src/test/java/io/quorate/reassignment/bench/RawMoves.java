@@ -53,10 +53,11 @@ record RawMoves(Admin admin) {
         Set<String> topics =
                 targets.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
         until(() -> admin.describeTopics(topics).allTopicNames().get().values().stream()
-                .allMatch(topic -> topic.partitions().stream().allMatch(found -> found.replicas().stream()
-                        .map(Node::id)
-                        .toList()
-                        .equals(targets.get(new TopicPartition(topic.name(), found.partition()))))));
+                .allMatch(topic -> topic.partitions().stream()
+                        .allMatch(found -> found.replicas().stream()
+                                .map(Node::id)
+                                .toList()
+                                .equals(targets.get(new TopicPartition(topic.name(), found.partition()))))));
     }
 
     /** Throttles the new replicas and their sources as Kafka's tool does, or takes that away again. */

@@ -69,10 +69,11 @@ public final class AppliedPlan implements DurabilityStep.Handler<ClusterState> {
 
     @Override
     public ClusterState shrinkReplicas(DurabilityStep.ShrinkReplicas step) {
-        step.moves().forEach(move -> assertThat(move.to())
-                .as("min.insync.replicas is lowered first")
-                .hasSizeGreaterThanOrEqualTo(
-                        state.minInSyncReplicas(step.topic()).orElse(0)));
+        step.moves()
+                .forEach(move -> assertThat(move.to())
+                        .as("min.insync.replicas is lowered first")
+                        .hasSizeGreaterThanOrEqualTo(
+                                state.minInSyncReplicas(step.topic()).orElse(0)));
         return change(step);
     }
 

@@ -59,9 +59,10 @@ class PartialViewTest {
 
     @Test
     void missingReplicaListsAreUnknown() {
-        ClusterState bare = States.edit(state, new TopicPartition("orders", 0), partition -> partition
-                .replicas(List.of())
-                .isr(List.of()));
+        ClusterState bare = States.edit(
+                state,
+                new TopicPartition("orders", 0),
+                partition -> partition.replicas(List.of()).isr(List.of()));
 
         assertThat(plan(POLICY, bare)).contains("Refused", "replica lists");
         assertThat(DurabilityChecklist.of(POLICY, bare).describe()).contains("unknown: replica lists");

@@ -91,17 +91,24 @@ class PreconditionsTest {
     void refuseAPartitionWithoutALeaderAndNameWhoMustComeBack() {
         ClusterState state = withTopic(cluster(1, 2, 3), "orders", List.of(1, 2, 3));
 
-        assertThat(check(edit(state, ORDERS_0, found -> found.leader(Partition.NO_LEADER)
-                        .isr(List.of(3)))))
+        assertThat(check(edit(
+                        state,
+                        ORDERS_0,
+                        found -> found.leader(Partition.NO_LEADER).isr(List.of(3)))))
                 .containsExactly(new OfflinePartition(ORDERS_0, List.of(3)));
-        assertThat(check(edit(state, ORDERS_0, found -> found.leader(Partition.NO_LEADER)
-                        .isr(List.of())
-                        .lastKnownElr(List.of(2)))))
+        assertThat(check(edit(
+                        state,
+                        ORDERS_0,
+                        found ->
+                                found.leader(Partition.NO_LEADER).isr(List.of()).lastKnownElr(List.of(2)))))
                 .containsExactly(new OfflinePartition(ORDERS_0, List.of(2)));
-        List<DurabilityProblem> problems = check(edit(state, ORDERS_0, found -> found.leader(Partition.NO_LEADER)
-                .isr(List.of())
-                .elr(List.of(1))
-                .lastKnownElr(List.of(2))));
+        List<DurabilityProblem> problems = check(edit(
+                state,
+                ORDERS_0,
+                found -> found.leader(Partition.NO_LEADER)
+                        .isr(List.of())
+                        .elr(List.of(1))
+                        .lastKnownElr(List.of(2))));
         assertThat(problems).containsExactly(new OfflinePartition(ORDERS_0, List.of(1)));
         assertThat(problems.get(0).describe()).isEqualTo("orders-0 has no leader.");
         assertThat(problems.get(0).remedy()).contains("[1]");

@@ -219,8 +219,9 @@ class QuorumGrowthTest {
         // Voter 4 is dead, so the quorum needs node 2.
         assertThat(growth.advice())
                 .singleElement()
-                .isInstanceOfSatisfying(DurabilityAdvice.RetiredVoterNeeded.class, needed -> assertThat(needed.nodeId())
-                        .isEqualTo(2));
+                .isInstanceOfSatisfying(
+                        DurabilityAdvice.RetiredVoterNeeded.class,
+                        needed -> assertThat(needed.nodeId()).isEqualTo(2));
     }
 
     @Test

@@ -219,9 +219,10 @@ final class BusyJob {
         for (PartitionMove move : Plans.observed(cluster, goal).moves()) {
             PartitionModel partition =
                     cluster.partition(move.partition().topic(), move.partition().partition());
-            move.adding().forEach(node -> new Copy(partition, node)
-                    .quotas()
-                    .forEach(quota -> bytes.merge(quota, partition.size, Long::sum)));
+            move.adding()
+                    .forEach(node -> new Copy(partition, node)
+                            .quotas()
+                            .forEach(quota -> bytes.merge(quota, partition.size, Long::sum)));
         }
         return Duration.ofSeconds(
                 Collections.max(bytes.values()) / rig.throttle.orElseThrow().bytesPerSecond());

@@ -41,10 +41,12 @@ public final class BusyJobBenchmark {
         jobs.put("replace a broker, onto four disks, 7 days", BusyJobBenchmark::fourDisks);
         jobs.put("24 brokers to 30, 24 h", () -> BusyJob.growToThirty(24, 30, 9, 1));
         jobs.put("30 brokers to 27, 24 h", () -> BusyJob.shrinkFromThirty(24, 60, 9, 1));
-        jobs.put("replace a broker, 10 MB/s per copy, 7 days", () -> BusyJob.replaceBroker(168, 30, 9, 1)
-                .limitedTo(10, 1000));
-        jobs.put("replace a broker, network of 100 MB/s, 7 days", () -> BusyJob.replaceBroker(168, 30, 9, 1)
-                .limitedTo(1000, 100));
+        jobs.put(
+                "replace a broker, 10 MB/s per copy, 7 days",
+                () -> BusyJob.replaceBroker(168, 30, 9, 1).limitedTo(10, 1000));
+        jobs.put(
+                "replace a broker, network of 100 MB/s, 7 days",
+                () -> BusyJob.replaceBroker(168, 30, 9, 1).limitedTo(1000, 100));
         System.out.println(
                 "| Job, retention | copied, TB | bound, h | 9/10 of the moves, h | all, h | ETA to truth, at 1/4 and 1/2 | from 1/4 to 9/10 |");
         System.out.println("|---|--:|--:|--:|--:|--:|--:|");

@@ -83,11 +83,12 @@ class BusyPartitionsTest {
         assertThat(job.run(limits, Duration.ofMinutes(3)).isSuccess()).isFalse();
 
         assertThat(job.cluster.submitted()).isEqualTo(slots);
-        assertThat(job.rig.events).anySatisfy(event -> assertThat(event.describe())
-                .contains(
-                        "topic-1-3, ",
-                        (19 - slots) + " more cannot be repaired while topic-1-0",
-                        "raise the throttle"));
+        assertThat(job.rig.events)
+                .anySatisfy(event -> assertThat(event.describe())
+                        .contains(
+                                "topic-1-3, ",
+                                (19 - slots) + " more cannot be repaired while topic-1-0",
+                                "raise the throttle"));
 
         job.rig.throttle = Optional.of(DataRate.ofMegabytesPerSecond(300));
         assertThat(job.run(limits, Duration.ofHours(1)).isSuccess()).isTrue();

@@ -264,8 +264,9 @@ class DurabilityRefusalTest {
                 .build());
 
         assertThatThrownBy(() -> executor.start(refused))
-                .isInstanceOfSatisfying(PlanRejectedException.class, e -> assertThat(e.problems())
-                        .containsExactly(refused.describe()))
+                .isInstanceOfSatisfying(
+                        PlanRejectedException.class,
+                        e -> assertThat(e.problems()).containsExactly(refused.describe()))
                 .hasMessageContaining("Start 1 more");
         assertThatThrownBy(() -> executor.start(foreign))
                 .isInstanceOf(StalePlanException.class)
@@ -319,9 +320,11 @@ class DurabilityRefusalTest {
     void doesNotRaiseTheDefaultMinIsrOnceTopicsAreHidden() {
         DurabilityPlan earlier = plan(cluster.truth());
 
-        DurabilityResult result = run(DurabilityStep.RaiseMinIsr.class::isInstance, state -> state.toBuilder()
-                .topicVisibility(TopicVisibility.partial(Set.of("ledger")))
-                .build());
+        DurabilityResult result = run(
+                DurabilityStep.RaiseMinIsr.class::isInstance,
+                state -> state.toBuilder()
+                        .topicVisibility(TopicVisibility.partial(Set.of("ledger")))
+                        .build());
 
         assertThatThrownBy(result::throwIfFailed).hasMessageContaining("hidden topics (ledger)");
         assertThat(cluster.minIsrWrites()).isZero();

@@ -155,8 +155,8 @@ class DurabilityRunTest {
 
     @Test
     void replacesAVoterWithANewDiskAndForgetsWhatIsGone() {
-        SimulatedCluster cluster = new SimulatedCluster(
-                States.withNewDisk(States.fence(withTopic(cluster(1, 2, 3, 4), "orders", List.of(1, 2, 3)), 4), 3));
+        SimulatedCluster cluster = new SimulatedCluster(States.withNewDisk(
+                States.fence(withTopic(cluster(1, 2, 3, 4), "orders", List.of(1, 2, 3)), 4), 3));
         DurabilityPolicy policy = DurabilityPolicy.builder().retire(Set.of(4)).build();
 
         DurabilityResult result =

@@ -84,8 +84,9 @@ class FallingBehindTest {
         ReassignmentResult result = rig.run(cluster, plan);
 
         assertThat(result.outcome()).isEqualTo(Outcome.DETACHED);
-        assertThat(reported()).hasSizeBetween(18, 22).allSatisfy(rate -> assertThat(rate.bytesPerSecond())
-                .isBetween(4 * INFLOW, 5 * INFLOW));
+        assertThat(reported())
+                .hasSizeBetween(18, 22)
+                .allSatisfy(rate -> assertThat(rate.bytesPerSecond()).isBetween(4 * INFLOW, 5 * INFLOW));
         assertThat(rig.events).hasAtLeastOneElementOfType(ReassignmentEvent.Stalled.class);
         var start = result.timeline().get(0).at();
         assertThat(result.timeline())

@@ -198,8 +198,11 @@ class FinalCheckTest {
         assertThat(rig.run(cluster, plan).throwIfFailed().facts())
                 .anyMatch(fact -> fact.endsWith("did not list: orders-2"));
 
-        assertThat(cluster.replicas()).hasSize(5).allSatisfy((name, replicas) -> assertThat(replicas)
-                .containsExactlyInAnyOrderElementsOf(name.topic().equals("orders") ? List.of(3, 4) : List.of(1, 2)));
+        assertThat(cluster.replicas())
+                .hasSize(5)
+                .allSatisfy((name, replicas) -> assertThat(replicas)
+                        .containsExactlyInAnyOrderElementsOf(
+                                name.topic().equals("orders") ? List.of(3, 4) : List.of(1, 2)));
     }
 
     @Test

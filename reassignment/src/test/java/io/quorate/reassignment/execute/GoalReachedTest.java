@@ -55,8 +55,9 @@ class GoalReachedTest {
 
         run(goal).throwIfFailed();
 
-        assertThat(first.moves()).isNotEmpty().allSatisfy(move -> assertThat(cluster.replicas())
-                .containsEntry(move.partition(), move.to()));
+        assertThat(first.moves())
+                .isNotEmpty()
+                .allSatisfy(move -> assertThat(cluster.replicas()).containsEntry(move.partition(), move.to()));
         assertThat(cluster.submitted())
                 .as("no copy is cancelled or started twice")
                 .isEqualTo(first.moves().size());

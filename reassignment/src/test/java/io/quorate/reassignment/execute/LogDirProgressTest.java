@@ -112,8 +112,9 @@ class LogDirProgressTest {
 
         assertThat(behind.describe())
                 .contains("DETACHED", "0 of 2 log dir moves", "call resume() with the same journal");
-        assertThat(progress()).isNotEmpty().allSatisfy(seen -> assertThat(seen.eta())
-                .isEmpty());
+        assertThat(progress())
+                .isNotEmpty()
+                .allSatisfy(seen -> assertThat(seen.eta()).isEmpty());
         assertThat(progress().get(0).describe()).contains("0 of 2 moves done", "waiting for hot-0", "572 MiB to copy");
         assertThat(holding()).hasSizeBetween(8, 10).allMatch(text -> text.contains("copy of hot-0 cannot keep up"));
         DataRate advised = FallingBehindTest.rateIn(holding().get(0)).orElseThrow();

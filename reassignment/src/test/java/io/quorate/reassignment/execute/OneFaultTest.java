@@ -41,15 +41,14 @@ class OneFaultTest {
         final ReassignmentPlan plan;
 
         Run(Job job) {
-            ReassignmentGoal goal =
-                    switch (job) {
-                        case DECOMMISSION, CANCELLED, AFTER_A_KILL -> new ReassignmentGoal.Decommission(Set.of(1));
-                        case EVACUATION -> new ReassignmentGoal.EvacuateLeadership(Set.of(1));
-                        case REBALANCE -> new ReassignmentGoal.Rebalance();
-                        case LOG_DIRS ->
-                            new ReassignmentGoal.ExplicitTarget(List.of(
-                                    new TargetReplicas("orders", 0, List.of(1, 3), List.of("/other", "/other"))));
-                    };
+            ReassignmentGoal goal = switch (job) {
+                case DECOMMISSION, CANCELLED, AFTER_A_KILL -> new ReassignmentGoal.Decommission(Set.of(1));
+                case EVACUATION -> new ReassignmentGoal.EvacuateLeadership(Set.of(1));
+                case REBALANCE -> new ReassignmentGoal.Rebalance();
+                case LOG_DIRS ->
+                    new ReassignmentGoal.ExplicitTarget(
+                            List.of(new TargetReplicas("orders", 0, List.of(1, 3), List.of("/other", "/other"))));
+            };
             cluster.copying(10);
             if (job == Job.AFTER_A_KILL) {
                 rig.atFirstFlight(CallFault.kill());

@@ -100,10 +100,12 @@ class ReassignmentExecutorIT extends LiveReassignments {
         assertThat(events).contains(new ReassignmentEvent.Started(5, true));
         assertReplicas("scaled", target.to());
         assertThrottles("scaled", throttles);
-        Everywhere.await(admin(), state -> state.topic("scaled").orElseThrow().partitions().stream()
-                .filter(found -> found.leader() != found.preferredLeader())
-                .map(found -> "scaled-" + found.index() + " is led by " + found.leader())
-                .toList());
+        Everywhere.await(
+                admin(),
+                state -> state.topic("scaled").orElseThrow().partitions().stream()
+                        .filter(found -> found.leader() != found.preferredLeader())
+                        .map(found -> "scaled-" + found.index() + " is led by " + found.leader())
+                        .toList());
         assertThat(FileJournal.in(journal).unfinished(plan.clusterId())).isEmpty();
     }
 
@@ -326,9 +328,11 @@ class ReassignmentExecutorIT extends LiveReassignments {
                 .satisfies(found ->
                         assertThat(found.results()).as(found.describe()).isEmpty());
         ReconcileResult more = topics.apply(three, Mode.REASSIGN);
-        Everywhere.await(admin(), state -> three.validate(state).violations().stream()
-                .map(TopicDrift::describe)
-                .toList());
+        Everywhere.await(
+                admin(),
+                state -> three.validate(state).violations().stream()
+                        .map(TopicDrift::describe)
+                        .toList());
         ReconcileResult fewer =
                 topics.apply(declared(2, 1), Mode.REASSIGN, new TopicConsent("declared", Risk.DURABILITY));
 
@@ -368,9 +372,11 @@ class ReassignmentExecutorIT extends LiveReassignments {
         assertThat(copies.await(LONGEST))
                 .get()
                 .satisfies(end -> assertThat(end.isDone()).as(end.describe()).isFalse());
-        Everywhere.await(admin(), state -> declared(2, 1).validate(state).violations().stream()
-                .map(TopicDrift::describe)
-                .toList());
+        Everywhere.await(
+                admin(),
+                state -> declared(2, 1).validate(state).violations().stream()
+                        .map(TopicDrift::describe)
+                        .toList());
     }
 
     private void oneThatIsRefusedDoesNotStopTheOthers(TopicReconciler topics) throws Exception {

@@ -238,10 +238,11 @@ class ReassignmentRunProperties {
                         .set()
                         .getOrDefault(new ConfigResource(ConfigResource.Type.TOPIC, name.topic()), Map.of())
                         .getOrDefault(ThrottleGateway.FOLLOWER_REPLICAS, "");
-                cluster.partition(name.topic(), name.partition()).adding.forEach(node -> assertThat(
-                                throttled.split(",", -1))
-                        .as("throttled followers of %s after %s", name, result.describe())
-                        .contains(name.partition() + ":" + node));
+                cluster.partition(name.topic(), name.partition())
+                        .adding
+                        .forEach(node -> assertThat(throttled.split(",", -1))
+                                .as("throttled followers of %s after %s", name, result.describe())
+                                .contains(name.partition() + ":" + node));
             }
         }
     }

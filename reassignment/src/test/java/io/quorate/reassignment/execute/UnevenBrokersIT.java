@@ -84,9 +84,11 @@ class UnevenBrokersIT extends LiveReassignments {
         List<List<Integer>> expected = new ArrayList<>(heavy.from());
         plan.moves().forEach(move -> expected.set(move.partition().partition(), move.to()));
         assertReplicas("heavy", expected);
-        Everywhere.awaitOnce(admin(), any -> plan(request).moves().stream()
-                .map(move -> "still to move: " + move)
-                .toList());
+        Everywhere.awaitOnce(
+                admin(),
+                any -> plan(request).moves().stream()
+                        .map(move -> "still to move: " + move)
+                        .toList());
     }
 
     @Test

@@ -220,9 +220,10 @@ class VoterReplacementIT {
 
     private static void assertVotesAt(TestCluster cluster, int nodeId, int port) throws Exception {
         assertThat(voters(cluster)).containsExactly(1, 2, 103);
-        assertThat(quorum(cluster).nodes()).hasEntrySatisfying(nodeId, node -> assertThat(
-                        node.endpoints().get(0).port())
-                .isEqualTo(port));
+        assertThat(quorum(cluster).nodes())
+                .hasEntrySatisfying(
+                        nodeId,
+                        node -> assertThat(node.endpoints().get(0).port()).isEqualTo(port));
     }
 
     private static List<Integer> voters(TestCluster cluster) throws Exception {

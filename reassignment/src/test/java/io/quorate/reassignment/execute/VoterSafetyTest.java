@@ -118,8 +118,8 @@ class VoterSafetyTest {
         SimulatedCluster cluster = new SimulatedCluster(behind);
         cluster.failing(
                 10,
-                CallFault.before(
-                        () -> cluster.change(States.withQuorum(behind, States.quorum(List.of(1, 2, 3), List.of())))));
+                CallFault.before(() ->
+                        cluster.change(States.withQuorum(behind, States.quorum(List.of(1, 2, 3), List.of())))));
 
         assertThat(plan(policy, behind).advice()).isNotEmpty();
         assertThat(said(policy, behind)).contains("[FAIL] quorum", "Wait for voter 3");

@@ -51,11 +51,12 @@ class WindowRunTest {
             .topic("orders", 1, List.of(List.of(1, 2), List.of(1, 2)))
             .topic("ledger", 1, List.of(List.of(1, 2)));
     private final ReassignmentPlan plan = Plans.of(cluster, Map.of(ORDERS_0, List.of(3, 2), ORDERS_1, List.of(3, 2)));
-    private final Rig rig = new Rig().with(builder -> builder.window(NOON)
-            .pollInterval(Duration.ofMinutes(1))
-            .stallTimeout(Duration.ofMinutes(20))
-            .stallWarningAfter(Duration.ofMinutes(5))
-            .limits(AdmissionLimits.builder().replicasIntoBroker(1).build()));
+    private final Rig rig = new Rig()
+            .with(builder -> builder.window(NOON)
+                    .pollInterval(Duration.ofMinutes(1))
+                    .stallTimeout(Duration.ofMinutes(20))
+                    .stallWarningAfter(Duration.ofMinutes(5))
+                    .limits(AdmissionLimits.builder().replicasIntoBroker(1).build()));
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

@@ -139,9 +139,10 @@ class TopicJournalIT {
             assertThat(result.describe()).contains("the throttle of broker 1");
             Await.until(() -> assertThat(isThrottled()).isTrue());
 
-            moves.resume().ifPresent(run -> assertThat(
-                            run.await(Duration.ofMinutes(1)).isSuccess())
-                    .isTrue());
+            moves.resume()
+                    .ifPresent(
+                            run -> assertThat(run.await(Duration.ofMinutes(1)).isSuccess())
+                                    .isTrue());
             Await.until(() -> assertThat(isThrottled()).isFalse());
         }
     }

@@ -64,9 +64,10 @@ class GeneratedAssignmentsTest {
         for (String text : List.of(GENERATED, GENERATED.replace(PROPOSED, ""))) {
             PartitionAssignment current = PartitionAssignment.read(stream(text));
 
-            assertThat(plan(CURRENT, current).problems()).singleElement().satisfies(problem -> assertThat(
-                            problem.describe())
-                    .contains("passed over", "GeneratedAssignments"));
+            assertThat(plan(CURRENT, current).problems())
+                    .singleElement()
+                    .satisfies(
+                            problem -> assertThat(problem.describe()).contains("passed over", "GeneratedAssignments"));
             ReassignmentPlan rollback = plan(PROPOSED, current);
             assertThat(rollback.problems()).isEmpty();
             assertThat(rollback.after().replicas(0)).containsExactly(1);

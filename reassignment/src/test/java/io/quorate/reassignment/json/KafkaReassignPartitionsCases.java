@@ -103,8 +103,9 @@ public abstract class KafkaReassignPartitionsCases {
                         cluster().node(1).dataDirectory().toString(),
                         cluster().node(2).dataDirectory().toString());
         List<TargetReplicas> proposed = both.proposed().orElseThrow().targets();
-        assertThat(proposed).hasSize(3).allSatisfy(target -> assertThat(target.logDirs())
-                .isEmpty());
+        assertThat(proposed)
+                .hasSize(3)
+                .allSatisfy(target -> assertThat(target.logDirs()).isEmpty());
         ReassignmentPlan plan = plan(observe(), proposed.toArray(TargetReplicas[]::new));
         assertThat(planned(plan, "generated"))
                 .isEqualTo(proposed.stream().map(TargetReplicas::replicas).toList());

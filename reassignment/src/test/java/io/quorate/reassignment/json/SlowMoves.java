@@ -59,11 +59,13 @@ final class SlowMoves implements AutoCloseable {
                         new TopicPartition("held", 2), Optional.of(new NewPartitionReassignment(List.of(2)))))
                 .all()
                 .get();
-        Everywhere.await(admin, state -> state.topic("held").stream()
-                .flatMap(topic -> topic.partitions().stream())
-                .filter(partition -> !partition.replicas().contains(2))
-                .map(Partition::toString)
-                .toList());
+        Everywhere.await(
+                admin,
+                state -> state.topic("held").stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .filter(partition -> !partition.replicas().contains(2))
+                        .map(Partition::toString)
+                        .toList());
     }
 
     boolean isThrottled() {

@@ -9,8 +9,9 @@ import java.util.Map;
 record BrokerCounters(Map<String, Double> byName) {
     static BrokerCounters read(TestCluster cluster) {
         Map<String, Double> sums = new HashMap<>();
-        cluster.nodes().forEach(node -> node.metrics("kafka.server:type=BrokerTopicMetrics,name=Bytes*,*", "Count")
-                .forEach((name, count) -> sums.merge(name, count, Double::sum)));
+        cluster.nodes()
+                .forEach(node -> node.metrics("kafka.server:type=BrokerTopicMetrics,name=Bytes*,*", "Count")
+                        .forEach((name, count) -> sums.merge(name, count, Double::sum)));
         return new BrokerCounters(sums);
     }
 

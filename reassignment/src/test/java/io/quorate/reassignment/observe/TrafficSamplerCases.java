@@ -115,18 +115,17 @@ public abstract class TrafficSamplerCases {
         public void sleep(Duration duration) throws InterruptedException {
             Admin admin = cluster().admin();
             work();
-            var change =
-                    switch (++pauses) {
-                        case 3 ->
-                            admin.alterPartitionReassignments(
-                                            Map.of(MOVED, Optional.of(new NewPartitionReassignment(List.of(2)))))
-                                    .all();
-                        case 5 -> admin.deleteTopics(Set.of(DELETED.topic())).all();
-                        case 7 ->
-                            admin.deleteRecords(Map.of(PURGED, RecordsToDelete.beforeOffset(written)))
-                                    .all();
-                        default -> KafkaFuture.<Void>completedFuture(null);
-                    };
+            var change = switch (++pauses) {
+                case 3 ->
+                    admin.alterPartitionReassignments(
+                                    Map.of(MOVED, Optional.of(new NewPartitionReassignment(List.of(2)))))
+                            .all();
+                case 5 -> admin.deleteTopics(Set.of(DELETED.topic())).all();
+                case 7 ->
+                    admin.deleteRecords(Map.of(PURGED, RecordsToDelete.beforeOffset(written)))
+                            .all();
+                default -> KafkaFuture.<Void>completedFuture(null);
+            };
             change.toCompletionStage().toCompletableFuture().join();
             nanos = nanos() + duration.toNanos();
         }

@@ -145,11 +145,13 @@ class ClusterReadingTest {
 
         ReassignmentPlan plan = ReassignmentPlanner.plan(state, request(new ReassignmentGoal.Rebalance()));
 
-        assertThat(plan.problems()).singleElement().satisfies(problem -> assertThat(problem.describe())
-                .contains("topic late")
-                .contains("timed out")
-                .contains("and 2 more")
-                .contains("Observe the cluster again"));
+        assertThat(plan.problems())
+                .singleElement()
+                .satisfies(problem -> assertThat(problem.describe())
+                        .contains("topic late")
+                        .contains("timed out")
+                        .contains("and 2 more")
+                        .contains("Observe the cluster again"));
     }
 
     @Test

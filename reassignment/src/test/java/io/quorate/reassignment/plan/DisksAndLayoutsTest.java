@@ -178,10 +178,11 @@ class DisksAndLayoutsTest {
                 plan(map.build(), ReassignmentGoal.addBrokers(30, 31, 32)).after();
 
         // Each old broker had 18 of them.
-        assertThat(List.of(30, 31, 32)).allSatisfy(broker -> assertThat(IntStream.range(0, 180)
-                        .filter(partition -> after.replicas(partition).contains(broker))
-                        .count())
-                .isBetween(14L, 20L));
+        assertThat(List.of(30, 31, 32))
+                .allSatisfy(broker -> assertThat(IntStream.range(0, 180)
+                                .filter(partition -> after.replicas(partition).contains(broker))
+                                .count())
+                        .isBetween(14L, 20L));
     }
 
     @Test

@@ -29,8 +29,9 @@ class ElectionsTest {
         assertThat(plan.describe())
                 .isEqualTo("The run elects the preferred leader of 1 partition.\n  orders-1: broker 2");
         ReassignmentReport report = ReassignmentReport.of(plan);
-        assertThat(List.of(report.describe(), report.html())).allSatisfy(text -> assertThat(text)
-                .contains("1 leader to elect", "Broker 2 becomes the leader of 1 partition"));
+        assertThat(List.of(report.describe(), report.html()))
+                .allSatisfy(text ->
+                        assertThat(text).contains("1 leader to elect", "Broker 2 becomes the leader of 1 partition"));
         assertThat(plan(even, ReassignmentGoal.balanceLeaders()).describe()).startsWith("Nothing to do");
     }
 

@@ -24,13 +24,15 @@ class ImmutableValuesTest extends ImmutableValues {
 
     @Override
     protected Map<Class<?>, Supplier<Object>> recipes() {
-        return Map.of(ReplicaMapBuilder.class, () -> ReplicaMap.builder(List.of(new PlacementBroker(
-                        1,
-                        null,
-                        PlacementBroker.Status.AVAILABLE,
-                        1,
-                        List.of(new LogDirRoom("/a", OptionalLong.empty(), false, OptionalLong.empty())))))
-                .topic("0", new Uuid(9, 9), 1)
-                .partition(1, 1));
+        return Map.of(
+                ReplicaMapBuilder.class,
+                () -> ReplicaMap.builder(List.of(new PlacementBroker(
+                                1,
+                                null,
+                                PlacementBroker.Status.AVAILABLE,
+                                1,
+                                List.of(new LogDirRoom("/a", OptionalLong.empty(), false, OptionalLong.empty())))))
+                        .topic("0", new Uuid(9, 9), 1)
+                        .partition(1, 1));
     }
 }

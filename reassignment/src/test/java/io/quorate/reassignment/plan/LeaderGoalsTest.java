@@ -50,8 +50,9 @@ class LeaderGoalsTest {
 
             int floor = partitions / 4;
             int ceiling = (partitions + 3) / 4;
-            assertThat(Clusters.leaders(plan)).as(partitions + " partitions").allSatisfy(leaders -> assertThat(leaders)
-                    .isBetween(floor, ceiling));
+            assertThat(Clusters.leaders(plan))
+                    .as(partitions + " partitions")
+                    .allSatisfy(leaders -> assertThat(leaders).isBetween(floor, ceiling));
             // What the new broker leads is all that changes.
             assertThat(changedLeaders(plan))
                     .isEqualTo((long) Clusters.leaders(plan).get(3));

@@ -184,10 +184,12 @@ class PlannerProperties {
                 .filter(broker -> broker.status() == PlacementBroker.Status.AVAILABLE)
                 .count();
         // With brokers offline, even the new ones may not be enough for all replicas of a topic.
-        assertThat(out.problems()).allSatisfy(problem -> assertThat(problem)
-                .isInstanceOfSatisfying(
-                        PlanProblem.TooFewBrokers.class,
-                        few -> assertThat((long) few.replicationFactor()).isGreaterThan(available)));
+        assertThat(out.problems())
+                .allSatisfy(problem -> assertThat(problem)
+                        .isInstanceOfSatisfying(
+                                PlanProblem.TooFewBrokers.class,
+                                few -> assertThat((long) few.replicationFactor())
+                                        .isGreaterThan(available)));
         if (back.problems().isEmpty()) {
             back.after().loads().stream()
                     .filter(load -> added.contains(load.broker()))

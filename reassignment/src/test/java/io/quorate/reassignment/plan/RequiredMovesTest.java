@@ -22,8 +22,9 @@ class RequiredMovesTest {
                         lateRacks(),
                         ReassignmentRequest.builder(goal).strategy(strategy).weight(weight));
 
-                assertThat(plan.moves()).hasSize(12).allMatch(move -> move.removing()
-                        .equals(List.of(0)));
+                assertThat(plan.moves())
+                        .hasSize(12)
+                        .allMatch(move -> move.removing().equals(List.of(0)));
                 assertThat(plan.describe()).contains("RepairRacks");
                 assertThat(Clusters.plan(plan.after(), goal).isEmpty()).isTrue();
             }

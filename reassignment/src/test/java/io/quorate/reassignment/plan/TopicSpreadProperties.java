@@ -82,9 +82,10 @@ class TopicSpreadProperties {
         int brokers = map.brokers().size();
         if (partition == map.partitionCount()) {
             int[] totals = new int[brokers];
-            Arrays.setAll(totals, broker -> Arrays.stream(held)
-                    .mapToInt(topic -> topic[broker])
-                    .sum());
+            Arrays.setAll(
+                    totals,
+                    broker ->
+                            Arrays.stream(held).mapToInt(topic -> topic[broker]).sum());
             return isEven(totals) && Arrays.stream(held).allMatch(TopicSpreadProperties::isEven) ? 0 : 1_000;
         }
         int fewest = 1_000;

@@ -72,9 +72,11 @@ class ReplicaListProperties {
 
     @Provide
     Arbitrary<Set<Replica>> many() {
-        return Arbitraries.integers().between(1500, 6000).map(size -> IntStream.range(0, size)
-                .mapToObj(i -> new Replica(i / 3, 1000 + i % 3))
-                .collect(Collectors.toSet()));
+        return Arbitraries.integers()
+                .between(1500, 6000)
+                .map(size -> IntStream.range(0, size)
+                        .mapToObj(i -> new Replica(i / 3, 1000 + i % 3))
+                        .collect(Collectors.toSet()));
     }
 
     private static Arbitrary<Replica> replica() {

@@ -186,8 +186,9 @@ class ThrottleLeaseTest {
         ThrottleStatus status = lease.renew(many, online);
 
         assertThat(configs.get(topic("t"), LEADER_REPLICAS)).contains("*");
-        assertThat(status.events()).anySatisfy(event -> assertThat(event)
-                .isEqualTo(new ThrottleEvent.Widened(topic("t"), LEADER_REPLICAS, 4500)));
+        assertThat(status.events())
+                .anySatisfy(event ->
+                        assertThat(event).isEqualTo(new ThrottleEvent.Widened(topic("t"), LEADER_REPLICAS, 4500)));
         assertThat(configs.longest).isLessThanOrEqualTo(ReplicaList.LONGEST);
 
         assertThat(lease.renew(many.subList(0, 100), online).isComplete()).isTrue();

@@ -76,8 +76,9 @@ final class GroupLag {
         Set<String> names =
                 ofExistingTopics(partitions).stream().map(TopicPartition::topic).collect(Collectors.toSet());
         Set<TopicPartition> all = new HashSet<>();
-        AssertionPoller.get(admin.describeTopics(names).allTopicNames()).forEach((name, topic) -> topic.partitions()
-                .forEach(one -> all.add(new TopicPartition(name, one.partition()))));
+        AssertionPoller.get(admin.describeTopics(names).allTopicNames())
+                .forEach((name, topic) ->
+                        topic.partitions().forEach(one -> all.add(new TopicPartition(name, one.partition()))));
         return all;
     }
 

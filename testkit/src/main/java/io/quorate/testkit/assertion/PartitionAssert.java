@@ -72,8 +72,9 @@ public final class PartitionAssert extends AwaitingAssert<PartitionAssert> {
      */
     public PartitionAssert hasReplicas(int... nodeIds) {
         List<Integer> expected = Arrays.stream(nodeIds).boxed().toList();
-        return awaitPartition("to have replicas " + expected + " in this order", one -> Observations.ids(one.replicas())
-                .equals(expected));
+        return awaitPartition(
+                "to have replicas " + expected + " in this order",
+                one -> Observations.ids(one.replicas()).equals(expected));
     }
 
     /**
@@ -84,8 +85,9 @@ public final class PartitionAssert extends AwaitingAssert<PartitionAssert> {
      */
     public PartitionAssert hasInSyncReplicas(int... nodeIds) {
         NavigableSet<Integer> expected = Observations.sorted(nodeIds);
-        return awaitPartition("to have ISR " + expected, one -> Observations.sortedIds(one.isr())
-                .equals(expected));
+        return awaitPartition(
+                "to have ISR " + expected,
+                one -> Observations.sortedIds(one.isr()).equals(expected));
     }
 
     /**

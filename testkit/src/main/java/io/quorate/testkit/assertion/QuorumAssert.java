@@ -71,7 +71,8 @@ public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
      */
     public QuorumAssert hasVoterLagAtMost(long records) {
         return awaitQuorum(
-                "to have a voter lag of at most " + Texts.count(records, "record"), seen -> seen.voters().stream()
+                "to have a voter lag of at most " + Texts.count(records, "record"),
+                seen -> seen.voters().stream()
                         .allMatch(voter -> leaderEndOffset(seen) - voter.logEndOffset() <= records));
     }
 

@@ -265,8 +265,9 @@ final class ApplicationFaults {
         groupsWithoutCommit.addAll(uncommitted);
         Set<String> busyTopics = Footprint.topics(run.awaitWrittenPartitions());
         if (!selected) {
-            rewindTargets.values().removeIf(offsets -> offsets.keySet().stream()
-                    .noneMatch(one -> busyTopics.contains(one.topic())));
+            rewindTargets
+                    .values()
+                    .removeIf(offsets -> offsets.keySet().stream().noneMatch(one -> busyTopics.contains(one.topic())));
         }
         List<Footprint.Partition> written = run.writtenSinceStart();
         // In the test's JVM, the output's callback may read any topic.
@@ -320,9 +321,10 @@ final class ApplicationFaults {
         long began = Time.system().nanos();
         run.await(run.timeout(), () -> {
             active.retainAll(groups.active());
-            groups.commits(active).forEach((group, offsets) -> observedCommits
-                    .computeIfAbsent(group, id -> new HashSet<>())
-                    .add(offsets));
+            groups.commits(active)
+                    .forEach((group, offsets) -> observedCommits
+                            .computeIfAbsent(group, id -> new HashSet<>())
+                            .add(offsets));
             // Stop waiting once every group that has members belongs to someone else. Either it has committed twice
             // more, or it reads only the output and another candidate has become empty.
             if (active.stream()
@@ -362,8 +364,9 @@ final class ApplicationFaults {
                 .filter(subject -> subject.check().abortsTransactions())
                 .toList();
         subjects.forEach(subject -> subject.traffic().sender().begin(Sender.Variation.ABORTING));
-        boolean aborted = run.await(run.timeout(), () -> subjects.stream()
-                .allMatch(subject -> subject.ledger().count(Outcome.ABORTED) >= 5));
+        boolean aborted = run.await(
+                run.timeout(),
+                () -> subjects.stream().allMatch(subject -> subject.ledger().count(Outcome.ABORTED) >= 5));
         subjects.forEach(subject -> subject.traffic().sender().end(Sender.Variation.ABORTING));
         if (!aborted) {
             throw new NotApplicable("no transaction could be aborted."

@@ -289,7 +289,8 @@ final class BrokerFaults {
                 .collect(Collectors.toSet())
                 .size());
         return Collections.max(
-                        brokers, Map.Entry.comparingByValue(byTopics.thenComparingLong(partitions -> partitions.stream()
+                        brokers,
+                        Map.Entry.comparingByValue(byTopics.thenComparingLong(partitions -> partitions.stream()
                                 .mapToLong(Partition::offsets)
                                 .sum())))
                 .getKey();

@@ -278,14 +278,16 @@ final class CheckRun implements Waiter {
         // An application that flushes rarely needs more patience than the settle time.
         Duration latency = awaitOutput().multipliedBy(2);
         subjects.forEach(subject -> subject.traffic().stopSending());
-        if (!await(timeout(), () -> subjects.stream()
-                .noneMatch(subject -> subject.traffic().isSending()))) {
+        if (!await(
+                timeout(),
+                () -> subjects.stream().noneMatch(subject -> subject.traffic().isSending()))) {
             throw new Incomplete("An input call did not return within " + Texts.seconds(timeout()) + ".");
         }
         long stopped = time.nanos();
         // A missing item may be waiting for its retry.
-        await(settings.missingTimeout(), () -> subjects.stream()
-                .noneMatch(subject -> subject.ledger().hasMissing()));
+        await(
+                settings.missingTimeout(),
+                () -> subjects.stream().noneMatch(subject -> subject.ledger().hasMissing()));
         for (Subject subject : subjects) {
             awaitHeldBackItems(subject);
         }

@@ -135,9 +135,10 @@ final class OutageFaults {
         long began = time.nanos();
         runWhileStopped(dependencies, () -> {
             long since = time.nanos();
-            awaitGivingUpAndReturnRetrying(subjects, groups, since).forEach(subject -> subject.evidence()
-                    .limits
-                    .add("retries or timeouts that outlast the outage of " + name + " (raise faultDuration)"));
+            awaitGivingUpAndReturnRetrying(subjects, groups, since)
+                    .forEach(subject -> subject.evidence()
+                            .limits
+                            .add("retries or timeouts that outlast the outage of " + name + " (raise faultDuration)"));
             subjects.forEach(subject -> subject.traffic().sender().end(Sender.Variation.FIRST_KEY_ONLY));
             new Outage(run, run.footprint()).hold(duration, run.inputFromNow(), run.timeout());
             Set<String> diverted = Footprint.topics(run.footprint().writtenSince(before));
@@ -209,9 +210,12 @@ final class OutageFaults {
                     .filter(topic -> canReject() && run.usualTopics().contains(topic))
                     .toList();
             if (!output.isEmpty()) {
-                subject.check().dependencies().keySet().forEach(name -> subject.evidence()
-                        .limits
-                        .add("a crash while " + name + " is down (the output topic failed instead)"));
+                subject.check()
+                        .dependencies()
+                        .keySet()
+                        .forEach(name -> subject.evidence()
+                                .limits
+                                .add("a crash while " + name + " is down (the output topic failed instead)"));
             }
             // Prefer the output topics. The dependencies are stopped only if the application adds no topic.
             if (topics.addAll(output)
@@ -230,14 +234,17 @@ final class OutageFaults {
         } else {
             Rejection rejection = Rejection.of(run, cluster, topics);
             rejection.rejectDuring(() -> {
-                run.await(PATIENCE, () -> subjectsWithoutRejection(subjects, rejection)
-                        .isEmpty());
+                run.await(
+                        PATIENCE,
+                        () -> subjectsWithoutRejection(subjects, rejection).isEmpty());
                 crash.run();
             });
-            subjectsWithoutRejection(subjects, rejection).forEach(subject -> subject.evidence()
-                    .gaps
-                    .add("a crash while " + String.join(" or ", subject.check().outputTopicNames())
-                            + " rejects records (no send was rejected)"));
+            subjectsWithoutRejection(subjects, rejection)
+                    .forEach(subject -> subject.evidence()
+                            .gaps
+                            .add("a crash while "
+                                    + String.join(" or ", subject.check().outputTopicNames())
+                                    + " rejects records (no send was rejected)"));
         }
         noteDetours(writtenBefore, subjects);
         run.supervisor().start(subjects);

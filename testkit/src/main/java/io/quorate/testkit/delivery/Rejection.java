@@ -93,10 +93,11 @@ final class Rejection {
             // The timestamp limits admit very young records, so note each topic that has grown despite them.
             for (String topic : topicsAppendedTo()) {
                 if (configs.containsKey(topic) && !sizeLimitedTopics.contains(topic)) {
-                    run.subjectsUsing(topic).forEach(subject -> subject.evidence()
-                            .limits
-                            .add("a complete outage of " + topic
-                                    + " (records younger than 1 ms got through; raise linger.ms)"));
+                    run.subjectsUsing(topic)
+                            .forEach(subject -> subject.evidence()
+                                    .limits
+                                    .add("a complete outage of " + topic
+                                            + " (records younger than 1 ms got through; raise linger.ms)"));
                 }
             }
         });

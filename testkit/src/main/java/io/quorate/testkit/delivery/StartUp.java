@@ -83,8 +83,9 @@ final class StartUp {
         if (silent.isPresent()) {
             throw new WorkloadException(describeMissingOutput(silent.get(), began), null);
         }
-        run.subjects().stream().filter(subject -> !subject.isProcess()).forEach(subject -> subject.ledger()
-                .excuseStartUp());
+        run.subjects().stream()
+                .filter(subject -> !subject.isProcess())
+                .forEach(subject -> subject.ledger().excuseStartUp());
         // Called as a check: it throws if the items pass through no topic of the test cluster.
         run.awaitWrittenPartitions();
     }

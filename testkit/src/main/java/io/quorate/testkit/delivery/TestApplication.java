@@ -372,9 +372,10 @@ public final class TestApplication {
                         .forEach(url -> locations.add(URI.create(url.toString().replace(" ", "%20"))));
             }
         }
-        ModuleLayer.boot().configuration().modules().forEach(module -> module.reference()
-                .location()
-                .ifPresent(locations::add));
+        ModuleLayer.boot()
+                .configuration()
+                .modules()
+                .forEach(module -> module.reference().location().ifPresent(locations::add));
         List<String> entries = new ArrayList<>();
         // Build tools patch the test classes into the module under test.
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()

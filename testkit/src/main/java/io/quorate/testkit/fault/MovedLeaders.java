@@ -75,9 +75,10 @@ final class MovedLeaders extends AdminFault {
 
     private static Map<TopicPartition, TopicPartitionInfo> partitions(Admin admin) {
         Map<TopicPartition, TopicPartitionInfo> all = new HashMap<>();
-        Roles.topics(admin, ANSWER).forEach((topic, description) -> description
-                .partitions()
-                .forEach(info -> all.put(new TopicPartition(topic, info.partition()), info)));
+        Roles.topics(admin, ANSWER)
+                .forEach((topic, description) -> description
+                        .partitions()
+                        .forEach(info -> all.put(new TopicPartition(topic, info.partition()), info)));
         return all;
     }
 

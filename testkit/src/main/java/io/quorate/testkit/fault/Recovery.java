@@ -125,15 +125,16 @@ public final class Recovery {
     }
 
     private static void addPartitionProblems(Admin admin, Set<Integer> disturbed, List<String> missing) {
-        Roles.topics(admin, ANSWER).forEach((topic, description) -> description.partitions().stream()
-                .filter(partition -> partition.leader() == null
-                        || partition.leader().isEmpty()
-                        || !Stream.concat(ids(partition.isr()).stream(), disturbed.stream())
-                                .collect(Collectors.toSet())
-                                .containsAll(ids(partition.replicas())))
-                .forEach(partition -> missing.add(topic + "-" + partition.partition() + " has leader "
-                        + partition.leader() + " and ISR " + ids(partition.isr()) + " of replicas "
-                        + ids(partition.replicas()))));
+        Roles.topics(admin, ANSWER)
+                .forEach((topic, description) -> description.partitions().stream()
+                        .filter(partition -> partition.leader() == null
+                                || partition.leader().isEmpty()
+                                || !Stream.concat(ids(partition.isr()).stream(), disturbed.stream())
+                                        .collect(Collectors.toSet())
+                                        .containsAll(ids(partition.replicas())))
+                        .forEach(partition -> missing.add(topic + "-" + partition.partition() + " has leader "
+                                + partition.leader() + " and ISR " + ids(partition.isr()) + " of replicas "
+                                + ids(partition.replicas()))));
     }
 
     private static List<Integer> ids(List<Node> nodes) {

@@ -17,11 +17,13 @@ public final class Consumers {
     public static KafkaFuture<List<String>> groupIds(Admin admin) {
         if (ClientFeature.GROUP_STATES.isAvailable()) {
             // Old brokers reject a request that filters by type.
-            return admin.listGroups().valid().thenApply(all -> all.stream()
-                    .filter(group ->
-                            group.protocol().isEmpty() || group.protocol().equals("consumer"))
-                    .map(group -> group.groupId())
-                    .toList());
+            return admin.listGroups()
+                    .valid()
+                    .thenApply(all -> all.stream()
+                            .filter(group -> group.protocol().isEmpty()
+                                    || group.protocol().equals("consumer"))
+                            .map(group -> group.groupId())
+                            .toList());
         }
         return admin.listConsumerGroups()
                 .valid()

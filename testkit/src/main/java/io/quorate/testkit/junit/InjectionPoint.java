@@ -25,8 +25,9 @@ record InjectionPoint(ParameterContext context, ExtensionContext test, SharedClu
 
     /** Returns a new topic or group name that is unique in the cluster and contains the name of the test. */
     String uniqueName(String what) {
-        String place = test.getTestMethod().map(Method::getName).orElseGet(() -> test.getRequiredTestClass()
-                .getSimpleName());
+        String place = test.getTestMethod()
+                .map(Method::getName)
+                .orElseGet(() -> test.getRequiredTestClass().getSimpleName());
         return shared.uniqueName(what, place);
     }
 

@@ -206,9 +206,10 @@ class ConnectedTestClusterIT {
                 () -> faults.failLogDir(two),
                 () -> faults.shiftClock(two, Duration.ofHours(1)),
                 () -> faults.links(two).cut());
-        assertThat(all).allSatisfy(call -> assertThatThrownBy(call)
-                .isInstanceOf(UnsupportedOperationException.class)
-                .hasMessageContaining("TestCluster.builder()"));
+        assertThat(all)
+                .allSatisfy(call -> assertThatThrownBy(call)
+                        .isInstanceOf(UnsupportedOperationException.class)
+                        .hasMessageContaining("TestCluster.builder()"));
         assertThat(faults.open()).isEmpty();
     }
 

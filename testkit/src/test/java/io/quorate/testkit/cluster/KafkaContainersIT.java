@@ -146,9 +146,10 @@ class KafkaContainersIT {
                     () -> cluster.start(1),
                     () -> cluster.addNode(NodeSpec.broker(2)));
 
-            assertThat(calls).allSatisfy(call -> assertThatThrownBy(call)
-                    .isInstanceOf(UnsupportedOperationException.class)
-                    .hasMessageContaining("can only pause and resume"));
+            assertThat(calls)
+                    .allSatisfy(call -> assertThatThrownBy(call)
+                            .isInstanceOf(UnsupportedOperationException.class)
+                            .hasMessageContaining("can only pause and resume"));
             assertThatThrownBy(() -> cluster.pause(1, 9)).hasMessageContaining("No node 9");
             assertThat(faults.open()).isEmpty();
             assertThat(status(kafka())).isEqualTo("running");

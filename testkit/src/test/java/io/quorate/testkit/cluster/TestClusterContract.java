@@ -106,9 +106,11 @@ abstract class TestClusterContract {
         Admin admin = cluster().admin();
         assertThat(admin.describeCluster().clusterId().get())
                 .isEqualTo(cluster().clusterId());
-        Eventually.within(60, () -> admin.describeCluster().nodes().get().stream()
-                .collect(Collectors.toMap(Node::id, Node::rack))
-                .equals(Map.of(1, "a", 2, "b", 3, "c")));
+        Eventually.within(
+                60,
+                () -> admin.describeCluster().nodes().get().stream()
+                        .collect(Collectors.toMap(Node::id, Node::rack))
+                        .equals(Map.of(1, "a", 2, "b", 3, "c")));
         assertThat(admin.describeMetadataQuorum().quorumInfo().get().voters()).hasSize(3);
         assertThat(cluster().bootstrapServers().split(",")).hasSize(3);
         assertThat(cluster().nodes()).extracting(TestNode::nodeId).containsExactly(1, 2, 3);

@@ -30,9 +30,11 @@ class ZooKeeperIT {
     @Test
     void threeBrokersOfTheOldestReleaseAreThereInTheirRacksWithoutAQuorum() throws Exception {
         assertThat(cluster.nodes()).extracting(TestNode::roles).containsOnly(Set.of(Role.BROKER));
-        Eventually.within(60, () -> cluster.admin().describeCluster().nodes().get().stream()
-                .collect(Collectors.toMap(Node::id, Node::rack))
-                .equals(Map.of(1, "a", 2, "b", 3, "c")));
+        Eventually.within(
+                60,
+                () -> cluster.admin().describeCluster().nodes().get().stream()
+                        .collect(Collectors.toMap(Node::id, Node::rack))
+                        .equals(Map.of(1, "a", 2, "b", 3, "c")));
         assertThat(cluster.admin().describeCluster().clusterId().get()).isEqualTo(cluster.clusterId());
         assertThat(cluster.bootstrapControllers()).isEmpty();
         assertThat(cluster.zooKeeper().orElseThrow().host()).isEqualTo("127.0.0.1");

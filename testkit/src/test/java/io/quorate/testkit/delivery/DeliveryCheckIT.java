@@ -210,8 +210,9 @@ class DeliveryCheckIT {
                                         pool.submit(() -> producer.send(record).get())),
                         remedy));
 
-        assertThat(reports.subList(0, 2)).allSatisfy(report -> assertThatThrownBy(report::assertOrderedByKey)
-                .hasMessageContainingAll("enable.idempotence=true", "message.timestamp.type=CreateTime"));
+        assertThat(reports.subList(0, 2))
+                .allSatisfy(report -> assertThatThrownBy(report::assertOrderedByKey)
+                        .hasMessageContainingAll("enable.idempotence=true", "message.timestamp.type=CreateTime"));
         assertThat(reports.get(2).assertOrderedByKey().describe()).doesNotContain("sends from a pool");
         assertThat(reports.get(3).assertOrderedByKey().describe()).contains("sends from a pool");
         assertThat(reports.get(4).assertOrderedByKey().describe()).contains("sends from a pool");

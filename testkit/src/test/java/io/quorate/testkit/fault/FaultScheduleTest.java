@@ -40,8 +40,10 @@ class FaultScheduleTest {
     private static void noLimitIsBroken(long seed) {
         FaultSchedule schedule = limits(seed).steps(FIVE);
         List<FaultStep> steps = schedule.steps();
-        assertThat(steps).as("seed %s", seed).hasSizeGreaterThan(10).isSortedAccordingTo((a, b) -> a.begin()
-                .compareTo(b.begin()));
+        assertThat(steps)
+                .as("seed %s", seed)
+                .hasSizeGreaterThan(10)
+                .isSortedAccordingTo((a, b) -> a.begin().compareTo(b.begin()));
         assertThat(limits(seed).steps(new TreeSet<>(FIVE)).steps()).isEqualTo(steps);
         for (FaultStep step : steps) {
             assertThat(step.lasts()).isBetween(Duration.ofMillis(500), Duration.ofSeconds(4));

@@ -37,10 +37,12 @@ class KafkaTestIT {
 
         Throwable failure = run.failure("fails(TestCluster)");
         assertThat(failure).isExactlyInstanceOf(AssertionError.class).hasMessage("on purpose");
-        assertThat(failure.getSuppressed()).singleElement().satisfies(note -> assertThat(note.getMessage())
-                .contains("kept in " + Failing.directory)
-                .contains("node 1, Kafka " + KafkaDistribution.CURRENT + ", RUNNING, log "
-                        + Failing.directory.resolve("node-1/node.log")));
+        assertThat(failure.getSuppressed())
+                .singleElement()
+                .satisfies(note -> assertThat(note.getMessage())
+                        .contains("kept in " + Failing.directory)
+                        .contains("node 1, Kafka " + KafkaDistribution.CURRENT + ", RUNNING, log "
+                                + Failing.directory.resolve("node-1/node.log")));
         assertThat(Failing.directory.resolve("node-1/node.log")).isNotEmptyFile();
         assertThat(run.passed()).containsExactly("passes(TestCluster)");
         delete(Failing.directory);

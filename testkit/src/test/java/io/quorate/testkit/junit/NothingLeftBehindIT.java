@@ -80,8 +80,9 @@ class NothingLeftBehindIT {
         LaunchedTests run = LaunchedTests.run(Map.of(), tests);
         assertThat(Thread.interrupted()).as("interrupted").isFalse();
 
-        assertThat(seen.pids()).isNotEmpty().allSatisfy(pid -> assertThat(ProcessHandle.of(pid))
-                .isEmpty());
+        assertThat(seen.pids())
+                .isNotEmpty()
+                .allSatisfy(pid -> assertThat(ProcessHandle.of(pid)).isEmpty());
         for (int port : seen.ports()) {
             assertThat(isFree(port)).as("port %d is free", port).isTrue();
         }

@@ -68,13 +68,15 @@ class SpringIT {
 
         Throwable failure = LaunchedTests.run(Map.of(), Closing.class).failure("fails(TestCluster, Faults, Workload)");
         assertThat(failure).hasMessage("on purpose");
-        assertThat(failure.getSuppressed()).singleElement().satisfies(note -> assertThat(note.getMessage())
-                .contains("kept in " + Closing.directory));
+        assertThat(failure.getSuppressed())
+                .singleElement()
+                .satisfies(note -> assertThat(note.getMessage()).contains("kept in " + Closing.directory));
         assertThat(Closing.directory.resolve("node-1/node.log")).isNotEmptyFile();
         KafkaTestIT.delete(Closing.directory);
         assertThat(Shop.SAID_GOODBYE_TO).containsExactlyElementsOf(Shop.STARTED);
-        assertThat(Closing.pids).isNotEmpty().allSatisfy(pid -> assertThat(ProcessHandle.of(pid))
-                .isEmpty());
+        assertThat(Closing.pids)
+                .isNotEmpty()
+                .allSatisfy(pid -> assertThat(ProcessHandle.of(pid)).isEmpty());
     }
 
     @Test

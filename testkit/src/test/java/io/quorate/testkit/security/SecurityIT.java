@@ -176,10 +176,12 @@ class SecurityIT {
                         .security(Security.saslScram().overTls())
                         .property("log.retention.hours", "a while")
                         .start())
-                .isInstanceOfSatisfying(TestClusterException.class, e -> assertThat(e)
-                        .hasMessageContaining("Invalid value a while")
-                        .hasMessageContaining("ssl.keystore.password=[hidden]")
-                        .hasMessageNotContainingAny(secrets(files.resolve("node-1/server.properties"))));
+                .isInstanceOfSatisfying(
+                        TestClusterException.class,
+                        e -> assertThat(e)
+                                .hasMessageContaining("Invalid value a while")
+                                .hasMessageContaining("ssl.keystore.password=[hidden]")
+                                .hasMessageNotContainingAny(secrets(files.resolve("node-1/server.properties"))));
     }
 
     private static void assertDeniedThenAllowed(TestCluster cluster, Map<String, Object> client, String name)

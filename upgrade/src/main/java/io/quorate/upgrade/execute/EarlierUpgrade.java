@@ -108,9 +108,11 @@ record EarlierUpgrade(RunJournal run, List<RunJournal> laterRuns, List<RunJourna
 
     /** Gives the rollback's run the previous settings of the nodes that were updated, and the changes of pins that came with them. */
     void copyPreviousSettingsTo(RunJournal journal, UpgradePlan plan) {
-        plan.nodeIds().stream().filter(run::mayBeUpdated).map(String::valueOf).forEach(node -> run.intent(
-                        Action.SETTINGS, node)
-                .ifPresent(values -> journal.recordIntent(Action.SETTINGS, node, values)));
+        plan.nodeIds().stream()
+                .filter(run::mayBeUpdated)
+                .map(String::valueOf)
+                .forEach(node -> run.intent(Action.SETTINGS, node)
+                        .ifPresent(values -> journal.recordIntent(Action.SETTINGS, node, values)));
         run.intent(Action.PINS, "").ifPresent(values -> journal.recordIntent(Action.PINS, "", values));
     }
 
@@ -153,9 +155,11 @@ record EarlierUpgrade(RunJournal run, List<RunJournal> laterRuns, List<RunJourna
                         new PreviousSettings(earlier, node).restoreObstacle().isEmpty()
                                 && !context.nodeUpdate().rollbackRestoresFile(earlier, node)
                                 && Changes.keys(plan.change(node)).stream().noneMatch(this::wasChangedByOtherRun)
-                                && plan.rolls().stream().limit(1).allMatch(roll -> context.nodeUpdate()
-                                        .describeSettingMismatches(context, node, roll)
-                                        .isEmpty()));
+                                && plan.rolls().stream()
+                                        .limit(1)
+                                        .allMatch(roll -> context.nodeUpdate()
+                                                .describeSettingMismatches(context, node, roll)
+                                                .isEmpty()));
     }
 
     private boolean wasChangedByOtherRun(String key) {

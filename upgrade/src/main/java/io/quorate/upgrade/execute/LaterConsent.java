@@ -37,9 +37,11 @@ final class LaterConsent {
 
     /** Must be called while the journal still holds the {@link #valuesOfCall} of the previous call. */
     static void recordIfGivenForPlannedLoss(MigrationPlan plan, RunJournal journal) {
-        of(plan).recordIfAnyLossIsNew(journal, () -> journal.runValue(RunJournal.ACCEPTED_LOSSES)
-                .lines()
-                .toList());
+        of(plan).recordIfAnyLossIsNew(
+                        journal,
+                        () -> journal.runValue(RunJournal.ACCEPTED_LOSSES)
+                                .lines()
+                                .toList());
     }
 
     /** A migration's journal holds no plan, so the first record of each call names the losses that its plan accepts. */

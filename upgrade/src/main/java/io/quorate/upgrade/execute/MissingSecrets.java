@@ -44,8 +44,10 @@ record MissingSecrets(RunContext context) {
                     + " To restore it without the secrets, call rollBack(plan).";
         }
         try {
-            new RunClaims(context).runWithRecoveryClaim(Set.of(nodeId), () -> context.lifecycle()
-                    .start(context.journal().fence(), nodeId));
+            new RunClaims(context)
+                    .runWithRecoveryClaim(
+                            Set.of(nodeId),
+                            () -> context.lifecycle().start(context.journal().fence(), nodeId));
             return "Node " + nodeId + ", which the run had stopped, was started. Check that it rejoins the cluster.";
         } catch (FencedException e) {
             return "Node " + nodeId + " was not started: " + e.getMessage();

@@ -82,9 +82,10 @@ record RollbackRefusals(RunContext context, boolean isSamePlan) {
                     "The journal's latest run is not of this plan, so the previous settings are unknown. " + remedy);
         }
         List<String> reasons = new ArrayList<>();
-        nodes.stream().filter(context.journal()::mayBeUpdated).forEach(node -> new PreviousSettings(context, node)
-                .restoreObstacle()
-                .ifPresent(reasons::add));
+        nodes.stream()
+                .filter(context.journal()::mayBeUpdated)
+                .forEach(node ->
+                        new PreviousSettings(context, node).restoreObstacle().ifPresent(reasons::add));
         if (!reasons.isEmpty()) {
             reasons.add(remedy);
             throw new UpgradeRefusedException(RunOpening.ROLL_BACK, reasons);

@@ -519,18 +519,17 @@ final class RunOpening {
 
     /** A sentence that tells the operator which calls can continue or end the unfinished run. */
     static String remedy(RunJournal journal) {
-        String next =
-                switch (journal.mode().orElse(Mode.ROLL)) {
-                    case ROLL ->
-                        journal.outcome().equals(Optional.of(Outcome.ROLLED))
-                                ? "Call finalizeUpgrade (finalizeMigration for a migration) or rollBack"
-                                : "Call resume() to continue the run, call start with a corrected plan if its settings are wrong"
-                                        + (PlanKeys.isPlainRestart(journal.runValue(PlanKeys.PLAN_KEY))
-                                                ? ""
-                                                : ", call rollBack(plan)");
-                    case FINALIZE -> "Repeat its finalization with resume()";
-                    case ROLL_BACK -> "Repeat its rollback with resume()";
-                };
+        String next = switch (journal.mode().orElse(Mode.ROLL)) {
+            case ROLL ->
+                journal.outcome().equals(Optional.of(Outcome.ROLLED))
+                        ? "Call finalizeUpgrade (finalizeMigration for a migration) or rollBack"
+                        : "Call resume() to continue the run, call start with a corrected plan if its settings are wrong"
+                                + (PlanKeys.isPlainRestart(journal.runValue(PlanKeys.PLAN_KEY))
+                                        ? ""
+                                        : ", call rollBack(plan)");
+            case FINALIZE -> "Repeat its finalization with resume()";
+            case ROLL_BACK -> "Repeat its rollback with resume()";
+        };
         return next + ", or call abandon(reason).";
     }
 

@@ -108,8 +108,10 @@ final class NodeAnswer {
     Optional<Observed<Integer>> javaVersion(int nodeId) {
         Gap nextStartUnknown =
                 new Gap("Java version of node " + nodeId, Gap.Kind.UNSUPPORTED, "its next start may use another");
-        return number("java").map(Observed::present).or(() -> number("runningJava")
-                .map(runningJava -> Observed.of(runningJava, List.of(nextStartUnknown))));
+        return number("java")
+                .map(Observed::present)
+                .or(() ->
+                        number("runningJava").map(runningJava -> Observed.of(runningJava, List.of(nextStartUnknown))));
     }
 
     /**

@@ -129,9 +129,10 @@ final class ConfigChecks {
         List<String> warnings = new ArrayList<>();
         List<String> notes = new ArrayList<>();
         // A problem that the lifecycle found on a host does not count if the request changes that key.
-        new TreeMap<>(survey.hosts()).forEach((node, host) -> host.configProblems().orElse(List.of()).stream()
-                .filter(problem -> !Changes.keys(changeFor(node)).contains(problem.key()))
-                .forEach(problem -> failures.add(MUST_CHANGE + "node " + node + ": " + problem.message())));
+        new TreeMap<>(survey.hosts())
+                .forEach((node, host) -> host.configProblems().orElse(List.of()).stream()
+                        .filter(problem -> !Changes.keys(changeFor(node)).contains(problem.key()))
+                        .forEach(problem -> failures.add(MUST_CHANGE + "node " + node + ": " + problem.message())));
         new ListenerChecks(survey.state(), changes).problems().forEach(text -> failures.add(MUST_CHANGE + text));
         findMalformedThrottles().forEach(text -> failures.add(MUST_CHANGE + text));
         // EffectChecks runs twice, as SettingChecks does below. A failure with the request alone fails the check. A
@@ -221,8 +222,9 @@ final class ConfigChecks {
                             .filter(broker -> broker.isDynamic(key))
                             .toList();
                     return !pinned.isEmpty()
-                            && pinned.stream().allMatch(broker -> PinChange.dynamicMillis(broker, key)
-                                    .equals(PinChange.millisInFile(broker, key)));
+                            && pinned.stream()
+                                    .allMatch(broker -> PinChange.dynamicMillis(broker, key)
+                                            .equals(PinChange.millisInFile(broker, key)));
                 })
                 .toList();
         // The files' times are known only if the survey has read the brokers' settings with their synonyms.

@@ -95,8 +95,10 @@ final class EphemeralStorage {
                             dir.problem().isPresent()
                                     // A failed log dir reports no replicas, so it is taken to hold those that no other
                                     // dir reports.
-                                    ? replicasAssignedTo(node).filter(replica -> reportedDirs.stream()
-                                            .noneMatch(other -> other.sizes().containsKey(replica)))
+                                    ? replicasAssignedTo(node)
+                                            .filter(replica -> reportedDirs.stream()
+                                                    .noneMatch(other ->
+                                                            other.sizes().containsKey(replica)))
                                     // An empty replica has no records to lose.
                                     : dir.sizes().entrySet().stream()
                                             .filter(size -> size.getValue() > 0)
@@ -105,9 +107,10 @@ final class EphemeralStorage {
     }
 
     private Stream<TopicPartition> replicasAssignedTo(int node) {
-        return state.topics().orElse(Map.of()).values().stream().flatMap(topic -> topic.partitions().stream()
-                .filter(partition -> partition.replicas().contains(node))
-                .map(partition -> topic.topicPartition(partition.index())));
+        return state.topics().orElse(Map.of()).values().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .filter(partition -> partition.replicas().contains(node))
+                        .map(partition -> topic.topicPartition(partition.index())));
     }
 
     private void recordDiscarded(int node, String directory, Stream<TopicPartition> replicas) {
@@ -142,8 +145,9 @@ final class EphemeralStorage {
     /** Records that a controller loses its metadata dir. If no other voter is caught up, that is a loss which affects every topic. */
     private void recordEphemeralMetadataDir(int node, String directory) {
         recordDiscarded(node, directory, Stream.empty());
-        boolean hasOtherCopy = state.quorum().value().stream().anyMatch(quorum -> quorum.voters().stream()
-                .anyMatch(voter -> voter.nodeId() != node && quorum.isCaughtUp(voter, QuorumImpact.TOLERANCE)));
+        boolean hasOtherCopy = state.quorum().value().stream()
+                .anyMatch(quorum -> quorum.voters().stream()
+                        .anyMatch(voter -> voter.nodeId() != node && quorum.isCaughtUp(voter, QuorumImpact.TOLERANCE)));
         if (!hasOtherCopy) {
             Set<String> topics = state.topics().orElse(Map.of()).keySet();
             topicsByLoss.put(

@@ -139,9 +139,9 @@ final class NextStartChecks {
         boolean isStoppedByRun = settings.nextStarts().containsKey(node);
         // Compare the exact releases, or the minor releases if the running one is known only that far. An unknown
         // running release counts as kept.
-        boolean keepsRelease = running.flatMap(
-                        known -> known.exact().map(nextRelease::equals).or(() -> known.line()
-                                .map(nextRelease.line()::equals)))
+        boolean keepsRelease = running.flatMap(known -> known.exact()
+                        .map(nextRelease::equals)
+                        .or(() -> known.line().map(nextRelease.line()::equals)))
                 .orElse(true);
         // If the run stops the node for an upgrade, it installs the target, whatever the node would start with now.
         if (keepsRelease || (isStoppedByRun && request.target().isPresent())) {
@@ -188,9 +188,12 @@ final class NextStartChecks {
             return;
         }
         Map<String, Set<String>> keysByReason = new TreeMap<>();
-        next.value().get().unreadable().forEach((key, why) -> keysByReason
-                .computeIfAbsent(why, any -> new TreeSet<>())
-                .add(key));
+        next.value()
+                .get()
+                .unreadable()
+                .forEach((key, why) -> keysByReason
+                        .computeIfAbsent(why, any -> new TreeSet<>())
+                        .add(key));
         keysByReason.forEach((why, names) -> EffectChecks.addRemark(
                 uncheckedNotes,
                 node,

@@ -42,19 +42,20 @@ record OauthSettings(String who, Map<String, String> settings) {
         if (from.isAtLeast(EXPECTED_CLAIMS_SINCE) || !to.isAtLeast(EXPECTED_CLAIMS_SINCE)) {
             return problems;
         }
-        keysEndingWith(JWKS_URL).forEach(key -> Stream.of("audience", "issuer").forEach(claim -> {
-            String keyPrefix = key.substring(0, key.length() - JWKS_URL.length());
-            if (effectiveValue(keyPrefix, PREFIX + "expected." + claim).isEmpty()
-                    && effectiveValue(keyPrefix, PREFIX + "allow.unverified." + claim)
-                            .filter(value -> !value.strip().equalsIgnoreCase("false"))
-                            .isEmpty()) {
-                problems.add(
-                        who + " has " + key + " without " + keyPrefix + PREFIX + "expected." + claim + ", and " + to
+        keysEndingWith(JWKS_URL)
+                .forEach(key -> Stream.of("audience", "issuer").forEach(claim -> {
+                    String keyPrefix = key.substring(0, key.length() - JWKS_URL.length());
+                    if (effectiveValue(keyPrefix, PREFIX + "expected." + claim).isEmpty()
+                            && effectiveValue(keyPrefix, PREFIX + "allow.unverified." + claim)
+                                    .filter(value -> !value.strip().equalsIgnoreCase("false"))
+                                    .isEmpty()) {
+                        problems.add(who + " has " + key + " without " + keyPrefix + PREFIX + "expected." + claim
+                                + ", and " + to
                                 + " does not start without it. Set it, or set " + keyPrefix + PREFIX
                                 + "allow.unverified." + claim
                                 + "=true to accept tokens with any " + claim);
-            }
-        }));
+                    }
+                }));
         return problems;
     }
 

@@ -120,9 +120,11 @@ final class OverrideCheck {
     private Optional<String> unlessFirstWaveRepairs(Optional<String> obstacle) {
         return obstacle.filter(cause -> {
             Set<Integer> downNodes = new TreeSet<>(fencedBrokers());
-            state.quorum().value().ifPresent(quorum -> quorum.voters().stream()
-                    .filter(voter -> !quorum.isCaughtUp(voter, QuorumImpact.TOLERANCE))
-                    .forEach(voter -> downNodes.add(voter.nodeId())));
+            state.quorum()
+                    .value()
+                    .ifPresent(quorum -> quorum.voters().stream()
+                            .filter(voter -> !quorum.isCaughtUp(voter, QuorumImpact.TOLERANCE))
+                            .forEach(voter -> downNodes.add(voter.nodeId())));
             List<Wave> waves = new RollOrder(survey, request, nodes).planWaves().waves();
             Roll roll = new Roll(Roll.Purpose.RESTART, Optional.empty(), ConfigChange.NONE, waves);
             // True keeps the obstacle: no node is down, or there is no first wave that has all the nodes that are down.

@@ -42,13 +42,17 @@ public record PreflightReport(List<PreflightFinding> findings) {
 
     /** {@return the report as a JSON object with {@code passed} and {@code findings}} See {@code docs/json.md}. */
     public String toJson() {
-        return JsonWriter.lines(
-                JsonObject.of("passed", isPassed()).put("findings", JsonParts.array(findings, finding -> JsonObject.of(
-                                "check", finding.check().name())
-                        .put("severity", finding.severity().name())
-                        .put("blocks", finding.blocks())
-                        .put("saw", finding.saw())
-                        .put("remedy", finding.remedy())
-                        .put("override", finding.override()))));
+        return JsonWriter.lines(JsonObject.of("passed", isPassed())
+                .put(
+                        "findings",
+                        JsonParts.array(
+                                findings,
+                                finding -> JsonObject.of(
+                                                "check", finding.check().name())
+                                        .put("severity", finding.severity().name())
+                                        .put("blocks", finding.blocks())
+                                        .put("saw", finding.saw())
+                                        .put("remedy", finding.remedy())
+                                        .put("override", finding.override()))));
     }
 }

@@ -128,11 +128,13 @@ final class SettingChecks {
 
     /** Checks the new values of a dedicated controller against the target's limits. Its current settings cannot be read. */
     private void checkController(int nodeId) {
-        changeFor(nodeId).set().forEach((key, value) -> TABLE.unmetLimit(Of.BROKER, key, value, to)
-                .ifPresent(limit -> addRemark(
-                        Kind.BREAKS,
-                        "controller " + nodeId + " would get " + key + "=" + value + ", but " + releaseInTables
-                                + " requires " + limit)));
+        changeFor(nodeId)
+                .set()
+                .forEach((key, value) -> TABLE.unmetLimit(Of.BROKER, key, value, to)
+                        .ifPresent(limit -> addRemark(
+                                Kind.BREAKS,
+                                "controller " + nodeId + " would get " + key + "=" + value + ", but " + releaseInTables
+                                        + " requires " + limit)));
     }
 
     private void checkBroker(int nodeId, ConfigSet configs) {

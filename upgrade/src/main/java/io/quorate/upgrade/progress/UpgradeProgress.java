@@ -51,10 +51,14 @@ public record UpgradeProgress(
                 .put("phase", phase)
                 .put("control", control)
                 .put("waitingFor", waitingFor)
-                .put("nodes", JsonParts.array(nodes, node -> JsonObject.of("nodeId", node.nodeId())
-                        .put("stage", node.stage())
-                        .put("since", node.since())
-                        .put("detail", node.detail())))
+                .put(
+                        "nodes",
+                        JsonParts.array(
+                                nodes,
+                                node -> JsonObject.of("nodeId", node.nodeId())
+                                        .put("stage", node.stage())
+                                        .put("since", node.since())
+                                        .put("detail", node.detail())))
                 .put("text", describe()));
     }
 }

@@ -110,11 +110,15 @@ public record UpgradeResult(
                 .put("ended", ended)
                 .put("reasons", reasons)
                 .put("warnings", warnings)
-                .put("timings", JsonParts.array(timings, node -> JsonObject.of("nodeId", node.nodeId())
-                        .put("roll", node.roll())
-                        .put("began", node.began())
-                        .put("stop", node.stop())
-                        .put("rejoin", node.rejoin())
-                        .put("settle", node.settle()))));
+                .put(
+                        "timings",
+                        JsonParts.array(
+                                timings,
+                                node -> JsonObject.of("nodeId", node.nodeId())
+                                        .put("roll", node.roll())
+                                        .put("began", node.began())
+                                        .put("stop", node.stop())
+                                        .put("rejoin", node.rejoin())
+                                        .put("settle", node.settle()))));
     }
 }

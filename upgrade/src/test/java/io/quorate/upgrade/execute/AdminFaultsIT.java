@@ -90,8 +90,9 @@ class AdminFaultsIT {
 
             assertThat(updates).hasValueGreaterThanOrEqualTo(3);
             assertThat(admin.describeFeatures().featureMetadata().get().finalizedFeatures())
-                    .hasEntrySatisfying("metadata.version", level -> assertThat((int) level.maxVersionLevel())
-                            .isGreaterThan(30));
+                    .hasEntrySatisfying(
+                            "metadata.version",
+                            level -> assertThat((int) level.maxVersionLevel()).isGreaterThan(30));
         }
     }
 

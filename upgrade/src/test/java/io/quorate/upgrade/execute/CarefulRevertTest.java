@@ -212,8 +212,11 @@ class CarefulRevertTest {
         Simulation simulation = sixBrokers();
         SimulatedCluster cluster = simulation.cluster();
         cluster.addPartition(List.of(2, 5, 3));
-        cluster.nodes.values().forEach(node -> List.of(node.files, node.loaded)
-                .forEach(file -> file.put("log.dirs", node.nodeId == 2 || node.nodeId == 5 ? "/scratch" : "/data")));
+        cluster.nodes
+                .values()
+                .forEach(node -> List.of(node.files, node.loaded)
+                        .forEach(file ->
+                                file.put("log.dirs", node.nodeId == 2 || node.nodeId == 5 ? "/scratch" : "/data")));
         simulation.lifecycle().ephemeral.add("/scratch");
         cluster.surroundings = survey -> survey.nextStarts(cluster.nodes.keySet().stream()
                 .collect(Collectors.toMap(
@@ -306,10 +309,12 @@ class CarefulRevertTest {
                     .replicas(List.of(2, 3, 1))
                     .isr(List.of(2))
                     .build();
-            topics.computeIfPresent("t1", (name, topic) -> Topic.builder(name)
-                    .id(topic.id())
-                    .partition(partition)
-                    .build());
+            topics.computeIfPresent(
+                    "t1",
+                    (name, topic) -> Topic.builder(name)
+                            .id(topic.id())
+                            .partition(partition)
+                            .build());
             return state.topics(Observed.present(topics));
         };
 

@@ -235,8 +235,9 @@ final class CheckedMigration {
         if (!result.isSuccess()) {
             return;
         }
-        assertThat(migration.brokers()).as(result.describe()).allMatch(node -> cluster.node(node)
-                .isOnline(cluster.nanos()));
+        assertThat(migration.brokers())
+                .as(result.describe())
+                .allMatch(node -> cluster.node(node).isOnline(cluster.nanos()));
         assertThat(in(mode == Mode.ROLL_BACK ? BrokerMode.ZOOKEEPER : BrokerMode.KRAFT))
                 .isEqualTo(migration.brokers());
         for (int node : SimulatedMigration.CONTROLLERS) {

@@ -108,8 +108,11 @@ class DownNodesInRollbackTest {
     }
 
     private void runWith(Map<String, String> values) {
-        simulation.cluster().nodes.values().forEach(node -> List.of(node.files, node.loaded)
-                .forEach(file -> file.putAll(values)));
+        simulation
+                .cluster()
+                .nodes
+                .values()
+                .forEach(node -> List.of(node.files, node.loaded).forEach(file -> file.putAll(values)));
     }
 
     private void ageRecords(int days) {

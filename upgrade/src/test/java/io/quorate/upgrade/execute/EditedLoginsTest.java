@@ -143,7 +143,10 @@ class EditedLoginsTest {
     }
 
     private void runWith(Map<String, String> values) {
-        simulation.cluster().nodes.values().forEach(node -> List.of(node.files, node.loaded)
-                .forEach(file -> file.putAll(values)));
+        simulation
+                .cluster()
+                .nodes
+                .values()
+                .forEach(node -> List.of(node.files, node.loaded).forEach(file -> file.putAll(values)));
     }
 }

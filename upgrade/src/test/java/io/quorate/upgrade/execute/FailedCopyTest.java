@@ -33,8 +33,9 @@ class FailedCopyTest {
 
     @BeforeEach
     void runWithTheOldValue() {
-        cluster.nodes.values().forEach(node -> List.of(node.files, node.loaded)
-                .forEach(file -> file.put(PLUGIN, "old")));
+        cluster.nodes
+                .values()
+                .forEach(node -> List.of(node.files, node.loaded).forEach(file -> file.put(PLUGIN, "old")));
     }
 
     @Test

@@ -195,10 +195,12 @@ class FailedFinalizationTest {
                 new Class<?>[] {BrokerLifecycle.class},
                 (self, method, arguments) -> {
                     if (method.getName().equals(name)) {
-                        return replacement.call(arguments, () -> simulation
-                                .lifecycle()
-                                .applyConfig(
-                                        (Fence) arguments[0], (Integer) arguments[1], (ConfigChange) arguments[2]));
+                        return replacement.call(
+                                arguments,
+                                () -> simulation
+                                        .lifecycle()
+                                        .applyConfig((Fence) arguments[0], (Integer) arguments[1], (ConfigChange)
+                                                arguments[2]));
                     }
                     try {
                         return method.invoke(simulation.lifecycle(), arguments);

@@ -88,8 +88,9 @@ class HistoriesTest {
         for (int i = 0; i < COUNT; i++) {
             GeneratedHistory history = historyOfSeed.apply(firstSeed + i);
             history.play();
-            history.brokenInvariant().ifPresent(broken -> failures.computeIfAbsent(broken, any -> new ArrayList<>())
-                    .add(history));
+            history.brokenInvariant()
+                    .ifPresent(broken -> failures.computeIfAbsent(broken, any -> new ArrayList<>())
+                            .add(history));
             descriptions.add(history.describe());
         }
 

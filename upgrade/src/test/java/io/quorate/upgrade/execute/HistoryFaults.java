@@ -57,14 +57,13 @@ final class HistoryFaults {
 
     void chooseFailingNodes(SplittableRandom random) {
         symptom = random.nextBoolean() ? Symptom.CRASHES : Symptom.values()[random.nextInt(Symptom.values().length)];
-        int count =
-                switch (symptom) {
-                    case CRASHES, CRASHES_IN_A_LOOP ->
-                        random.nextInt(4) == 0 ? random.nextInt(1, cluster.nodes.size() + 1) : random.nextInt(1, 3);
-                    // With more, a failed node that still runs can have the last in-sync replica, and no rollback may
-                    // stop it.
-                    case HANGS, LAGS -> random.nextInt(1, 3);
-                };
+        int count = switch (symptom) {
+            case CRASHES, CRASHES_IN_A_LOOP ->
+                random.nextInt(4) == 0 ? random.nextInt(1, cluster.nodes.size() + 1) : random.nextInt(1, 3);
+            // With more, a failed node that still runs can have the last in-sync replica, and no rollback may
+            // stop it.
+            case HANGS, LAGS -> random.nextInt(1, 3);
+        };
         while (lifetimes.size() < count) {
             lifetimes.put(
                     random.nextInt(cluster.nodes.size()) + 1,

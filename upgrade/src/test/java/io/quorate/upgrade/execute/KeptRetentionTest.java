@@ -255,8 +255,11 @@ class KeptRetentionTest {
     }
 
     private void runWith(Map<String, String> values) {
-        simulation.cluster().nodes.values().forEach(node -> List.of(node.files, node.loaded)
-                .forEach(file -> file.putAll(values)));
+        simulation
+                .cluster()
+                .nodes
+                .values()
+                .forEach(node -> List.of(node.files, node.loaded).forEach(file -> file.putAll(values)));
     }
 
     private List<String> processes() {

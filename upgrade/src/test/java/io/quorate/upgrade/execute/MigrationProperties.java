@@ -89,13 +89,12 @@ class MigrationProperties {
         private void call(Mode mode) {
             int kind = random.nextInt(8);
             MigrationRequest.Builder request = checked.request();
-            MigrationPlan plan =
-                    switch (kind) {
-                        case 0 -> checked.plan(request.brokerSetting("typo", SimulatedLifecycle.FATAL));
-                        case 1 -> checked.plan(request.controllerSetting("typo", SimulatedLifecycle.FATAL));
-                        case 2, 3, 4 -> first;
-                        default -> checked.plan();
-                    };
+            MigrationPlan plan = switch (kind) {
+                case 0 -> checked.plan(request.brokerSetting("typo", SimulatedLifecycle.FATAL));
+                case 1 -> checked.plan(request.controllerSetting("typo", SimulatedLifecycle.FATAL));
+                case 2, 3, 4 -> first;
+                default -> checked.plan();
+            };
             checked.history.add("  plan " + kind);
             withFault(() -> checked.call(mode, plan));
         }

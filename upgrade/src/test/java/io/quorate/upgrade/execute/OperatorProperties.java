@@ -143,12 +143,11 @@ class OperatorProperties {
             String before = snapshot();
             try {
                 UpgradeResult result = with.run(coordinator -> {
-                    UpgradeExecution run =
-                            switch (call) {
-                                case START -> coordinator.start(plan);
-                                case FINALIZE -> coordinator.finalizeUpgrade(plan);
-                                case ROLL_BACK -> coordinator.rollBack(plan);
-                            };
+                    UpgradeExecution run = switch (call) {
+                        case START -> coordinator.start(plan);
+                        case FINALIZE -> coordinator.finalizeUpgrade(plan);
+                        case ROLL_BACK -> coordinator.rollBack(plan);
+                    };
                     current = plan;
                     return run;
                 });

@@ -70,9 +70,10 @@ class OverridesTest {
                     versions.put(2, DetectedVersion.unknown(2, "no answer"));
                     return survey.versions(versions);
                 })),
-                refused(PreflightCheck.PATH, "old level", it -> it.cluster()
-                        .features
-                        .put("metadata.version", 6)),
+                refused(
+                        PreflightCheck.PATH,
+                        "old level",
+                        it -> it.cluster().features.put("metadata.version", 6)),
                 holds(
                         PreflightCheck.MIGRATION,
                         "controllers not reached",
@@ -84,8 +85,10 @@ class OverridesTest {
                         surveyed(survey -> survey.migratingControllers(Observed.present(Set.of(1))))),
                 holds(PreflightCheck.KNOWN_ISSUES, "target 4.2.0", it -> {}),
                 refused(PreflightCheck.AVAILABILITY, "under min ISR", it -> lag(it, List.of(1, 2, 3), 2, 3)),
-                refused(PreflightCheck.REDUNDANCY, "one replica", it -> it.cluster()
-                        .addPartition(List.of(1))),
+                refused(
+                        PreflightCheck.REDUNDANCY,
+                        "one replica",
+                        it -> it.cluster().addPartition(List.of(1))),
                 refused(PreflightCheck.REPLICATION, "no replica to spare", it -> lag(it, List.of(1, 2, 3), 3)),
                 holds(PreflightCheck.REPLICATION, "a replica to spare", it -> {
                     it.addBroker(Simulation.OLD);
@@ -113,9 +116,12 @@ class OverridesTest {
                                 1, List.of(new LogDir("/d", Optional.of("failed"), Optional.empty(), Map.of())))))),
                 holds(PreflightCheck.CLIENTS, "old requests", host(17, 1)),
                 holds(PreflightCheck.SHUTDOWN, "uncontrolled", brokers("controlled.shutdown.enable", "false")),
-                holds(PreflightCheck.HOSTS, "release arrives later", surveyed(survey -> survey.statuses(
-                                Map.of(1, NodeStatus.running(1, "1#1", Optional.of(Simulation.OLD))))
-                        .installObstacles(Map.of(1, Observed.present(Optional.of("missing")))))),
+                holds(
+                        PreflightCheck.HOSTS,
+                        "release arrives later",
+                        surveyed(survey -> survey.statuses(
+                                        Map.of(1, NodeStatus.running(1, "1#1", Optional.of(Simulation.OLD))))
+                                .installObstacles(Map.of(1, Observed.present(Optional.of("missing")))))),
                 refused(
                         PreflightCheck.HOSTS,
                         "unreachable",
@@ -152,8 +158,9 @@ class OverridesTest {
         simulation.start(plan).throwIfFailed();
         simulation.run(coordinator -> coordinator.finalizeUpgrade(plan)).throwIfFailed();
         assertThat(cluster.nodes.values()).allMatch(node -> node.running && node.runs.equals(target));
-        assertThat(plan.finalization()).isNotEmpty().allSatisfy(step -> assertThat(cluster.features)
-                .containsEntry(step.feature(), step.toLevel()));
+        assertThat(plan.finalization())
+                .isNotEmpty()
+                .allSatisfy(step -> assertThat(cluster.features).containsEntry(step.feature(), step.toLevel()));
         assertThat(cluster.violations).isEmpty();
     }
 

@@ -89,9 +89,10 @@ abstract class RetentionScene {
                     coordinator().build().rollBack(plan).await(LIMIT).throwIfFailed();
             checkDynamicTimes(operation, before);
             RetentionState after = state();
-            before.dynamic().forEach((scope, time) -> assertThat(after.dynamic().get(scope))
-                    .as("rule 1: a rollback restores the longer time")
-                    .isGreaterThanOrEqualTo(time));
+            before.dynamic()
+                    .forEach((scope, time) -> assertThat(after.dynamic().get(scope))
+                            .as("rule 1: a rollback restores the longer time")
+                            .isGreaterThanOrEqualTo(time));
             if (!plan.pinChanges().isEmpty()) {
                 checkChangedTimesAreNamed(before, back);
             }

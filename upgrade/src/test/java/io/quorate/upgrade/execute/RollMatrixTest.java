@@ -73,15 +73,17 @@ class RollMatrixTest {
     private long committed;
 
     static Stream<Arguments> cells() {
-        return Stream.of(Kind.values()).flatMap(kind -> Stream.of(Mode.values())
-                .filter(mode -> switch (mode) {
-                    case ROLL -> true;
-                    case ROLL_BACK -> kind != Kind.RESTART;
-                    case FINALIZE ->
-                        Set.of(Kind.UPGRADE, Kind.ZOOKEEPER_UPGRADE, Kind.MIGRATION)
-                                .contains(kind);
-                })
-                .flatMap(mode -> Stream.of(Condition.values()).map(condition -> Arguments.of(kind, mode, condition))));
+        return Stream.of(Kind.values())
+                .flatMap(kind -> Stream.of(Mode.values())
+                        .filter(mode -> switch (mode) {
+                            case ROLL -> true;
+                            case ROLL_BACK -> kind != Kind.RESTART;
+                            case FINALIZE ->
+                                Set.of(Kind.UPGRADE, Kind.ZOOKEEPER_UPGRADE, Kind.MIGRATION)
+                                        .contains(kind);
+                        })
+                        .flatMap(mode ->
+                                Stream.of(Condition.values()).map(condition -> Arguments.of(kind, mode, condition))));
     }
 
     @ParameterizedTest
@@ -242,14 +244,13 @@ class RollMatrixTest {
             return mode -> ZooKeeperMigration.begin(coordinator, plan, mode, migration.access())
                     .await(PATIENCE);
         }
-        UpgradePlan plan =
-                switch (kind) {
-                    case SETTINGS, SHARED_TEMPLATE -> simulation.restart("num.io.threads", "12");
-                    case PASSWORD -> simulation.restart("ssl.key.password", "new");
-                    case UPGRADE -> simulation.plan();
-                    case ZOOKEEPER_UPGRADE -> plan(UpgradeRequest.to(Simulation.OLD));
-                    default -> plan(UpgradeRequest.restart());
-                };
+        UpgradePlan plan = switch (kind) {
+            case SETTINGS, SHARED_TEMPLATE -> simulation.restart("num.io.threads", "12");
+            case PASSWORD -> simulation.restart("ssl.key.password", "new");
+            case UPGRADE -> simulation.plan();
+            case ZOOKEEPER_UPGRADE -> plan(UpgradeRequest.to(Simulation.OLD));
+            default -> plan(UpgradeRequest.restart());
+        };
         return mode -> switch (mode) {
             case ROLL -> coordinator.start(plan).await(PATIENCE);
             case FINALIZE -> coordinator.finalizeUpgrade(plan).await(PATIENCE);

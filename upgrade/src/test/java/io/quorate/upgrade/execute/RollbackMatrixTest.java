@@ -73,11 +73,13 @@ class RollbackMatrixTest {
     private Simulation simulation = Simulation.small();
 
     static Stream<Arguments> cells() {
-        return Stream.of(Kind.values()).flatMap(kind -> Stream.of(Condition.values())
-                .filter(condition -> kind == Kind.DISK || !condition.name().endsWith("DISK"))
-                .flatMap(condition -> Stream.of(false, true)
-                        .limit(refusal(kind, condition).isPresent() ? 2 : 1)
-                        .map(overrides -> Arguments.of(kind, condition, overrides))));
+        return Stream.of(Kind.values())
+                .flatMap(kind -> Stream.of(Condition.values())
+                        .filter(condition ->
+                                kind == Kind.DISK || !condition.name().endsWith("DISK"))
+                        .flatMap(condition -> Stream.of(false, true)
+                                .limit(refusal(kind, condition).isPresent() ? 2 : 1)
+                                .map(overrides -> Arguments.of(kind, condition, overrides))));
     }
 
     private static Optional<PreflightCheck> refusal(Kind kind, Condition condition) {
@@ -189,14 +191,13 @@ class RollbackMatrixTest {
             }
             simulation.cluster().details = state -> state.logDirs(Observed.present(dirs));
         }
-        Map<String, String> edits =
-                switch (condition) {
-                    case CLOSED -> Map.of(OPEN, "false");
-                    case SUPER_USER_REMOVED -> Map.of(USERS, "User:a");
-                    case AUTHORIZER_ADDED -> Map.of("authorizer.class.name", "a.Authorizer");
-                    case LONGER, LONGER_IN_TEMPLATE, LONGER_IN_TEMPLATE_WITH_NEW_RECORDS -> Map.of(HOURS, "720");
-                    case NONE, TEMPLATE, ONLY_COPY_ON_DISK, REPLICA_ON_DISK -> Map.of();
-                };
+        Map<String, String> edits = switch (condition) {
+            case CLOSED -> Map.of(OPEN, "false");
+            case SUPER_USER_REMOVED -> Map.of(USERS, "User:a");
+            case AUTHORIZER_ADDED -> Map.of("authorizer.class.name", "a.Authorizer");
+            case LONGER, LONGER_IN_TEMPLATE, LONGER_IN_TEMPLATE_WITH_NEW_RECORDS -> Map.of(HOURS, "720");
+            case NONE, TEMPLATE, ONLY_COPY_ON_DISK, REPLICA_ON_DISK -> Map.of();
+        };
         runWith(edits);
         return edits;
     }

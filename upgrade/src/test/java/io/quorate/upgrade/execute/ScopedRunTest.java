@@ -96,8 +96,9 @@ class ScopedRunTest {
                 plan(restart().onlyNodes(Set.of(1, 2)).change(2, setting(KEY, "a"))));
         interrupt(plan);
 
-        assertThat(others).allSatisfy(other -> assertThatThrownBy(() -> simulation.start(other))
-                .hasMessageContaining("(KRaft), only [1, 2], nodes [1, 2, 3], set 1/" + KEY + "=a"));
+        assertThat(others)
+                .allSatisfy(other -> assertThatThrownBy(() -> simulation.start(other))
+                        .hasMessageContaining("(KRaft), only [1, 2], nodes [1, 2, 3], set 1/" + KEY + "=a"));
         simulation.start(plan).throwIfFailed();
         assertThat(loaded(KEY)).containsExactly("a", "unset", "unset");
     }

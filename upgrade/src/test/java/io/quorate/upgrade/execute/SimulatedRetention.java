@@ -131,9 +131,10 @@ final class SimulatedRetention extends RetentionScene {
                     .forEach(lines -> lines.forEach(
                             (key, text) -> values.put(key, new ConfigValue(text, ConfigValue.Source.STATIC_BROKER))));
             files.put(broker, new ConfigSet(values));
-            Stream.of(MS, HOURS).forEach(key -> settings.getOrDefault(key, List.of()).stream()
-                    .findFirst()
-                    .ifPresent(value -> values.put(key, value)));
+            Stream.of(MS, HOURS)
+                    .forEach(key -> settings.getOrDefault(key, List.of()).stream()
+                            .findFirst()
+                            .ifPresent(value -> values.put(key, value)));
             effective.put(broker, new ConfigSet(values));
         });
         ClusterState seen = cluster.observe();

@@ -440,8 +440,9 @@ class RestartGateTest {
     void wantsToKnowWhomToStop() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> gate(4, RestartPolicy.DEFAULT).check(healthy().state(), NONE, NONE));
-        assertThatIllegalArgumentException().isThrownBy(() -> gate(4, policy(SafetyLevel.NONE))
-                .check(healthy().state(), NONE, NONE));
+        assertThatIllegalArgumentException()
+                .isThrownBy(
+                        () -> gate(4, policy(SafetyLevel.NONE)).check(healthy().state(), NONE, NONE));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new RestartPolicy(SafetyLevel.NONE, -1, QuorumRule.MAJORITY, Set.of()));
     }

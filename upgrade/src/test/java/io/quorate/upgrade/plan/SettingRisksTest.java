@@ -415,9 +415,10 @@ class SettingRisksTest {
         sketch.topicWithInheritedMinIsr("metrics").partition("metrics", 1, 2);
         UpgradeRequest.Builder request = setting("min.insync.replicas", "2");
 
-        assertThat(plan(request).preflight().blocking()).singleElement().satisfies(finding -> assertThat(
-                        finding.describe())
-                .contains("metrics has 2 replicas and would get min.insync.replicas=2"));
+        assertThat(plan(request).preflight().blocking())
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.describe())
+                        .contains("metrics has 2 replicas and would get min.insync.replicas=2"));
         assertThat(blocking(plan(request.policy(new RestartPolicy(
                         RestartPolicy.DEFAULT.level(), 0, RestartPolicy.QuorumRule.MAJORITY, Set.of("metrics"))))))
                 .isEmpty();

@@ -174,14 +174,19 @@ class UpgradePlannerTest {
         UpgradePlan plan = to43(combined(21), "3.9.2");
 
         assertThat(plan.rollbackBeforeFinalization())
-                .isInstanceOfSatisfying(Rollback.Possible.class, back -> assertThat(back.steps())
-                        .singleElement()
-                        .isInstanceOfSatisfying(
-                                RollbackStep.RollBack.class,
-                                step -> assertThat(step.roll().version()).contains(KafkaVersion.of("3.9.2"))));
+                .isInstanceOfSatisfying(
+                        Rollback.Possible.class,
+                        back -> assertThat(back.steps())
+                                .singleElement()
+                                .isInstanceOfSatisfying(
+                                        RollbackStep.RollBack.class,
+                                        step -> assertThat(step.roll().version())
+                                                .contains(KafkaVersion.of("3.9.2"))));
         assertThat(plan.rollbackAfterFinalization())
-                .isInstanceOfSatisfying(Rollback.Refused.class, refused -> assertThat(refused.describe())
-                        .contains("metadata.version 30 uses a metadata format that 3.9 cannot read"));
+                .isInstanceOfSatisfying(
+                        Rollback.Refused.class,
+                        refused -> assertThat(refused.describe())
+                                .contains("metadata.version 30 uses a metadata format that 3.9 cannot read"));
     }
 
     @Test
@@ -394,9 +399,11 @@ class UpgradePlannerTest {
     void aFinishedUpgradeAnnouncesNoRestarts() {
         UpgradePlan plan = to43(combined(30), "4.3.1");
 
-        assertThat(List.of(plan.describe(), UpgradePlanReport.of(plan).html())).allSatisfy(text -> assertThat(text)
-                .contains("no restarts; skips 5 nodes that already run 4.3.1", "this plan restarts no node")
-                .doesNotContain("A patch release", "1. canary", "Broker restarts", "waves of brokers", "5 nodes in"));
+        assertThat(List.of(plan.describe(), UpgradePlanReport.of(plan).html()))
+                .allSatisfy(text -> assertThat(text)
+                        .contains("no restarts; skips 5 nodes that already run 4.3.1", "this plan restarts no node")
+                        .doesNotContain(
+                                "A patch release", "1. canary", "Broker restarts", "waves of brokers", "5 nodes in"));
     }
 
     @Test
@@ -417,9 +424,10 @@ class UpgradePlannerTest {
         names.forEach(name -> sketch.topic(name, 1).partition(name, 1));
         UpgradePlan plan = to43(sketch.topic("payments", 2).partition("payments", 1, 2), "4.3.0");
 
-        assertThat(List.of(plan.describe(), UpgradePlanReport.of(plan).html())).allSatisfy(text -> assertThat(text)
-                .contains("logs100, logs101", "logs199 and 200 more")
-                .contains("payments has 2 replicas and min.insync.replicas=2")
-                .containsOnlyOnce("has 1 replica"));
+        assertThat(List.of(plan.describe(), UpgradePlanReport.of(plan).html()))
+                .allSatisfy(text -> assertThat(text)
+                        .contains("logs100, logs101", "logs199 and 200 more")
+                        .contains("payments has 2 replicas and min.insync.replicas=2")
+                        .containsOnlyOnce("has 1 replica"));
     }
 }

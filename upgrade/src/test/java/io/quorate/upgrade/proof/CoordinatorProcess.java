@@ -51,12 +51,11 @@ public final class CoordinatorProcess {
                     .nodeTimeout(Duration.ofMinutes(2))
                     .listener(event -> tell(event.describe(), arguments[6]))
                     .build();
-            UpgradeExecution execution =
-                    switch (arguments[0]) {
-                        case "roll" -> coordinator.start(plan);
-                        case "finalize" -> coordinator.finalizeUpgrade(plan);
-                        default -> coordinator.rollBack(plan);
-                    };
+            UpgradeExecution execution = switch (arguments[0]) {
+                case "roll" -> coordinator.start(plan);
+                case "finalize" -> coordinator.finalizeUpgrade(plan);
+                default -> coordinator.rollBack(plan);
+            };
             UpgradeResult result = execution.await(Proof.ENOUGH);
             System.out.println("result: " + result.outcome());
             System.out.println(result.describe());

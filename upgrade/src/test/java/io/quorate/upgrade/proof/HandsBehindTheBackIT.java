@@ -57,10 +57,12 @@ class HandsBehindTheBackIT {
                 .start()) {
             TestClusterLifecycle lifecycle = new TestClusterLifecycle(cluster);
             // One that has just begun to follow has not caught up yet, nor anybody after an election.
-            await(cluster, state -> state.quorum()
-                    .value()
-                    .map(HandsBehindTheBackIT::behind)
-                    .orElse(List.of("the quorum is not seen")));
+            await(
+                    cluster,
+                    state -> state.quorum()
+                            .value()
+                            .map(HandsBehindTheBackIT::behind)
+                            .orElse(List.of("the quorum is not seen")));
             UpgradePlan plan = plan(cluster, lifecycle);
             RollingUpgradeCoordinator coordinator = coordinator(cluster, lifecycle, journal);
             UpgradeResult rolled = coordinator.start(plan).await(Proof.ENOUGH);
@@ -136,8 +138,10 @@ class HandsBehindTheBackIT {
         UpgradeObserver.Builder observer =
                 UpgradeObserver.builder(cluster.admin()).lifecycle(lifecycle).callTimeout(Duration.ofMinutes(1));
         request.target().ifPresent(observer::target);
-        cluster.nodes().forEach(node -> node.controllerEndpoint()
-                .ifPresent(found -> observer.controller(node.nodeId(), new Endpoint(found.host(), found.port()))));
+        cluster.nodes()
+                .forEach(node -> node.controllerEndpoint()
+                        .ifPresent(
+                                found -> observer.controller(node.nodeId(), new Endpoint(found.host(), found.port()))));
         return UpgradePlanner.targeting(request).plan(observer.build().observe());
     }
 

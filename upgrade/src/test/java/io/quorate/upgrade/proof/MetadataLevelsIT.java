@@ -76,15 +76,19 @@ class MetadataLevelsIT {
             assertThat(Proof.metadataVersion(cluster)).containsExactly((short) 4);
 
             assertThat(hands.plan("3.3.2").path())
-                    .isInstanceOfSatisfying(UpgradePath.Forbidden.class, path -> assertThat(path.reason())
-                            .contains("log directories")
-                            .contains("KAFKA-18442"));
+                    .isInstanceOfSatisfying(
+                            UpgradePath.Forbidden.class,
+                            path -> assertThat(path.reason())
+                                    .contains("log directories")
+                                    .contains("KAFKA-18442"));
 
             UpgradePlan tooEarly = hands.plan("4.3.1");
             assertThat(tooEarly.path())
-                    .isInstanceOfSatisfying(UpgradePath.Bridge.class, path -> assertThat(path.describe())
-                            .contains("metadata.version 4")
-                            .contains("snapshot"));
+                    .isInstanceOfSatisfying(
+                            UpgradePath.Bridge.class,
+                            path -> assertThat(path.describe())
+                                    .contains("metadata.version 4")
+                                    .contains("snapshot"));
             assertThatExceptionOfType(UpgradeRefusedException.class)
                     .isThrownBy(() -> hands.coordinator().start(tooEarly));
 

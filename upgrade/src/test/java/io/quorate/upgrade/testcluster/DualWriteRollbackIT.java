@@ -373,9 +373,12 @@ class DualWriteRollbackIT {
             all.put(topic.name() + " partitions", topic.partitions().size());
             resources.add(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
         }
-        admin.describeConfigs(resources).all().get().forEach((resource, config) -> config.entries().stream()
-                .filter(entry -> entry.source().name().startsWith("DYNAMIC"))
-                .forEach(entry -> all.put(resource.name() + " " + entry.name(), entry.value())));
+        admin.describeConfigs(resources)
+                .all()
+                .get()
+                .forEach((resource, config) -> config.entries().stream()
+                        .filter(entry -> entry.source().name().startsWith("DYNAMIC"))
+                        .forEach(entry -> all.put(resource.name() + " " + entry.name(), entry.value())));
         all.put(
                 "ACLs",
                 Set.copyOf(admin.describeAcls(AclBindingFilter.ANY).values().get()));

@@ -35,12 +35,13 @@ class ReleaseTableTest {
                 // Before it is ready for production, a later release may still give a level another meaning.
                 continue;
             }
-            TABLE.metadataVersion(level).ifPresent(known -> assertThat(known)
-                    .as(row.toString())
-                    .isEqualTo(new MetadataVersion(
-                            level,
-                            cell(row, "metadataVersion"),
-                            Boolean.parseBoolean(cell(row, "didMetadataChange")))));
+            TABLE.metadataVersion(level)
+                    .ifPresent(known -> assertThat(known)
+                            .as(row.toString())
+                            .isEqualTo(new MetadataVersion(
+                                    level,
+                                    cell(row, "metadataVersion"),
+                                    Boolean.parseBoolean(cell(row, "didMetadataChange")))));
         }
     }
 

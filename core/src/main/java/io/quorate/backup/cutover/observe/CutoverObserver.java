@@ -197,10 +197,13 @@ public final class CutoverObserver {
 
     private static List<RecordPosition> commits(Observed<Map<String, ConsumerGroup>> seenGroups) {
         Set<RecordPosition> commits = new HashSet<>();
-        seenGroups.orElse(Map.of()).values().forEach(group -> group.partitions()
+        seenGroups
                 .orElse(Map.of())
-                .forEach((partition, one) ->
-                        one.commit().ifPresent(commit -> commits.add(new RecordPosition(partition, commit.offset())))));
+                .values()
+                .forEach(group -> group.partitions()
+                        .orElse(Map.of())
+                        .forEach((partition, one) -> one.commit()
+                                .ifPresent(commit -> commits.add(new RecordPosition(partition, commit.offset())))));
         return List.copyOf(commits);
     }
 

@@ -88,17 +88,21 @@ final class CompactedTables {
                                         "" + HOUR)))
                         .toList())
                 .all());
-        send(0, partition -> IntStream.range(0, KEYS)
-                .flatMap(key -> key == 0 || key == KEYS - 1 || (partition.partition() % 2 == 1 && key % 3 == 1)
-                        ? IntStream.of(HOT_KEY, key)
-                        : IntStream.of(key)));
+        send(
+                0,
+                partition -> IntStream.range(0, KEYS)
+                        .flatMap(key -> key == 0 || key == KEYS - 1 || (partition.partition() % 2 == 1 && key % 3 == 1)
+                                ? IntStream.of(HOT_KEY, key)
+                                : IntStream.of(key)));
         send(2, partition -> IntStream.of(KEYS));
         awaitCleaner(source);
         // Less than half of each log is new, so the source's cleaner waits.
-        send(2, partition -> IntStream.range(0, KEYS)
-                .filter(key -> partition.topic().equals("rewritten")
-                        ? key < KEYS / 2
-                        : key % 4 / 2 == partition.partition() / 2));
+        send(
+                2,
+                partition -> IntStream.range(0, KEYS)
+                        .filter(key -> partition.topic().equals("rewritten")
+                                ? key < KEYS / 2
+                                : key % 4 / 2 == partition.partition() / 2));
         send(LAST, partition -> IntStream.of(KEYS + 1));
     }
 

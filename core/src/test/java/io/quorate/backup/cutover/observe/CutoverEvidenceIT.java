@@ -188,8 +188,9 @@ class CutoverEvidenceIT {
         try (MirrorMakerProcess mirror =
                 start(properties().aliases("early", "target").topics(List.of("ledger")))) {
             awaitCopies(mirror, ledger, COUNT - 1);
-            await(mirror, () -> NumberedRecords.read(target, ledger).values().stream()
-                    .allMatch(log -> log.offsetAt(0) > 0));
+            await(
+                    mirror,
+                    () -> NumberedRecords.read(target, ledger).values().stream().allMatch(log -> log.offsetAt(0) > 0));
         }
         CutoverReport report = sameNames()
                 .topics("ledger"::equals)
@@ -248,9 +249,13 @@ class CutoverEvidenceIT {
                 .filter(log -> log.numbersFrom(0).size() < log.entries().size())
                 .count());
         assertThat(logs.copy(new TopicPartition("ledger", 0)).numbersFrom(0)).hasSize(COUNT);
-        Live.until(this::read, now -> Stream.of("compacted", "sized", "timed")
-                .allMatch(topic ->
-                        now.copy(new TopicPartition(topic, 0)).numbersFrom(0).size() < COUNT));
+        Live.until(
+                this::read,
+                now -> Stream.of("compacted", "sized", "timed")
+                        .allMatch(topic -> now.copy(new TopicPartition(topic, 0))
+                                        .numbersFrom(0)
+                                        .size()
+                                < COUNT));
     }
 
     private void configsMatchAndHeartbeatsAreNamed() {
@@ -273,9 +278,11 @@ class CutoverEvidenceIT {
     /** The mirror's own offsets for half of the groups. */
     private Map<Position, Long> translated() {
         Map<Position, Long> offsets = new HashMap<>();
-        IntStream.range(0, GROUPS / 2).forEach(group -> Live.get(
-                        target.admin().listConsumerGroupOffsets("g" + group).partitionsToOffsetAndMetadata())
-                .forEach((partition, commit) -> offsets.put(new Position(group, partition), commit.offset())));
+        IntStream.range(0, GROUPS / 2)
+                .forEach(group -> Live.get(target.admin()
+                                .listConsumerGroupOffsets("g" + group)
+                                .partitionsToOffsetAndMetadata())
+                        .forEach((partition, commit) -> offsets.put(new Position(group, partition), commit.offset())));
         return offsets;
     }
 
@@ -455,12 +462,20 @@ class CutoverEvidenceIT {
     }
 
     private void awaitCopies(MirrorMakerProcess mirror, List<TopicPartition> partitions, int last) {
-        await(mirror, () -> Live.get(target.admin().listTopics().names())
-                .containsAll(partitions.stream().map(TopicPartition::topic).toList()));
+        await(
+                mirror,
+                () -> Live.get(target.admin().listTopics().names())
+                        .containsAll(
+                                partitions.stream().map(TopicPartition::topic).toList()));
         for (List<TopicPartition> some : List.of(partitions.subList(0, 1), partitions)) {
-            await(mirror, () -> NumberedRecords.read(target, some).values().stream()
-                    .allMatch(log -> !log.entries().isEmpty()
-                            && log.entries().get(log.entries().size() - 1).number() == last));
+            await(
+                    mirror,
+                    () -> NumberedRecords.read(target, some).values().stream()
+                            .allMatch(log -> !log.entries().isEmpty()
+                                    && log.entries()
+                                                    .get(log.entries().size() - 1)
+                                                    .number()
+                                            == last));
         }
     }
 

@@ -136,8 +136,9 @@ class CutoverObserverIT {
         try (var member = consumer(settings);
                 var consumer = consumer(settings)) {
             member.subscribe(List.of("shipped"));
-            Live.until(() -> member.poll(Duration.ofMillis(100)), polled -> !member.assignment()
-                    .isEmpty());
+            Live.until(
+                    () -> member.poll(Duration.ofMillis(100)),
+                    polled -> !member.assignment().isEmpty());
 
             assertThatIllegalArgumentException()
                     .isThrownBy(observer(consumer, "shipped").build()::observe)

@@ -159,15 +159,16 @@ final class NumberedRecords {
                                     < log.getValue().end());
                     polls++) {
                 assertThat(polls).isLessThan(2000);
-                consumer.poll(Duration.ofMillis(50)).forEach(record -> requireNonNull(
-                                logs.get(new TopicPartition(record.topic(), record.partition())))
-                        .entries()
-                        .add(new Entry(
-                                record.offset(),
-                                record.timestamp(),
-                                record.key(),
-                                Integer.parseInt(record.value().split(" ", 2)[0]),
-                                record.serializedValueSize())));
+                consumer.poll(Duration.ofMillis(50))
+                        .forEach(record -> requireNonNull(
+                                        logs.get(new TopicPartition(record.topic(), record.partition())))
+                                .entries()
+                                .add(new Entry(
+                                        record.offset(),
+                                        record.timestamp(),
+                                        record.key(),
+                                        Integer.parseInt(record.value().split(" ", 2)[0]),
+                                        record.serializedValueSize())));
             }
             return logs;
         }

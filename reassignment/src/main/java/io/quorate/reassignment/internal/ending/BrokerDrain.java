@@ -57,8 +57,9 @@ public record BrokerDrain(RunContext context, Set<Integer> leaving) {
 
     /** Waits for other reassignments that involve these brokers: until they end, replica lists hold old and new replicas. */
     public void awaitOtherReassignments() {
-        new OtherReassignments(context, found -> !misplaced(found.partition(), found.replicas())
-                        .isEmpty())
+        new OtherReassignments(
+                        context,
+                        found -> !misplaced(found.partition(), found.replicas()).isEmpty())
                 .await("checking the replica placement");
     }
 

@@ -275,9 +275,10 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
                 own.clear();
             } else if (record instanceof JournalRecord.Intent intent
                     && intent.action() == JournalRecord.Intent.Action.REASSIGN) {
-                intent.moves().forEach(move -> ongoing.of(move.partition())
-                        .filter(found -> Route.same(found.target(), move.to()))
-                        .ifPresent(found -> own.putIfAbsent(found, originals(found, move))));
+                intent.moves()
+                        .forEach(move -> ongoing.of(move.partition())
+                                .filter(found -> Route.same(found.target(), move.to()))
+                                .ifPresent(found -> own.putIfAbsent(found, originals(found, move))));
             }
         });
         return own;

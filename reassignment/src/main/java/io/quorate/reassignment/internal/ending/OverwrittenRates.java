@@ -26,8 +26,9 @@ final class OverwrittenRates {
             return image.resource().equals(later.resource())
                     && image.key().equals(later.key())
                     && !image.before().equals(later.before())
-                    && values.stream().anyMatch(rate -> later.before()
-                            .equals(Optional.of(String.valueOf(rate.bytesPerSecond()))));
+                    && values.stream()
+                            .anyMatch(
+                                    rate -> later.before().equals(Optional.of(String.valueOf(rate.bytesPerSecond()))));
         }
     }
 

@@ -296,8 +296,9 @@ public final class ProgressMeter {
                     - copy.progress.adding().size()
                     - 1;
             inSync.merge(flowsOf(copy.seen.partition().leader()).out, followers * copy.lag.writeRate(), Double::sum);
-            throttledFlows(copy).forEach(flow -> sharing.computeIfAbsent(flow, any -> new ArrayList<>())
-                    .add(copy.lag.writeRate()));
+            throttledFlows(copy)
+                    .forEach(flow -> sharing.computeIfAbsent(flow, any -> new ArrayList<>())
+                            .add(copy.lag.writeRate()));
         }
         Map<PartitionProgress, Double> behind = new HashMap<>();
         for (Copy copy : copies.values()) {

@@ -69,8 +69,9 @@ final class ClusterView {
     private record Copying(Set<OngoingReassignment> all, Set<String> topics, Set<Integer> online) {
         static Copying in(ClusterState state) {
             var all = Set.copyOf(state.reassignments().orElse(List.of()));
-            var topics = all.stream().map(one -> one.partition().topic()).filter(name -> state.topic(name)
-                    .isPresent());
+            var topics = all.stream()
+                    .map(one -> one.partition().topic())
+                    .filter(name -> state.topic(name).isPresent());
             return new Copying(all, topics.collect(Collectors.toSet()), state.onlineBrokers());
         }
 

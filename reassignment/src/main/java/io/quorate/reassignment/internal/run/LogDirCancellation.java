@@ -51,8 +51,10 @@ public record LogDirCancellation(ClusterGateway gateway, RunControl control, Con
 
     private List<String> cancelWithRetries(Set<LogDirMove> moves, Set<LogDirMove> requested) {
         List<String> left = new ArrayList<>();
-        control.retry(2, () -> control.retryOnce(() -> moveBack(moves, requested)), errors -> errors.values().stream()
-                        .noneMatch(CallErrors::isRetriable))
+        control.retry(
+                        2,
+                        () -> control.retryOnce(() -> moveBack(moves, requested)),
+                        errors -> errors.values().stream().noneMatch(CallErrors::isRetriable))
                 .forEach((move, error) -> left.add("The log dir copy of " + move.topic() + "-" + move.partition()
                         + " on broker " + move.broker()
                         + " could not be cancelled, and may continue without a throttle: " + error.getMessage()));

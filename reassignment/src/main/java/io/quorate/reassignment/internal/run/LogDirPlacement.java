@@ -144,8 +144,9 @@ public final class LogDirPlacement {
     private void renewEpochsOfFinishedCopies() {
         RunControl control = context.control();
         try {
-            epochs.noteEmptyCopies(inFlight, control.retryOnce(() -> context.gateway()
-                    .observe(Set.of(Section.LOG_DIRS), name -> false)));
+            epochs.noteEmptyCopies(
+                    inFlight,
+                    control.retryOnce(() -> context.gateway().observe(Set.of(Section.LOG_DIRS), name -> false)));
             var _ = control.retry(3, () -> control.retryOnce(epochs::attempt), List::isEmpty);
         } catch (ClusterObservationException | KafkaException | HaltException e) {
             context.reporter()
@@ -394,8 +395,9 @@ public final class LogDirPlacement {
     }
 
     private static Map<LogDirMove, Long> sizes(Map<LogDirMove, ReplicaInfo> futures) {
-        return futures.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, copy -> copy.getValue()
-                .size()));
+        return futures.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, copy -> copy.getValue().size()));
     }
 
     /**

@@ -224,8 +224,9 @@ public final class ReceiverGuard implements StepCheck.Receivers {
     List<String> lackingTiering(List<ObservedMove> inFlight) {
         Map<Integer, BrokerSettings> known = new HashMap<>();
         brokers.forEach((node, settings) -> settings.ifPresent(found -> known.put(node, found)));
-        Stream<Handover> copies = inFlight.stream().flatMap(move -> move.reassignment().adding().stream()
-                .map(node -> new Handover(move.name(), move.partition().leader(), node, -1)));
+        Stream<Handover> copies = inFlight.stream()
+                .flatMap(move -> move.reassignment().adding().stream()
+                        .map(node -> new Handover(move.name(), move.partition().leader(), node, -1)));
         Predicate<String> isTiered = topic -> readCached(topics, Set.of(topic), gateway::topicConfigs).values().stream()
                 .anyMatch(configs -> EffectiveConfigs.of(configs).isTiered());
         return ReceiverTiering.findReceiversWithoutTiering(known, () -> copies, isTiered).stream()

@@ -46,8 +46,10 @@ public final class RunHistory {
 
     /** Records moves that were rerouted, adopted or added, before anything is requested for them. */
     public static void amend(JournalSession session, MoveTable table, IntStream moves) {
-        PlanRecords.writeMoves(session, moves.mapToObj(table::move).toList(), topic -> table.topic(topic)
-                .id());
+        PlanRecords.writeMoves(
+                session,
+                moves.mapToObj(table::move).toList(),
+                topic -> table.topic(topic).id());
     }
 
     private void accept(JournalRecord record) {

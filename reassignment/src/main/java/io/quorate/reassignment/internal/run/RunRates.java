@@ -62,13 +62,14 @@ public record RunRates(
         return JsonWriter.line(JsonObject.of("lowest", lowest.bytesPerSecond())
                 .put("throttle", throttle.map(DataRate::bytesPerSecond))
                 .put("limits", limitsUnlessDefault().map(RunLimits::toJson))
-                .put("window", window.map(hours -> JsonObject.of(
-                                "start", hours.start().toString())
-                        .put("end", hours.end().toString())
-                        .put("zone", hours.zone().getId())
-                        .put(
-                                "throttleOutside",
-                                hours.rateOutside().orElse(lowest).bytesPerSecond()))));
+                .put(
+                        "window",
+                        window.map(hours -> JsonObject.of("start", hours.start().toString())
+                                .put("end", hours.end().toString())
+                                .put("zone", hours.zone().getId())
+                                .put(
+                                        "throttleOutside",
+                                        hours.rateOutside().orElse(lowest).bytesPerSecond()))));
     }
 
     private Optional<RunLimits> limitsUnlessDefault() {

@@ -108,10 +108,11 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         if (!voters.isEmpty() && !votesWithReplacedDirectory) {
             return new PollResult(List.of());
         }
-        Optional<String> obstacle = whyNotReadyToVote(quorum.get(), step).or(() -> findPartner(quorum.get(), later)
-                .flatMap(partner -> whyNotReadyToVote(quorum.get(), partner))
-                .map(reason ->
-                        reason + "; controller " + step.nodeId() + " waits for it, because voters are added in pairs"));
+        Optional<String> obstacle = whyNotReadyToVote(quorum.get(), step)
+                .or(() -> findPartner(quorum.get(), later)
+                        .flatMap(partner -> whyNotReadyToVote(quorum.get(), partner))
+                        .map(reason -> reason + "; controller " + step.nodeId()
+                                + " waits for it, because voters are added in pairs"));
         if (obstacle.isPresent()) {
             return new PollResult(List.of(obstacle.get()));
         }

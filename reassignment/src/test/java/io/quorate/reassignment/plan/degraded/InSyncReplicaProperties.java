@@ -103,8 +103,9 @@ class InSyncReplicaProperties {
 
         if (outcome.logs().stream()
                 .anyMatch(log -> log.leader() < 0 && !outcome.added(log).isEmpty())) {
-            assertThat(outcome.plan().warnings()).as("%s", outcome).anyMatch(warning -> warning.text()
-                    .contains("nothing to copy from"));
+            assertThat(outcome.plan().warnings())
+                    .as("%s", outcome)
+                    .anyMatch(warning -> warning.text().contains("nothing to copy from"));
         }
     }
 

@@ -80,8 +80,10 @@ public final class Membership {
             node.ports()
                     .boundClient()
                     .map(endpoint -> new InetSocketAddress(endpoint.host(), endpoint.port()))
-                    .ifPresent(address -> await(List.of(node), () -> IntStream.range(0, NETWORK_THREADS)
-                            .allMatch(connection -> clusterSecurity.isLatestCertificateServedAt(address))));
+                    .ifPresent(address -> await(
+                            List.of(node),
+                            () -> IntStream.range(0, NETWORK_THREADS)
+                                    .allMatch(connection -> clusterSecurity.isLatestCertificateServedAt(address))));
         }
     }
 
@@ -139,9 +141,11 @@ public final class Membership {
     public void awaitNewCluster(Collection<? extends ManagedNode> starting, Instant since) {
         AdminWarmUp.loadClassesOnce();
         // Send no request until all brokers listen: it would only take CPU time from the nodes that are still starting.
-        await(starting, () -> starting.stream()
-                .flatMap(node -> node.ports().boundClient().stream())
-                .allMatch(ClusterProbe::listens));
+        await(
+                starting,
+                () -> starting.stream()
+                        .flatMap(node -> node.ports().boundClient().stream())
+                        .allMatch(ClusterProbe::listens));
         Admin first = connect(starting);
         try {
             await(starting, first, since);
@@ -186,10 +190,12 @@ public final class Membership {
 
     /** Waits until each controller among these knows a leader that has committed something. */
     public void awaitQuorum(Collection<? extends ManagedNode> starting) {
-        await(starting, () -> starting.stream()
-                .filter(node -> node.spec().isController())
-                .allMatch(node -> node.metric(RAFT, "current-leader").orElse(-1) >= 0
-                        && node.metric(RAFT, "high-watermark").orElse(-1) >= 0));
+        await(
+                starting,
+                () -> starting.stream()
+                        .filter(node -> node.spec().isController())
+                        .allMatch(node -> node.metric(RAFT, "current-leader").orElse(-1) >= 0
+                                && node.metric(RAFT, "high-watermark").orElse(-1) >= 0));
     }
 
     private void await(Collection<? extends ManagedNode> starting, BooleanSupplier condition) {

@@ -280,13 +280,17 @@ final class MigrationRollback {
      * the migration may be finalized.
      */
     private MigrationSigns awaitBrokerModes() {
-        MigrationSigns signs = access.awaitSigns(this::refreshScope, context, found -> scope.brokers().stream()
-                .filter(node -> !found.brokers().containsKey(node) && !failedKraftBrokers.contains(node))
-                // A removed broker must be unregistered, because the quorum announces every registered broker, even a
-                // fenced one, to those in migration mode.
-                .map(node -> "broker " + node + " does not report its mode; if it was removed, unregister it;"
-                        + " if it fails in migration mode, see " + STRANDED_BROKER_GUIDE)
-                .toList());
+        MigrationSigns signs = access.awaitSigns(
+                this::refreshScope,
+                context,
+                found -> scope.brokers().stream()
+                        .filter(node -> !found.brokers().containsKey(node) && !failedKraftBrokers.contains(node))
+                        // A removed broker must be unregistered, because the quorum announces every registered broker,
+                        // even a
+                        // fenced one, to those in migration mode.
+                        .map(node -> "broker " + node + " does not report its mode; if it was removed, unregister it;"
+                                + " if it fails in migration mode, see " + STRANDED_BROKER_GUIDE)
+                        .toList());
         failedKraftBrokers =
                 failedKraftBrokers.stream().filter(scope.brokers()::contains).collect(Collectors.toSet());
         MigrationSigns completed = FailedKraftBrokers.countAsKraft(signs, failedKraftBrokers);

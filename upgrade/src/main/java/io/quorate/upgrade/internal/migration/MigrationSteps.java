@@ -93,12 +93,11 @@ final class MigrationSteps {
 
     /** Reports the step, and records its intent. That replaces the record of the previous step, and so of its interrupted restarts. */
     private void beginStep(MigrationStep step) {
-        RunPhase phase =
-                switch (step) {
-                    case START_CONTROLLERS, ENTER_MIGRATION, AWAIT_COPY, ENTER_KRAFT -> RunPhase.ROLLING;
-                    case FINALIZE -> RunPhase.FINALIZING;
-                    case BACK_TO_MIGRATION, HAND_OVER, BACK_TO_ZOOKEEPER, REMOVE_CONTROLLERS -> RunPhase.ROLLING_BACK;
-                };
+        RunPhase phase = switch (step) {
+            case START_CONTROLLERS, ENTER_MIGRATION, AWAIT_COPY, ENTER_KRAFT -> RunPhase.ROLLING;
+            case FINALIZE -> RunPhase.FINALIZING;
+            case BACK_TO_MIGRATION, HAND_OVER, BACK_TO_ZOOKEEPER, REMOVE_CONTROLLERS -> RunPhase.ROLLING_BACK;
+        };
         context.tracker().enterPhase(phase, step.describe());
         context.journal().recordIntent(Action.MIGRATION, MigrationJournal.STEP_KEY, Map.of("name", step.name()));
     }

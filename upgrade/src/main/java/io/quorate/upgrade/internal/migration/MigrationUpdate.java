@@ -191,14 +191,13 @@ final class MigrationUpdate implements NodeUpdate {
      * change.
      */
     private static String savedFileName(RunContext context, Roll.Purpose rollPurpose) {
-        String name =
-                switch (rollPurpose) {
-                    case MIGRATION_MODE -> "zookeeper";
-                    case KRAFT_MODE -> "migration";
-                    case BACK_TO_MIGRATION_MODE -> "kraft";
-                    case BACK_TO_ZOOKEEPER_MODE -> "failback";
-                    default -> "dual-write";
-                };
+        String name = switch (rollPurpose) {
+            case MIGRATION_MODE -> "zookeeper";
+            case KRAFT_MODE -> "migration";
+            case BACK_TO_MIGRATION_MODE -> "kraft";
+            case BACK_TO_ZOOKEEPER_MODE -> "failback";
+            default -> "dual-write";
+        };
         return name + "-" + new MigrationJournal(context.journal()).savedConfigsRunId();
     }
 
@@ -288,12 +287,11 @@ final class MigrationUpdate implements NodeUpdate {
      */
     @Override
     public Optional<Roll> undoRollFor(RunContext context, Roll roll) {
-        Roll.Purpose opposite =
-                switch (roll.purpose()) {
-                    case MIGRATION_MODE -> Roll.Purpose.BACK_TO_ZOOKEEPER_MODE;
-                    case KRAFT_MODE -> Roll.Purpose.BACK_TO_MIGRATION_MODE;
-                    default -> Roll.Purpose.RESTART;
-                };
+        Roll.Purpose opposite = switch (roll.purpose()) {
+            case MIGRATION_MODE -> Roll.Purpose.BACK_TO_ZOOKEEPER_MODE;
+            case KRAFT_MODE -> Roll.Purpose.BACK_TO_MIGRATION_MODE;
+            default -> Roll.Purpose.RESTART;
+        };
         return Optional.of(new Roll(opposite, roll.version(), roll.change(), roll.waves()));
     }
 }

@@ -122,10 +122,12 @@ final class RollbackChecks {
                 version.gaps().forEach(gap -> unchecked.putIfAbsent(node, gap));
             }
         });
-        unchecked.values().stream().findFirst().ifPresent(gap -> context.tracker()
-                .warn("Could not check the storage of brokers " + unchecked.keySet() + " (" + gap.describe()
-                        + "). A broker does not start in ZooKeeper mode on a disk that was formatted during the"
-                        + " migration. " + describeStorageRemedy("ID")));
+        unchecked.values().stream()
+                .findFirst()
+                .ifPresent(gap -> context.tracker()
+                        .warn("Could not check the storage of brokers " + unchecked.keySet() + " (" + gap.describe()
+                                + "). A broker does not start in ZooKeeper mode on a disk that was formatted during the"
+                                + " migration. " + describeStorageRemedy("ID")));
         MigrationChecks.refuseIfAny(problems);
     }
 

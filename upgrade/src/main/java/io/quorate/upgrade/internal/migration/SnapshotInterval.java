@@ -19,8 +19,9 @@ record SnapshotInterval(RunContext context, MigrationScope scope, int controller
     /** Must precede each write of the plan's settings to the controller's file. */
     void saveOperatorsValue() {
         if (scope.plan().settings().finalized().unset().contains(KEY)) {
-            readOperatorsValue().ifPresent(value -> context.journal()
-                    .recordIntent(Action.MIGRATION, journalKey(), Map.of("value", value)));
+            readOperatorsValue()
+                    .ifPresent(value ->
+                            context.journal().recordIntent(Action.MIGRATION, journalKey(), Map.of("value", value)));
         }
     }
 

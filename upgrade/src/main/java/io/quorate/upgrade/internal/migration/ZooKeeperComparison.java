@@ -124,8 +124,9 @@ record ZooKeeperComparison(RunContext context, ZooKeeperNodes zooKeeper, Migrati
         List<Difference> found = new ArrayList<>();
         // If the states exist but cannot be read, skip the topics: every one would look missing.
         if (!partitionsWithState.isEmpty() || PartitionEpochs.areAllStateZnodesAbsent(zooKeeper, allPartitions)) {
-            topics.values().forEach(topic -> compareTopic(topic, znodes, partitionsWithState)
-                    .ifPresent(found::add));
+            topics.values()
+                    .forEach(topic ->
+                            compareTopic(topic, znodes, partitionsWithState).ifPresent(found::add));
         }
         found.addAll(compareConfigs.apply(znodes));
         return found;

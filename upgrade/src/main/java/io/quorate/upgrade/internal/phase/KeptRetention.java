@@ -207,8 +207,9 @@ record KeptRetention(RunContext context, Roll undoRoll) {
      */
     private void keepTieringIfNeeded(List<Broker> brokers, Optional<ClusterState> state) {
         List<Broker> tiered = brokers.stream().filter(Broker::losesTiering).toList();
-        boolean isUsed = state.stream().anyMatch(observed -> observed.topics().orElse(Map.of()).keySet().stream()
-                .anyMatch(topic -> EffectiveConfigs.of(observed, topic).isTiered()));
+        boolean isUsed = state.stream()
+                .anyMatch(observed -> observed.topics().orElse(Map.of()).keySet().stream()
+                        .anyMatch(topic -> EffectiveConfigs.of(observed, topic).isTiered()));
         boolean areTopicsKnown = state.filter(observed -> observed.topicConfigs()
                                 .isComplete()
                         && InheritedConfigs.gapThatMayHideTopics(observed).isEmpty())

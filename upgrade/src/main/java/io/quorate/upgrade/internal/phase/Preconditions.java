@@ -117,8 +117,10 @@ public record Preconditions(RunContext context) {
                     + DisplayNames.of(survey.era()) + ".");
         }
         Set<Integer> added = new TreeSet<>(survey.state().onlineBrokers());
-        survey.state().quorum().value().ifPresent(quorum -> quorum.voters()
-                .forEach(voter -> added.add(voter.nodeId())));
+        survey.state()
+                .quorum()
+                .value()
+                .ifPresent(quorum -> quorum.voters().forEach(voter -> added.add(voter.nodeId())));
         added.removeAll(plan.nodeIds());
         if (!added.isEmpty()) {
             violations.add("The plan does not include " + Text.named("node", added) + ".");

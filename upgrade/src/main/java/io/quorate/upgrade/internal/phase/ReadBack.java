@@ -90,10 +90,13 @@ public final class ReadBack {
      */
     void requireRollInEffect() {
         Map<Integer, List<String>> differencesByNode = new TreeMap<>();
-        context.await("every node to report its settings", context.settings().gateTimeout(), () -> roll.steps().stream()
-                .filter(step -> !differencesByNode.containsKey(step.nodeId()))
-                .flatMap(step -> tryToCollectDifferences(step.nodeId(), differencesByNode).stream())
-                .toList());
+        context.await(
+                "every node to report its settings",
+                context.settings().gateTimeout(),
+                () -> roll.steps().stream()
+                        .filter(step -> !differencesByNode.containsKey(step.nodeId()))
+                        .flatMap(step -> tryToCollectDifferences(step.nodeId(), differencesByNode).stream())
+                        .toList());
         List<String> reasons = new ArrayList<>();
         differencesByNode.forEach((node, differences) -> {
             roll.version().flatMap(release -> checkRelease(node, release)).ifPresent(reasons::add);
@@ -218,10 +221,13 @@ public final class ReadBack {
         // PinUpdates reports the retention and roll times that have no effect.
         keys.removeIf(PinRules::isRetentionOrRollTime);
         if (roll.purpose() != Roll.Purpose.BACK && !keys.isEmpty()) {
-            context.gateway().overriddenSettings(nodeId, keys).forEach((key, other) -> nodesByOverrideWarning
-                    .computeIfAbsent(
-                            key + " has no effect, because " + other + " takes precedence", any -> new TreeSet<>())
-                    .add(nodeId));
+            context.gateway()
+                    .overriddenSettings(nodeId, keys)
+                    .forEach((key, other) -> nodesByOverrideWarning
+                            .computeIfAbsent(
+                                    key + " has no effect, because " + other + " takes precedence",
+                                    any -> new TreeSet<>())
+                            .add(nodeId));
         }
     }
 

@@ -92,9 +92,11 @@ public final class UpgradeRun {
             result = run();
         } catch (RuntimeException | Error e) {
             failure = e;
-            context.journal().interruptedNodes().forEach(node -> context.tracker()
-                    .warn("The run failed during the restart of node " + node
-                            + ", which may be down. Repeat the call."));
+            context.journal()
+                    .interruptedNodes()
+                    .forEach(node -> context.tracker()
+                            .warn("The run failed during the restart of node " + node
+                                    + ", which may be down. Repeat the call."));
         }
         try {
             session.close();

@@ -33,12 +33,14 @@ record AuthorizerLockout(RunContext context, Roll roll) {
 
     /** Returns a clause for each of these brokers that allowed the probe before its stop, and denies it now. */
     List<String> describeNewDenials(List<NodeStep> steps) {
-        return describeDenials(steps, node -> context.journal()
-                .intent(
-                        RunJournal.Action.STOP,
-                        RunJournal.restartKey(roll.purpose().name(), node))
-                .filter(values -> values.containsKey(ALLOWED_BEFORE_STOP))
-                .isPresent());
+        return describeDenials(
+                steps,
+                node -> context.journal()
+                        .intent(
+                                RunJournal.Action.STOP,
+                                RunJournal.restartKey(roll.purpose().name(), node))
+                        .filter(values -> values.containsKey(ALLOWED_BEFORE_STOP))
+                        .isPresent());
     }
 
     /**

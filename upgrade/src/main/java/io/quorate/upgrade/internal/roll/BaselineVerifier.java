@@ -131,8 +131,10 @@ public final class BaselineVerifier {
     private Map<String, String> collectBaselineEntries(ClusterState state) {
         Map<String, String> entries = new TreeMap<>();
         entries.put(CLUSTER_ID_KEY, state.clusterId());
-        state.features().value().ifPresent(features -> features.finalized()
-                .forEach((name, level) -> entries.put(FEATURE_PREFIX + name, String.valueOf(level))));
+        state.features()
+                .value()
+                .ifPresent(features -> features.finalized()
+                        .forEach((name, level) -> entries.put(FEATURE_PREFIX + name, String.valueOf(level))));
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             entries.put(TOPIC_ID_PREFIX + topic.name(), topic.id().toString());
             state.minInSyncReplicas(topic.name())

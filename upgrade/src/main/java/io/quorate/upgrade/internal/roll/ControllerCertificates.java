@@ -108,36 +108,39 @@ final class ControllerCertificates {
         // The settings of the controllers' listener are read from a broker's file.
         int broker = Collections.min(state.onlineBrokers());
         if (!quorum.endpoints().containsKey(node)) {
-            controllerListenerIfTls(broker).ifPresent(listener -> context.tracker()
-                    .warn("The certificates of the controllers' listener " + listener
-                            + " were not checked, because the quorum does not report its endpoints, as before Kafka 3.9."
-                            + " Check their names and expiry yourself."));
+            controllerListenerIfTls(broker)
+                    .ifPresent(listener -> context.tracker()
+                            .warn("The certificates of the controllers' listener " + listener
+                                    + " were not checked, because the quorum does not report its endpoints, as before Kafka 3.9."
+                                    + " Check their names and expiry yourself."));
             return;
         }
         int leader = quorum.leadership().leaderId();
-        controllerListenerIfTls(broker).ifPresent(listener -> readCertificate(quorum, leader, listener)
-                .ifPresent(leaderCertificate -> readCertificate(quorum, node, listener)
-                        .ifPresent(nodeCertificate -> {
-                            // A fault counts only if the leader's certificate has none, and the nodes do verify
-                            // certificates.
-                            if (describeFault(leaderCertificate).isEmpty()
-                                    && describeFault(nodeCertificate).isPresent()
-                                    && usesDefaultVerification(broker, listener)) {
-                                throw failForCertificate(
-                                        step,
-                                        "Other nodes cannot connect to controller " + node
-                                                + ": the certificate of its listener " + listener + " "
-                                                + describeFault(nodeCertificate).orElseThrow() + ".");
-                            }
-                            warnIfExpired(node, nodeCertificate);
-                            // The plan changed the keystore, and the certificate has another authority than the
-                            // leader's.
-                            if (!nodeCertificate.authority().equals(leaderCertificate.authority())
-                                    && Changes.keys(context.plan().change(node)).stream()
-                                            .anyMatch(key -> key.contains("ssl.keystore."))) {
-                                deferFollowersIfLeaderIsDue(quorum, step.role());
-                            }
-                        })));
+        controllerListenerIfTls(broker)
+                .ifPresent(listener -> readCertificate(quorum, leader, listener)
+                        .ifPresent(leaderCertificate -> readCertificate(quorum, node, listener)
+                                .ifPresent(nodeCertificate -> {
+                                    // A fault counts only if the leader's certificate has none, and the nodes do verify
+                                    // certificates.
+                                    if (describeFault(leaderCertificate).isEmpty()
+                                            && describeFault(nodeCertificate).isPresent()
+                                            && usesDefaultVerification(broker, listener)) {
+                                        throw failForCertificate(
+                                                step,
+                                                "Other nodes cannot connect to controller " + node
+                                                        + ": the certificate of its listener " + listener + " "
+                                                        + describeFault(nodeCertificate)
+                                                                .orElseThrow() + ".");
+                                    }
+                                    warnIfExpired(node, nodeCertificate);
+                                    // The plan changed the keystore, and the certificate has another authority than the
+                                    // leader's.
+                                    if (!nodeCertificate.authority().equals(leaderCertificate.authority())
+                                            && Changes.keys(context.plan().change(node)).stream()
+                                                    .anyMatch(key -> key.contains("ssl.keystore."))) {
+                                        deferFollowersIfLeaderIsDue(quorum, step.role());
+                                    }
+                                })));
     }
 
     /** The name of the first controller listener, if it uses TLS. A plaintext listener would take a handshake for a huge request. */

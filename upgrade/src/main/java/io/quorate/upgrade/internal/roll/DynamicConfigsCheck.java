@@ -106,8 +106,10 @@ record DynamicConfigsCheck(RunContext context, Roll roll) {
                         () -> readIgnoredKeys(node),
                         observed -> ignoredBeforeStop.containsAll(observed.orElse(List.of())))
                 .last();
-        ignored.gaps().forEach(gap -> context.tracker()
-                .warn("Could not check whether broker " + node + " uses its dynamic configs: " + gap.describe() + "."));
+        ignored.gaps()
+                .forEach(gap -> context.tracker()
+                        .warn("Could not check whether broker " + node + " uses its dynamic configs: " + gap.describe()
+                                + "."));
         List<String> ignoredKeys = ignored.orElse(List.of());
         if (ignoredKeys.isEmpty()) {
             return;
@@ -135,9 +137,10 @@ record DynamicConfigsCheck(RunContext context, Roll roll) {
         return observed.gaps().stream()
                         .allMatch(gap -> gap.kind() == Gap.Kind.DENIED || gap.kind() == Gap.Kind.UNSUPPORTED)
                 ? observed
-                : Observed.present(
-                        new RequiredReads(context).read("the configs of broker " + node, () -> context.gateway()
-                                .ignoredDefaults(node)));
+                : Observed.present(new RequiredReads(context)
+                        .read(
+                                "the configs of broker " + node,
+                                () -> context.gateway().ignoredDefaults(node)));
     }
 
     private String recordedIgnoredKeys(NodeStep step) {

@@ -142,11 +142,12 @@ record LostFollowers(RunContext context, int leader) {
     private Set<Integer> newlyOutOfSyncFollowers(ClusterState state, IntPredicate isSelectedLeader) {
         Set<String> outOfSyncBefore = BaselineVerifier.replicasOutOfSyncBeforeRun(context);
         Set<Integer> outOfSync = new TreeSet<>();
-        partitionsLedBy(state, isSelectedLeader).forEach((name, partition) -> partition.replicas().stream()
-                .filter(node -> !partition.isr().contains(node)
-                        && !partition.isReassigning()
-                        && !outOfSyncBefore.contains(ReadinessCriteria.replicaKey(name, node)))
-                .forEach(outOfSync::add));
+        partitionsLedBy(state, isSelectedLeader)
+                .forEach((name, partition) -> partition.replicas().stream()
+                        .filter(node -> !partition.isr().contains(node)
+                                && !partition.isReassigning()
+                                && !outOfSyncBefore.contains(ReadinessCriteria.replicaKey(name, node)))
+                        .forEach(outOfSync::add));
         return outOfSync;
     }
 

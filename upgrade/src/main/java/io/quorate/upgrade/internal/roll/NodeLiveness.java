@@ -84,8 +84,10 @@ final class NodeLiveness {
         if (quorum.value().isEmpty()) {
             return Optional.of("could not read " + quorum.gaps().get(0).describe());
         }
-        Optional<Instant> latestFetch = quorum.value().get().replica(nodeId).flatMap(replica -> replica.progress()
-                .lastFetchedAt());
+        Optional<Instant> latestFetch = quorum.value()
+                .get()
+                .replica(nodeId)
+                .flatMap(replica -> replica.progress().lastFetchedAt());
         Optional<Instant> firstFetch = firstObservedFetch.computeIfAbsent(nodeId, id -> latestFetch);
         return latestFetch.isPresent() && !latestFetch.equals(firstFetch)
                 ? Optional.empty()

@@ -152,10 +152,12 @@ record SavedAccessSettings(RunContext context, int node) {
         // Pods may share a template. Only the first pod's entry then has the original value, which the rollback of any
         // pod puts back for all.
         if (!values.isEmpty() && context.lifecycle().swapOrder() == SwapOrder.INSTALL_STOP_START) {
-            context.plan().nodeIds().forEach(other -> new SavedAccessSettings(context, other)
-                    .recordedValues()
-                    .map(ofOther -> ofOther.get(key))
-                    .ifPresent(values::add));
+            context.plan()
+                    .nodeIds()
+                    .forEach(other -> new SavedAccessSettings(context, other)
+                            .recordedValues()
+                            .map(ofOther -> ofOther.get(key))
+                            .ifPresent(values::add));
         }
         return values;
     }
@@ -217,9 +219,10 @@ record SavedAccessSettings(RunContext context, int node) {
 
     private Map<String, String> readFileValues() {
         Map<String, String> values = new TreeMap<>();
-        context.readNextStart(node, AccessKeys.JOURNALED).ifPresent(file -> AccessKeys.JOURNALED.stream()
-                .filter(key -> !file.unreadable().containsKey(key))
-                .forEach(key -> values.put(key, file.settings().getOrDefault(key, ""))));
+        context.readNextStart(node, AccessKeys.JOURNALED)
+                .ifPresent(file -> AccessKeys.JOURNALED.stream()
+                        .filter(key -> !file.unreadable().containsKey(key))
+                        .forEach(key -> values.put(key, file.settings().getOrDefault(key, ""))));
         return values;
     }
 

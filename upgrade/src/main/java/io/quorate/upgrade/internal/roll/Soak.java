@@ -136,10 +136,12 @@ public final class Soak {
         if (partitionsInUse.isEmpty()) {
             return;
         }
-        if (!soakUntil(processWatch, () -> readHighWatermarks(partitionsInUse)
-                .filter(now ->
-                        !advancedPartitions(watermarksAfterRestart.get(), now).isEmpty())
-                .isPresent())) {
+        if (!soakUntil(
+                processWatch,
+                () -> readHighWatermarks(partitionsInUse)
+                        .filter(now -> !advancedPartitions(watermarksAfterRestart.get(), now)
+                                .isEmpty())
+                        .isPresent())) {
             context.tracker()
                     .warn(
                             "No records were written through " + Text.named("node", nodes) + " within "

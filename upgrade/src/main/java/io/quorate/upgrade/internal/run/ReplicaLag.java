@@ -59,8 +59,9 @@ record ReplicaLag(AdminCalls calls) {
      */
     static Map<TopicPartition, Long> logSizes(Map<String, LogDirDescription> dirs) {
         Map<TopicPartition, Long> sizes = new HashMap<>();
-        dirs.values().forEach(dir -> dir.replicaInfos()
-                .forEach((partition, replica) -> sizes.merge(partition, replica.size(), Math::max)));
+        dirs.values()
+                .forEach(dir -> dir.replicaInfos()
+                        .forEach((partition, replica) -> sizes.merge(partition, replica.size(), Math::max)));
         return sizes;
     }
 }

@@ -159,21 +159,22 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
     public List<String> changeObstacles(Map<Integer, ConfigChange> changes) {
         List<String> obstacles = new ArrayList<>();
         Map<NodeSet, Integer> firstOfSet = new HashMap<>();
-        new TreeMap<>(changes).forEach((nodeId, change) -> findRefusal(nodeId, set -> {
-                    int first = firstOfSet.computeIfAbsent(set, any -> nodeId);
-                    if (!change.equals(changes.get(first)) && configs.isShared(set, nodeId)) {
-                        throw StatefulSets.refusal(
-                                nodeId,
-                                "it shares the variables of " + set.describe() + " with node " + first
-                                        + ", so both would get the change of either. Restart all nodes of the set with"
-                                        + " the same change, or give each pod its own file as KubernetesManifests does.");
-                    }
-                    if (!change.isEmpty()) {
-                        sets.dryRun(set, nodeId, (template, annotations) -> {});
-                        configs.requireApplicable(set, nodeId, change);
-                    }
-                })
-                .ifPresent(obstacles::add));
+        new TreeMap<>(changes)
+                .forEach((nodeId, change) -> findRefusal(nodeId, set -> {
+                            int first = firstOfSet.computeIfAbsent(set, any -> nodeId);
+                            if (!change.equals(changes.get(first)) && configs.isShared(set, nodeId)) {
+                                throw StatefulSets.refusal(
+                                        nodeId,
+                                        "it shares the variables of " + set.describe() + " with node " + first
+                                                + ", so both would get the change of either. Restart all nodes of the set with"
+                                                + " the same change, or give each pod its own file as KubernetesManifests does.");
+                            }
+                            if (!change.isEmpty()) {
+                                sets.dryRun(set, nodeId, (template, annotations) -> {});
+                                configs.requireApplicable(set, nodeId, change);
+                            }
+                        })
+                        .ifPresent(obstacles::add));
         return obstacles;
     }
 
@@ -368,9 +369,12 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
             // With its own grace period: the kubelet may have restarted the container since it was read.
             stuck.ifPresent(pod -> deletePod(set, nodeId, pod.uid(), pod.grace()));
             Duration atMost = stuck.map(KafkaPod::grace).orElse(Duration.ZERO).plus(settings.startTimeout);
-            boolean started = await(nodeId, atMost, () -> pod(set, nodeId)
-                    .filter(pod -> !pod.isDeleted() && (pod.isRunning() || pod.hasCrashed()))
-                    .isPresent());
+            boolean started = await(
+                    nodeId,
+                    atMost,
+                    () -> pod(set, nodeId)
+                            .filter(pod -> !pod.isDeleted() && (pod.isRunning() || pod.hasCrashed()))
+                            .isPresent());
             if (!started) {
                 String advice = new PodOrder(client, set, nodeId, settings.container)
                         .explainMissingPod()

@@ -150,8 +150,10 @@ final class NextSettings {
                         && "metadata.name"
                                 .equals(one.getValueFrom().getFieldRef().getFieldPath()))
                 .map(EnvVar::getName);
-        return Stream.concat(declared, Stream.of("HOSTNAME").filter(name -> template.lastVariable(name)
-                        .isEmpty()))
+        return Stream.concat(
+                        declared,
+                        Stream.of("HOSTNAME")
+                                .filter(name -> template.lastVariable(name).isEmpty()))
                 .filter(name -> !template.command().text().contains(name + "="))
                 .map(Pattern::quote)
                 .reduce(path, (text, name) -> text.replaceAll("\\$([{(]" + name + "[})]|" + name + "\\b)", pod));

@@ -43,9 +43,10 @@ record PodOrder(KubernetesClient client, NodeSet set, int nodeId, String contain
     }
 
     private Optional<String> obstacleToDeletion(String uid) {
-        return obstacleToCreation().filter(any -> pod(set.pod(nodeId))
-                .filter(pod -> pod.uid().equals(uid) && pod.isRunning() && !pod.isDeleted())
-                .isPresent());
+        return obstacleToCreation()
+                .filter(any -> pod(set.pod(nodeId))
+                        .filter(pod -> pod.uid().equals(uid) && pod.isRunning() && !pod.isDeleted())
+                        .isPresent());
     }
 
     /** Why the node has no pod, with the remedy. Empty if it has one, or if no lower pod holds it back. */

@@ -21,8 +21,12 @@ record ReleaseImages(StatefulSets sets, KubernetesLifecycleBuilder settings) {
     void recordRelease(NodeSet set, Fence fence, DetectedVersion found) {
         Optional<String> imageOfPod =
                 pod(set, found.nodeId()).flatMap(KafkaPod::template).map(KafkaContainerSpec::image);
-        sets.edit(set, found.nodeId(), fence, (template, annotations) -> new ImageHistory(annotations)
-                .recordFoundRelease(imageOfPod.orElse(template.image()), found));
+        sets.edit(
+                set,
+                found.nodeId(),
+                fence,
+                (template, annotations) ->
+                        new ImageHistory(annotations).recordFoundRelease(imageOfPod.orElse(template.image()), found));
     }
 
     void recordPreviousRelease(NodeSet set, int nodeId, Fence fence, KafkaVersion previous) {
@@ -30,18 +34,24 @@ record ReleaseImages(StatefulSets sets, KubernetesLifecycleBuilder settings) {
         if (history.formerImage().isEmpty() || !history.lacksPreviousRelease(sets.template(set, nodeId), previous)) {
             return;
         }
-        sets.edit(set, nodeId, fence, (template, annotations) -> new ImageHistory(annotations)
-                .recordPreviousRelease(template, previous));
+        sets.edit(
+                set,
+                nodeId,
+                fence,
+                (template, annotations) -> new ImageHistory(annotations).recordPreviousRelease(template, previous));
     }
 
     private StatefulSets.Edit installEdit(NodeSet set, int nodeId, KafkaVersion version, String runId) {
         return (template, annotations) -> {
             ImageHistory history = new ImageHistory(annotations);
-            history.confirmImageOfEarlierRun(template, runId, image -> pod(set, nodeId)
-                    .filter(KafkaPod::isRunning)
-                    .flatMap(KafkaPod::template)
-                    .filter(running -> running.image().equals(image))
-                    .isPresent());
+            history.confirmImageOfEarlierRun(
+                    template,
+                    runId,
+                    image -> pod(set, nodeId)
+                            .filter(KafkaPod::isRunning)
+                            .flatMap(KafkaPod::template)
+                            .filter(running -> running.image().equals(image))
+                            .isPresent());
             if (!history.tryInstall(template, version, runId, () -> imageForRelease(version, template, history))) {
                 throw StatefulSets.refusal(nodeId, explainUnknownImage(version, template));
             }

@@ -24,9 +24,10 @@ final class InheritedSettings {
     /** What is in a broker's file, has the same value on all brokers, and is not set by the request. */
     Map<String, String> values() {
         Map<String, String> copied = new TreeMap<>();
-        brokers.values().forEach(broker -> broker.inFile().stream()
-                .filter(key -> ControllerConfigs.isCopiedToControllers(key) && !isGiven(key) && isUniform(key))
-                .forEach(key -> broker.value(key).ifPresent(value -> copied.put(key, value))));
+        brokers.values()
+                .forEach(broker -> broker.inFile().stream()
+                        .filter(key -> ControllerConfigs.isCopiedToControllers(key) && !isGiven(key) && isUniform(key))
+                        .forEach(key -> broker.value(key).ifPresent(value -> copied.put(key, value))));
         return copied;
     }
 

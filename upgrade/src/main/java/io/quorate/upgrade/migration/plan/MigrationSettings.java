@@ -197,8 +197,10 @@ public final class MigrationSettings {
      */
     private NodeSettings settingsOfBroker(int nodeId) {
         return Optional.ofNullable(brokers.get(nodeId))
-                .or(() -> new TreeMap<>(brokers).values().stream().min(Comparator.comparing(one -> one.value(CONNECT)
-                        .isEmpty())))
+                .or(() -> new TreeMap<>(brokers)
+                        .values().stream()
+                                .min(Comparator.comparing(
+                                        one -> one.value(CONNECT).isEmpty())))
                 .orElseGet(() -> new NodeSettings(Map.of(), Set.of()));
     }
 

@@ -45,9 +45,10 @@ final class ScramDeletionBug {
 
     /** A listener's own login module shows in the name of its key, even if the broker hides the listener's mechanisms. */
     private static boolean isScramEnabled(Map<Integer, NodeSettings> brokers) {
-        return brokers.values().stream().anyMatch(broker -> broker.inFile().stream()
-                .anyMatch(key -> key.contains(".scram-sha-")
-                        || (key.endsWith("sasl.enabled.mechanisms")
-                                && broker.value(key).orElse("").contains("SCRAM-"))));
+        return brokers.values().stream()
+                .anyMatch(broker -> broker.inFile().stream()
+                        .anyMatch(key -> key.contains(".scram-sha-")
+                                || (key.endsWith("sasl.enabled.mechanisms")
+                                        && broker.value(key).orElse("").contains("SCRAM-"))));
     }
 }

@@ -48,12 +48,13 @@ final class SecurityChecks {
                     + MigrationSettings.NEW_AUTHORIZER);
         }
         Set<String> zookeeper = new TreeSet<>();
-        brokers.values().forEach(one -> one.inFile().stream()
-                .filter(key -> key.startsWith("zookeeper.ssl.")
-                        || key.equals("zookeeper.set.acl")
-                        || key.equals("zookeeper.clientCnxnSocket"))
-                .filter(key -> !isGiven(key))
-                .forEach(zookeeper::add));
+        brokers.values()
+                .forEach(one -> one.inFile().stream()
+                        .filter(key -> key.startsWith("zookeeper.ssl.")
+                                || key.equals("zookeeper.set.acl")
+                                || key.equals("zookeeper.clientCnxnSocket"))
+                        .filter(key -> !isGiven(key))
+                        .forEach(zookeeper::add));
         zookeeper.forEach(key -> missing.add(key + ": the brokers use it to connect to ZooKeeper"));
         if (!missing.isEmpty()) {
             report.failed(
@@ -91,8 +92,9 @@ final class SecurityChecks {
     }
 
     private Optional<String> missingRules(String key) {
-        boolean isUsed = brokers.values().stream().anyMatch(one -> one.inFile().stream()
-                .anyMatch(own -> own.endsWith(key) && !one.value(own).equals(Optional.of("DEFAULT"))));
+        boolean isUsed = brokers.values().stream()
+                .anyMatch(one -> one.inFile().stream()
+                        .anyMatch(own -> own.endsWith(key) && !one.value(own).equals(Optional.of("DEFAULT"))));
         return isUsed && !isGiven(key) && !isGiven(BrokerListeners.listenerKey(request.listener(), key))
                 ? Optional.of(
                         key

@@ -71,10 +71,11 @@ public record WayToKafka4(KafkaVersion target, Part part, Optional<UpgradePlan> 
         return new WayToKafka4(
                 target,
                 part,
-                next(part, target).map(release -> UpgradePlanner.targeting(UpgradeRequest.to(release)
-                                .policy(request.policy())
-                                .build())
-                        .plan(survey.cluster())),
+                next(part, target)
+                        .map(release -> UpgradePlanner.targeting(UpgradeRequest.to(release)
+                                        .policy(request.policy())
+                                        .build())
+                                .plan(survey.cluster())),
                 MigrationPlan.of(survey, request));
     }
 

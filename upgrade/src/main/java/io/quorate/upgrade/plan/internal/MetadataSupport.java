@@ -21,14 +21,16 @@ public final class MetadataSupport {
     /** Names the feature levels that the release does not support. Empty if it supports all, or if the table does not know the release. */
     public static Optional<String> kraftObstacle(
             KafkaVersion release, Map<String, Integer> featureLevels, ReleaseTable table) {
-        return table.release(release.line()).flatMap(facts -> featureLevels.entrySet().stream()
-                .filter(level -> level.getValue() > facts.maxLevel(level.getKey())
-                        || (level.getKey().equals(ReleaseTable.METADATA_VERSION)
-                                && level.getValue() < facts.minMetadataVersion().orElse(0)))
-                .map(level -> level.getKey() + " " + level.getValue())
-                .sorted()
-                .reduce((one, other) -> one + ", " + other)
-                .map(unsupported -> "does not support " + unsupported));
+        return table.release(release.line())
+                .flatMap(facts -> featureLevels.entrySet().stream()
+                        .filter(level -> level.getValue() > facts.maxLevel(level.getKey())
+                                || (level.getKey().equals(ReleaseTable.METADATA_VERSION)
+                                        && level.getValue()
+                                                < facts.minMetadataVersion().orElse(0)))
+                        .map(level -> level.getKey() + " " + level.getValue())
+                        .sorted()
+                        .reduce((one, other) -> one + ", " + other)
+                        .map(unsupported -> "does not support " + unsupported));
     }
 
     /** Explains why the release cannot join a ZooKeeper cluster with this inter-broker protocol; empty if no reason is known. */

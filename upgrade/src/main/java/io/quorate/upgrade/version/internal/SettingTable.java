@@ -49,9 +49,11 @@ public final class SettingTable {
             if (notEmpty && value.isBlank()) {
                 return Optional.of("at least one entry");
             }
-            return number(value).flatMap(given -> min.filter(limit -> given.compareTo(limit) < 0)
-                    .map(limit -> limit + " or more")
-                    .or(() -> max.filter(limit -> given.compareTo(limit) > 0).map(limit -> limit + " or less")));
+            return number(value)
+                    .flatMap(given -> min.filter(limit -> given.compareTo(limit) < 0)
+                            .map(limit -> limit + " or more")
+                            .or(() -> max.filter(limit -> given.compareTo(limit) > 0)
+                                    .map(limit -> limit + " or less")));
         }
     }
 

@@ -185,10 +185,12 @@ final class AdmissionProof {
 
         plane.apply(yaml(KubernetesManifests.builder(changed).namespace("changed")));
 
-        ControlPlane.await("the pods of the change", () -> pods("changed").stream()
-                .map(pod -> pod.getMetadata().getName())
-                .toList()
-                .equals(List.of(BROKERS + "-1", BROKERS + "-id10-0", "kafka-node-0")));
+        ControlPlane.await(
+                "the pods of the change",
+                () -> pods("changed").stream()
+                        .map(pod -> pod.getMetadata().getName())
+                        .toList()
+                        .equals(List.of(BROKERS + "-1", BROKERS + "-id10-0", "kafka-node-0")));
         assertThat(identities("changed")).containsAll(before.subList(1, 3));
         System.out.println("A change retired the first pod, added one, and kept the others with their claims and ids.");
     }
@@ -204,9 +206,11 @@ final class AdmissionProof {
                 metadata: {name: quota, namespace: %1$s}
                 spec: {hard: {%2$s}}
                 """.formatted(namespace, quota));
-        ControlPlane.await("the quota to be enforced", () -> quota(namespace)
-                .filter(status -> !status.getUsed().isEmpty())
-                .isPresent());
+        ControlPlane.await(
+                "the quota to be enforced",
+                () -> quota(namespace)
+                        .filter(status -> !status.getUsed().isEmpty())
+                        .isPresent());
     }
 
     private Optional<ResourceQuotaStatus> quota(String namespace) {

@@ -26,13 +26,15 @@ record BudgetProof(ControlPlane plane, KubernetesClient client, String namespace
         markReady(6);
         awaitHealthy(3, 3);
         plane.kubectl("-n " + namespace + " create quota no-replacements --hard=pods=0");
-        ControlPlane.await("the quota", () -> !client.resourceQuotas()
-                .inNamespace(namespace)
-                .withName("no-replacements")
-                .require()
-                .getStatus()
-                .getUsed()
-                .isEmpty());
+        ControlPlane.await(
+                "the quota",
+                () -> !client.resourceQuotas()
+                        .inNamespace(namespace)
+                        .withName("no-replacements")
+                        .require()
+                        .getStatus()
+                        .getUsed()
+                        .isEmpty());
 
         assertThat(evicts("kafka-broker-a-0")).isTrue();
         assertThat(evicts("kafka-controller-a-0")).isTrue();

@@ -64,11 +64,13 @@ final class ClusterWitness implements AutoCloseable {
                     .get();
         }
         long written = quorum().highWatermark();
-        await("voters " + nodeIds, () -> quorum().voters().stream()
-                .filter(voter -> voter.logEndOffset() > written)
-                .map(QuorumInfo.ReplicaState::replicaId)
-                .collect(Collectors.toSet())
-                .equals(nodeIds));
+        await(
+                "voters " + nodeIds,
+                () -> quorum().voters().stream()
+                        .filter(voter -> voter.logEndOffset() > written)
+                        .map(QuorumInfo.ReplicaState::replicaId)
+                        .collect(Collectors.toSet())
+                        .equals(nodeIds));
         await(
                 "a full ISR",
                 () -> admin.describeTopics(List.of(PARTITION.topic())).allTopicNames().get().values().stream()

@@ -138,11 +138,14 @@ class KubernetesLifecycleIT {
 
     @Test
     void saysThatAPodOnALostMachineIsStillThere() {
-        client.pods().inNamespace(NAMESPACE).withName("broker-0").edit(pod -> new PodBuilder(pod)
-                .editMetadata()
-                .withFinalizers("quorate.io/lost-machine")
-                .endMetadata()
-                .build());
+        client.pods()
+                .inNamespace(NAMESPACE)
+                .withName("broker-0")
+                .edit(pod -> new PodBuilder(pod)
+                        .editMetadata()
+                        .withFinalizers("quorate.io/lost-machine")
+                        .endMetadata()
+                        .build());
 
         assertThatExceptionOfType(LifecycleException.class)
                 .isThrownBy(() -> lifecycle.stop(FENCE, 100, stop(lifecycle.status(100))))
@@ -151,14 +154,17 @@ class KubernetesLifecycleIT {
 
     @Test
     void neitherShortensTheGracePeriodOfAPodNorGivesUpBeforeIt() throws InterruptedException {
-        client.pods().inNamespace(NAMESPACE).withName("broker-0").edit(pod -> pod.edit()
-                .editMetadata()
-                .withFinalizers("quorate.io/slow-shutdown")
-                .endMetadata()
-                .editSpec()
-                .withTerminationGracePeriodSeconds(70L)
-                .endSpec()
-                .build());
+        client.pods()
+                .inNamespace(NAMESPACE)
+                .withName("broker-0")
+                .edit(pod -> pod.edit()
+                        .editMetadata()
+                        .withFinalizers("quorate.io/slow-shutdown")
+                        .endMetadata()
+                        .editSpec()
+                        .withTerminationGracePeriodSeconds(70L)
+                        .endSpec()
+                        .build());
 
         assertThatThrownBy(() -> lifecycle.stop(FENCE, 100, stop(lifecycle.status(100))))
                 .hasMessageContaining("still exists 100 s");
@@ -176,11 +182,15 @@ class KubernetesLifecycleIT {
     @Test
     void deletesNoPodBeforeKubernetesHasSeenTheNewTemplate() {
         NodeStatus before = lifecycle.status(100);
-        client.apps().statefulSets().inNamespace(NAMESPACE).withName("broker").editStatus(set -> set.edit()
-                .withNewStatus()
-                .withObservedGeneration(1L)
-                .endStatus()
-                .build());
+        client.apps()
+                .statefulSets()
+                .inNamespace(NAMESPACE)
+                .withName("broker")
+                .editStatus(set -> set.edit()
+                        .withNewStatus()
+                        .withObservedGeneration(1L)
+                        .endStatus()
+                        .build());
         lifecycle.install(FENCE, 100, NEW);
 
         assertThatThrownBy(() -> lifecycle.stop(FENCE, 100, stop(before))).hasMessageContaining("did not observe");
@@ -189,21 +199,22 @@ class KubernetesLifecycleIT {
 
     @Test
     void replacesAPodWhoseInitContainerHasCrashed() {
-        client.resource(pod("broker-0")).editStatus(pod -> pod.edit()
-                .withNewStatus()
-                .addNewInitContainerStatus()
-                .withName("format")
-                .withNewState()
-                .withNewWaiting("back-off 5m0s", "CrashLoopBackOff")
-                .endState()
-                .withNewLastState()
-                .withNewTerminated()
-                .withExitCode(1)
-                .endTerminated()
-                .endLastState()
-                .endInitContainerStatus()
-                .endStatus()
-                .build());
+        client.resource(pod("broker-0"))
+                .editStatus(pod -> pod.edit()
+                        .withNewStatus()
+                        .addNewInitContainerStatus()
+                        .withName("format")
+                        .withNewState()
+                        .withNewWaiting("back-off 5m0s", "CrashLoopBackOff")
+                        .endState()
+                        .withNewLastState()
+                        .withNewTerminated()
+                        .withExitCode(1)
+                        .endTerminated()
+                        .endLastState()
+                        .endInitContainerStatus()
+                        .endStatus()
+                        .build());
         assertThat(lifecycle.status(100).describe()).contains("CrashLoopBackOff");
         assertThat(new KafkaPod(pod("broker-0"), "kafka").containerToRead()).isEqualTo("format");
 

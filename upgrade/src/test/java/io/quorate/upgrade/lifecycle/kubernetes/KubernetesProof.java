@@ -104,11 +104,14 @@ final class KubernetesProof {
                 plane.apply(
                         NODES.stream().map(id -> kubelet.node("machine-" + id)).collect(Collectors.joining()));
                 podsWithoutRacksNeedNoZones(plane, kubernetes);
-                NODES.forEach(id -> kubernetes.nodes().withName("machine-" + id).edit(node -> node.edit()
-                        .editMetadata()
-                        .addToLabels("topology.kubernetes.io/zone", rack(id))
-                        .endMetadata()
-                        .build()));
+                NODES.forEach(id -> kubernetes
+                        .nodes()
+                        .withName("machine-" + id)
+                        .edit(node -> node.edit()
+                                .editMetadata()
+                                .addToLabels("topology.kubernetes.io/zone", rack(id))
+                                .endMetadata()
+                                .build()));
                 deploy(plane, NAMESPACE, manifests);
                 plane.awaitSuccess(plane.shell(manifests.foundingCommand().orElseThrow()));
                 plane.apply(Files.readString(Path.of("docs/upgrades/kubernetes-role.yaml")));

@@ -185,12 +185,16 @@ class NextPodIT {
     void takesTheVariablesOfAPodOfTheLatestRevision(String revision, long observed, String expected) {
         pod(APACHE + expand(", env: [ROLES, LONG]"), "labels: {controller-revision-hash: a}");
         template(APACHE + expand(", env: [ROLES, SHORT]"));
-        CLIENT.apps().statefulSets().inNamespace(namespace).withName("set").editStatus(set -> set.edit()
-                .withNewStatus()
-                .withUpdateRevision(revision)
-                .withObservedGeneration(observed)
-                .endStatus()
-                .build());
+        CLIENT.apps()
+                .statefulSets()
+                .inNamespace(namespace)
+                .withName("set")
+                .editStatus(set -> set.edit()
+                        .withNewStatus()
+                        .withUpdateRevision(revision)
+                        .withObservedGeneration(observed)
+                        .endStatus()
+                        .build());
 
         assertThat(hours()).isEqualTo(expected);
     }

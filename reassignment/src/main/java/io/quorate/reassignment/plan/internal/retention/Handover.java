@@ -33,8 +33,9 @@ public record Handover(TopicPartition partition, int leader, int receiver, long 
                 .forEach(move -> remainingElections.remove(move.partition()));
         return Stream.concat(
                 moves.stream().flatMap(move -> forMove(state, move, sizeOf(state, move.partition()))),
-                remainingElections.stream().flatMap(name -> topicIfPartitionExists(state, name)
-                        .flatMap(topic -> toBroker(topic.replica(name.partition(), 0), state, name))));
+                remainingElections.stream()
+                        .flatMap(name -> topicIfPartitionExists(state, name)
+                                .flatMap(topic -> toBroker(topic.replica(name.partition(), 0), state, name))));
     }
 
     /**

@@ -165,8 +165,9 @@ public final class ReceiverRetention {
             Function<Set<TopicPartition>, Map<TopicPartition, Instant>> oldestRecords) {
         var retention = new ReceiverRetention(BrokerSettings.byBroker(state), dataLossAllowedOn);
         List<Difference> found = new ArrayList<>(ReceiverTiering.findReceiversWithoutTiering(
-                retention.brokers, handovers, topic -> EffectiveConfigs.of(state, topic)
-                        .isTiered()));
+                retention.brokers,
+                handovers,
+                topic -> EffectiveConfigs.of(state, topic).isTiered()));
         if (!retention.isUniform()) {
             found.addAll(retention.judge(
                     state,

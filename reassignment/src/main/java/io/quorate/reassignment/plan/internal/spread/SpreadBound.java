@@ -63,13 +63,18 @@ final class SpreadBound {
         List<BrokerLoad> originalLoads = layout.task.cluster.loads();
         long moves = Math.max(
                 forcedMoves,
-                Math.max(bound.topicMoves, bound.boundFromTotals(objective.replicaCount, broker -> originalLoads
-                        .get(broker)
-                        .replicas())));
+                Math.max(
+                        bound.topicMoves,
+                        bound.boundFromTotals(
+                                objective.replicaCount,
+                                broker -> originalLoads.get(broker).replicas())));
         long bytes = Math.max(
-                forcedBytes, Math.max(bound.topicBytes, bound.boundFromTotals(objective.disk, broker -> originalLoads
-                        .get(broker)
-                        .bytes())));
+                forcedBytes,
+                Math.max(
+                        bound.topicBytes,
+                        bound.boundFromTotals(
+                                objective.disk,
+                                broker -> originalLoads.get(broker).bytes())));
         long copiedBytes = layout.slots.movedBytes();
         boolean equalsForcedMoves = !forcedIsNoBound && moves == forcedMoves && bytes == forcedBytes;
         return new MovementBound(

@@ -283,11 +283,13 @@ public final class TargetPlacement {
 
     /** Adds a problem for each broker that holds more replicas in {@code after} than the request allows. */
     private void addBrokerCapProblems(ReplicaMap after) {
-        request.limits().replicasPerBroker().ifPresent(cap -> after.loads().stream()
-                .filter(load -> load.replicas() > cap)
-                .forEach(load -> problems.add(new PlanProblem.NoRoom(
-                        load.broker(),
-                        "it would host " + Text.count(load.replicas(), "replica") + ", but the request allows " + cap
-                                + "."))));
+        request.limits()
+                .replicasPerBroker()
+                .ifPresent(cap -> after.loads().stream()
+                        .filter(load -> load.replicas() > cap)
+                        .forEach(load -> problems.add(new PlanProblem.NoRoom(
+                                load.broker(),
+                                "it would host " + Text.count(load.replicas(), "replica") + ", but the request allows "
+                                        + cap + "."))));
     }
 }

@@ -58,9 +58,11 @@ final class TargetSpread {
             warnedOfRacks.add(cluster.name(partition).toString());
         }
         if (request.limits().replicasPerTopicAndBroker().isPresent()) {
-            target.stream().filter(node -> !current.contains(node)).forEach(node -> receiversByTopic
-                    .computeIfAbsent(cluster.topicOf(partition), any -> new TreeSet<>())
-                    .add(node));
+            target.stream()
+                    .filter(node -> !current.contains(node))
+                    .forEach(node -> receiversByTopic
+                            .computeIfAbsent(cluster.topicOf(partition), any -> new TreeSet<>())
+                            .add(node));
         }
     }
 

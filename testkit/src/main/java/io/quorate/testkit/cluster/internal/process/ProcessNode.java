@@ -84,8 +84,9 @@ public final class ProcessNode extends ManagedNode {
                 new NodePorts(
                         client,
                         controller,
-                        home.former().map(SharedState.Node::directoryId).orElseGet(() -> Uuid.randomUuid()
-                                .toString())),
+                        home.former()
+                                .map(SharedState.Node::directoryId)
+                                .orElseGet(() -> Uuid.randomUuid().toString())),
                 this::lease);
         this.process = home.former()
                 .flatMap(former -> former.process().find())

@@ -129,10 +129,11 @@ public final class PassageJudge {
     }
 
     private Stream<Anomaly> missing() {
-        return IntStream.range(0, history.size()).boxed().flatMap(from -> IntStream.range(
-                        0, history.producers().size())
+        return IntStream.range(0, history.size())
                 .boxed()
-                .flatMap(producer -> missing(from, producer)));
+                .flatMap(from -> IntStream.range(0, history.producers().size())
+                        .boxed()
+                        .flatMap(producer -> missing(from, producer)));
     }
 
     private Stream<Anomaly> missing(int from, int producer) {
