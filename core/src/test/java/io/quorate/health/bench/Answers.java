@@ -69,54 +69,29 @@ final class Answers {
     }
 
     ApiMessage to(int nodeId, ApiMessage request) {
-        switch (request) {
-            case ApiVersionsRequestData _ -> {
-                return versions();
-            }
-            case MetadataRequestData asked -> {
-                return asked.topics() == null
+        return switch (request) {
+            case ApiVersionsRequestData _ -> versions();
+            case MetadataRequestData asked ->
+                asked.topics() == null
                         ? all
                         : cluster.metadata(
                                 brokers(),
                                 asked.topics().stream()
                                         .map(MetadataRequestData.MetadataRequestTopic::name)
                                         .toList());
-            }
-            case DescribeClusterRequestData _ -> {
-                return describeCluster();
-            }
-            case DescribeQuorumRequestData _ -> {
-                return quorum();
-            }
-            case DescribeTopicPartitionsRequestData asked -> {
-                return cluster.describe(asked);
-            }
-            case DescribeConfigsRequestData asked -> {
-                return cluster.configs(asked);
-            }
-            case DescribeLogDirsRequestData _ -> {
-                return logDirs();
-            }
-            case ListPartitionReassignmentsRequestData _ -> {
-                return new ListPartitionReassignmentsResponseData();
-            }
-            case ListGroupsRequestData _ -> {
-                return cluster.groupsOf(nodeId);
-            }
-            case FindCoordinatorRequestData asked -> {
-                return coordinators(asked);
-            }
-            case ConsumerGroupDescribeRequestData asked -> {
-                return cluster.describe(asked);
-            }
-            case OffsetFetchRequestData asked -> {
-                return cluster.commits(asked);
-            }
-            case ListOffsetsRequestData asked -> {
-                return cluster.ends(asked);
-            }
+            case DescribeClusterRequestData _ -> describeCluster();
+            case DescribeQuorumRequestData _ -> quorum();
+            case DescribeTopicPartitionsRequestData asked -> cluster.describe(asked);
+            case DescribeConfigsRequestData asked -> cluster.configs(asked);
+            case DescribeLogDirsRequestData _ -> logDirs();
+            case ListPartitionReassignmentsRequestData _ -> new ListPartitionReassignmentsResponseData();
+            case ListGroupsRequestData _ -> cluster.groupsOf(nodeId);
+            case FindCoordinatorRequestData asked -> coordinators(asked);
+            case ConsumerGroupDescribeRequestData asked -> cluster.describe(asked);
+            case OffsetFetchRequestData asked -> cluster.commits(asked);
+            case ListOffsetsRequestData asked -> cluster.ends(asked);
             default -> throw new IllegalArgumentException("No answer to " + request);
-        }
+        };
     }
 
     private static ApiVersionsResponseData versions() {

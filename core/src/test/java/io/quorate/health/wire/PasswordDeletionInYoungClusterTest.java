@@ -141,23 +141,21 @@ class PasswordDeletionInYoungClusterTest {
     }
 
     private Optional<ApiMessage> answer(ApiMessage request) {
-        switch (request) {
-            case DescribeQuorumRequestData _ -> {
-                return Optional.of(new DescribeQuorumResponseData()
+        return switch (request) {
+            case DescribeQuorumRequestData _ ->
+                Optional.of(new DescribeQuorumResponseData()
                         .setErrorCode(quorumError.code())
                         .setTopics(List.of(new DescribeQuorumResponseData.TopicData()
                                 .setTopicName("__cluster_metadata")
                                 .setPartitions(List.of(new DescribeQuorumResponseData.PartitionData()
                                         .setHighWatermark(metadataRecords))))));
-            }
-            case DescribeConfigsRequestData asked -> {
-                return Optional.of(new DescribeConfigsResponseData()
+            case DescribeConfigsRequestData asked ->
+                Optional.of(new DescribeConfigsResponseData()
                         .setResults(asked.resources().stream()
                                 .map(this::describeConfigs)
                                 .toList()));
-            }
-            case DescribeUserScramCredentialsRequestData _ -> {
-                return Optional.of(new DescribeUserScramCredentialsResponseData()
+            case DescribeUserScramCredentialsRequestData _ ->
+                Optional.of(new DescribeUserScramCredentialsResponseData()
                         .setResults(users.entrySet().stream()
                                 .map(user ->
                                         new DescribeUserScramCredentialsResponseData
@@ -169,17 +167,14 @@ class PasswordDeletionInYoungClusterTest {
                                                                         .type())
                                                                 .setIterations(4096))))
                                 .toList()));
-            }
             case AlterUserScramCredentialsRequestData asked -> {
                 asked.deletions().forEach(deletion -> users.remove(deletion.name()));
-                return Optional.of(new AlterUserScramCredentialsResponseData()
+                yield Optional.of(new AlterUserScramCredentialsResponseData()
                         .setResults(List.of(new AlterUserScramCredentialsResponseData.AlterUserScramCredentialsResult()
                                 .setUser("typo"))));
             }
-            default -> {
-                return Optional.empty();
-            }
-        }
+            default -> Optional.empty();
+        };
     }
 
     private DescribeConfigsResponseData.DescribeConfigsResult describeConfigs(

@@ -46,41 +46,28 @@ record RandomAnswers(RandomCluster cluster) {
     private static final long NOW = 1_000_000;
 
     Optional<ApiMessage> to(int nodeId, ApiMessage request) {
-        switch (request) {
-            case ListGroupsRequestData _ -> {
-                return Optional.of(new ListGroupsResponseData()
+        return switch (request) {
+            case ListGroupsRequestData _ ->
+                Optional.of(new ListGroupsResponseData()
                         .setGroups(nodeId == 1 ? each(cluster.groups().keySet(), this::listed) : List.of()));
-            }
-            case DescribeGroupsRequestData asked -> {
-                return Optional.of(new DescribeGroupsResponseData().setGroups(each(asked.groups(), this::classic)));
-            }
-            case ConsumerGroupDescribeRequestData asked -> {
-                return Optional.of(
-                        new ConsumerGroupDescribeResponseData().setGroups(each(asked.groupIds(), this::consumer)));
-            }
-            case ShareGroupDescribeRequestData asked -> {
-                return Optional.of(new ShareGroupDescribeResponseData().setGroups(each(asked.groupIds(), this::share)));
-            }
-            case StreamsGroupDescribeRequestData asked -> {
-                return Optional.of(
-                        new StreamsGroupDescribeResponseData().setGroups(each(asked.groupIds(), this::streams)));
-            }
-            case OffsetFetchRequestData asked -> {
-                return Optional.of(new OffsetFetchResponseData()
+            case DescribeGroupsRequestData asked ->
+                Optional.of(new DescribeGroupsResponseData().setGroups(each(asked.groups(), this::classic)));
+            case ConsumerGroupDescribeRequestData asked ->
+                Optional.of(new ConsumerGroupDescribeResponseData().setGroups(each(asked.groupIds(), this::consumer)));
+            case ShareGroupDescribeRequestData asked ->
+                Optional.of(new ShareGroupDescribeResponseData().setGroups(each(asked.groupIds(), this::share)));
+            case StreamsGroupDescribeRequestData asked ->
+                Optional.of(new StreamsGroupDescribeResponseData().setGroups(each(asked.groupIds(), this::streams)));
+            case OffsetFetchRequestData asked ->
+                Optional.of(new OffsetFetchResponseData()
                         .setGroups(each(asked.groups(), group -> commits(group.groupId()))));
-            }
-            case DescribeShareGroupOffsetsRequestData asked -> {
-                return Optional.of(
-                        new DescribeShareGroupOffsetsResponseData().setGroups(each(asked.groups(), this::starts)));
-            }
-            case ListOffsetsRequestData asked -> {
-                return Optional.of(new ListOffsetsResponseData()
+            case DescribeShareGroupOffsetsRequestData asked ->
+                Optional.of(new DescribeShareGroupOffsetsResponseData().setGroups(each(asked.groups(), this::starts)));
+            case ListOffsetsRequestData asked ->
+                Optional.of(new ListOffsetsResponseData()
                         .setTopics(each(asked.topics(), topic -> offsets(topic, asked.isolationLevel()))));
-            }
-            default -> {
-                return request instanceof DescribeQuorumRequestData ? Optional.of(quorum()) : Optional.empty();
-            }
-        }
+            default -> request instanceof DescribeQuorumRequestData ? Optional.of(quorum()) : Optional.empty();
+        };
     }
 
     private static <A, B> List<B> each(Collection<A> asked, Function<A, B> answer) {

@@ -233,7 +233,7 @@ class ResetAfterFailoverTest {
     }
 
     private Optional<ApiMessage> answer(ApiMessage request) {
-        switch (request) {
+        return switch (request) {
             case DescribeTopicPartitionsRequestData asked
             when asked.topics().get(0).name().equals(PARTITION.topic()) -> {
                 var response = new DescribeTopicPartitionsResponseData();
@@ -249,43 +249,39 @@ class ResetAfterFailoverTest {
                                                 .setIsrNodes(List.of(1))
                                                 .setEligibleLeaderReplicas(List.of())
                                                 .setLastKnownElr(List.of()))));
-                return Optional.of(response);
+                yield Optional.of(response);
             }
-            case ConsumerGroupDescribeRequestData asked -> {
-                return Optional.of(new ConsumerGroupDescribeResponseData()
+            case ConsumerGroupDescribeRequestData asked ->
+                Optional.of(new ConsumerGroupDescribeResponseData()
                         .setGroups(List.of(new ConsumerGroupDescribeResponseData.DescribedGroup()
                                 .setGroupId(asked.groupIds().get(0))
                                 .setGroupState("Empty"))));
-            }
             case ListOffsetsRequestData asked -> {
                 long timestamp = asked.topics().get(0).partitions().get(0).timestamp();
-                return Optional.of(new ListOffsetsResponseData()
+                yield Optional.of(new ListOffsetsResponseData()
                         .setTopics(List.of(new ListOffsetsResponseData.ListOffsetsTopicResponse()
                                 .setName(PARTITION.topic())
                                 .setPartitions(List.of(lookUp(timestamp))))));
             }
-            case OffsetFetchRequestData _ -> {
-                return existingCommit.map(commit -> new OffsetFetchResponseData()
+            case OffsetFetchRequestData _ ->
+                existingCommit.map(commit -> new OffsetFetchResponseData()
                         .setGroups(List.of(new OffsetFetchResponseData.OffsetFetchResponseGroup()
                                 .setGroupId("group-0")
                                 .setTopics(List.of(new OffsetFetchResponseData.OffsetFetchResponseTopics()
                                         .setName(PARTITION.topic())
                                         .setPartitions(List.of(commit)))))));
-            }
             case OffsetCommitRequestData asked -> {
                 var commit = asked.topics().get(0).partitions().get(0);
                 commits.add(commit.committedOffset());
                 epochsAndMetadata.add(Map.entry(commit.committedLeaderEpoch(), commit.committedMetadata()));
-                return Optional.of(new OffsetCommitResponseData()
+                yield Optional.of(new OffsetCommitResponseData()
                         .setTopics(List.of(new OffsetCommitResponseData.OffsetCommitResponseTopic()
                                 .setName(PARTITION.topic())
                                 .setPartitions(
                                         List.of(new OffsetCommitResponseData.OffsetCommitResponsePartition())))));
             }
-            default -> {
-                return Optional.empty();
-            }
-        }
+            default -> Optional.empty();
+        };
     }
 
     /** The timestamp -2 asks for the log start, -1 for the log end, and -3 for the highest timestamp. */

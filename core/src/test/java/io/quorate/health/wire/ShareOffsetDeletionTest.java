@@ -115,52 +115,46 @@ class ShareOffsetDeletionTest {
 
     private Optional<ApiMessage> answer(ApiMessage request) {
         short notFound = Errors.GROUP_ID_NOT_FOUND.code();
-        switch (request) {
-            case ConsumerGroupDescribeRequestData _ -> {
-                return Optional.of(new ConsumerGroupDescribeResponseData()
+        return switch (request) {
+            case ConsumerGroupDescribeRequestData _ ->
+                Optional.of(new ConsumerGroupDescribeResponseData()
                         .setGroups(List.of(new ConsumerGroupDescribeResponseData.DescribedGroup()
                                 .setGroupId(GROUP)
                                 .setErrorCode(notFound))));
-            }
-            case DescribeGroupsRequestData _ -> {
-                return Optional.of(new DescribeGroupsResponseData()
+            case DescribeGroupsRequestData _ ->
+                Optional.of(new DescribeGroupsResponseData()
                         .setGroups(List.of(new DescribeGroupsResponseData.DescribedGroup()
                                 .setGroupId(GROUP)
                                 .setErrorCode(notFound))));
-            }
             case ListGroupsRequestData _ -> {
                 var group = new ListGroupsResponseData.ListedGroup()
                         .setGroupId(GROUP)
                         .setGroupType("share")
                         .setProtocolType("share")
                         .setGroupState("Empty");
-                return Optional.of(new ListGroupsResponseData().setGroups(isListed ? List.of(group) : List.of()));
+                yield Optional.of(new ListGroupsResponseData().setGroups(isListed ? List.of(group) : List.of()));
             }
-            case OffsetFetchRequestData _ -> {
+            case OffsetFetchRequestData _ ->
                 // A share group has no committed offsets.
-                return Optional.of(new OffsetFetchResponseData()
+                Optional.of(new OffsetFetchResponseData()
                         .setGroups(List.of(new OffsetFetchResponseData.OffsetFetchResponseGroup().setGroupId(GROUP))));
-            }
             case DescribeShareGroupOffsetsRequestData asked -> {
                 var topics = asked.groups().get(0).topics();
                 List<Integer> withOffsets = hasOffsets ? List.of(PARTITION.partition()) : List.of();
-                return Optional.of(startOffsets(
+                yield Optional.of(startOffsets(
                         topics == null ? withOffsets : topics.get(0).partitions()));
             }
             case DeleteShareGroupOffsetsRequestData _ -> {
                 isListed = false;
                 hasOffsets = !deletionTakesEffect;
-                return Optional.of(
+                yield Optional.of(
                         new DeleteShareGroupOffsetsResponseData().setErrorCode(Errors.REQUEST_TIMED_OUT.code()));
             }
             case DescribeTopicPartitionsRequestData asked
-            when asked.topics().stream().anyMatch(topic -> topic.name().equals(SHARE_GROUP_STATE)) -> {
-                return Optional.of(shareGroupState());
-            }
-            default -> {
-                return Optional.empty();
-            }
-        }
+            when asked.topics().stream().anyMatch(topic -> topic.name().equals(SHARE_GROUP_STATE)) ->
+                Optional.of(shareGroupState());
+            default -> Optional.empty();
+        };
     }
 
     private DescribeTopicPartitionsResponseData shareGroupState() {

@@ -187,10 +187,8 @@ class TransactionRacesTest {
 
     /** No coordinator knows the producer, and their topic is denied. */
     private Optional<ApiMessage> withHiddenCoordinators(ApiMessage request, Set<Integer> offline) {
-        switch (request) {
-            case ListTransactionsRequestData _ -> {
-                return Optional.of(new ListTransactionsResponseData());
-            }
+        return switch (request) {
+            case ListTransactionsRequestData _ -> Optional.of(new ListTransactionsResponseData());
             case DescribeTopicPartitionsRequestData asked
             when asked.topics().get(0).name().equals("__transaction_state") -> {
                 var response = new DescribeTopicPartitionsResponseData();
@@ -198,12 +196,12 @@ class TransactionRacesTest {
                         .add(new DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic()
                                 .setName("__transaction_state")
                                 .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code()));
-                return Optional.of(response);
+                yield Optional.of(response);
             }
             case FindCoordinatorRequestData asked
             when asked.keyType() == 1 -> {
                 int port = Integer.parseInt(wire.bootstrapServers().replaceAll(".*:", ""));
-                return Optional.of(new FindCoordinatorResponseData()
+                yield Optional.of(new FindCoordinatorResponseData()
                         .setCoordinators(asked.coordinatorKeys().stream()
                                 .map(id -> new FindCoordinatorResponseData.Coordinator()
                                         .setKey(id)
@@ -216,18 +214,15 @@ class TransactionRacesTest {
                                                         : Errors.NONE.code()))
                                 .toList()));
             }
-            case DescribeTransactionsRequestData asked -> {
-                return Optional.of(new DescribeTransactionsResponseData()
+            case DescribeTransactionsRequestData asked ->
+                Optional.of(new DescribeTransactionsResponseData()
                         .setTransactionStates(asked.transactionalIds().stream()
                                 .map(id -> new DescribeTransactionsResponseData.TransactionState()
                                         .setTransactionalId(id)
                                         .setErrorCode(Errors.TRANSACTIONAL_ID_NOT_FOUND.code()))
                                 .toList()));
-            }
-            default -> {
-                return Optional.empty();
-            }
-        }
+            default -> Optional.empty();
+        };
     }
 
     private List<OpenTransaction> found() {

@@ -41,22 +41,15 @@ class OptimalityProperties {
         private static ReassignmentGoal goal(Random random, ReplicaMap map, MovementPolicy policy) {
             int any = random.nextInt(map.brokers().size());
             int kind = random.nextInt(policy == MovementPolicy.FULL_BALANCE ? 4 : 3);
-            switch (kind) {
-                case 0 -> {
-                    return new ReassignmentGoal.RepairRacks();
-                }
-                case 1 -> {
-                    return new ReassignmentGoal.Decommission(new TreeSet<>(List.of(any, random.nextInt(any + 1))));
-                }
-                case 2 -> {
-                    return policy == MovementPolicy.FULL_BALANCE
+            return switch (kind) {
+                case 0 -> new ReassignmentGoal.RepairRacks();
+                case 1 -> new ReassignmentGoal.Decommission(new TreeSet<>(List.of(any, random.nextInt(any + 1))));
+                case 2 ->
+                    policy == MovementPolicy.FULL_BALANCE
                             ? new ReassignmentGoal.ChangeReplicationFactor(1 + random.nextInt(3), Map.of())
                             : new ReassignmentGoal.Decommission(Set.of(any));
-                }
-                default -> {
-                    return new ReassignmentGoal.Rebalance();
-                }
-            }
+                default -> new ReassignmentGoal.Rebalance();
+            };
         }
 
         private static Oracle oracle(ReplicaMap map, ReassignmentGoal goal, ReassignmentRequest request) {
