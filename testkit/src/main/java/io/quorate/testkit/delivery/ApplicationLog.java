@@ -4,6 +4,7 @@ package io.quorate.testkit.delivery;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.load.WorkloadException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -11,6 +12,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,21 @@ final class ApplicationLog {
     ApplicationLog(TestCluster cluster, Path file) {
         this.cluster = cluster;
         this.file = file;
+    }
+
+    /** Names the logs in a failure, which keeps its type and its cause. */
+    static RuntimeException withLogs(RuntimeException failure, String logs) {
+        if (logs.isEmpty()) {
+            return failure;
+        }
+        if (failure.getClass() != WorkloadException.class) {
+            failure.addSuppressed(new WorkloadException(logs.strip(), null));
+            return failure;
+        }
+        WorkloadException named = new WorkloadException(failure.getMessage() + logs, failure.getCause());
+        named.setStackTrace(failure.getStackTrace());
+        Stream.of(failure.getSuppressed()).forEach(named::addSuppressed);
+        return named;
     }
 
     Path file() {

@@ -95,7 +95,7 @@ final class CheckRun implements Waiter {
             try {
                 return run.runAndReport(checks);
             } catch (RuntimeException e) {
-                throw withLogs(e, run.supervisor.keepLogs());
+                throw ApplicationLog.withLogs(e, run.supervisor.keepLogs());
             } finally {
                 checks.forEach(check -> check.process().ifPresent(TestApplication::kill));
                 run.subjects.forEach(subject -> subject.traffic().close());
@@ -105,21 +105,6 @@ final class CheckRun implements Waiter {
             Thread.currentThread().interrupt();
             throw new WorkloadException("The delivery check was interrupted.", e);
         }
-    }
-
-    /** Names the logs in a failure, which keeps its type and its cause. */
-    private static RuntimeException withLogs(RuntimeException failure, String logs) {
-        if (logs.isEmpty()) {
-            return failure;
-        }
-        if (failure.getClass() != WorkloadException.class) {
-            failure.addSuppressed(new WorkloadException(logs.strip(), null));
-            return failure;
-        }
-        WorkloadException named = new WorkloadException(failure.getMessage() + logs, failure.getCause());
-        named.setStackTrace(failure.getStackTrace());
-        Stream.of(failure.getSuppressed()).forEach(named::addSuppressed);
-        return named;
     }
 
     /** Removes the members of the killed processes from their groups, because the next test may use the same groups. */
