@@ -62,26 +62,39 @@ public record NodeJava(Path home, int feature, String buildId) {
      * {@code /usr/lib/jvm}. If none is installed it returns this one, whose {@link #saslProblem} tells the user what to do.
      */
     public NodeJava orInstalledOneWithSaslFor(Collection<KafkaRelease> releases) {
-        return orOneWithSaslFor(releases, List.of(home.resolveSibling("."), Path.of("/usr/lib/jvm")));
+        return orOneWithSaslFor(releases, Path.of("/usr/lib/jvm"));
     }
 
-    NodeJava orOneWithSaslFor(Collection<KafkaRelease> releases, List<Path> directories) {
+    NodeJava orOneWithSaslFor(Collection<KafkaRelease> releases, Path systemDirectory) {
         Predicate<NodeJava> supportsAll = java ->
                 releases.stream().allMatch(release -> java.saslProblem(release).isEmpty());
         if (supportsAll.test(this)) {
             return this;
         }
-        return directories.stream()
-                .flatMap(directory -> installedIn(directory).stream())
+        Path installation = installationDirectory();
+        Stream<Path> siblings = list(installation.resolveSibling(".")).stream()
+                .map(sibling -> sibling.resolve(installation.relativize(home)));
+        return Stream.concat(siblings, list(systemDirectory).stream())
+                .flatMap(candidate -> tryDescribe(candidate.normalize()).stream())
                 .filter(supportsAll)
                 .max(Comparator.comparingInt(NodeJava::feature))
                 .orElse(this);
     }
 
-    /** Sorted by path, so that every JVM on this machine chooses the same one for a shared cluster. */
-    private static List<NodeJava> installedIn(Path directory) {
-        try (Stream<Path> homes = Files.list(directory)) {
-            return homes.sorted().flatMap(home -> tryDescribe(home).stream()).toList();
+    /** The directory that is named after the JDK's version. On macOS and in GitHub's tool cache, the home is below it. */
+    private Path installationDirectory() {
+        if (home.endsWith("Contents/Home")) {
+            return home.resolve("../..").normalize();
+        }
+        return home.endsWith("x64") || home.endsWith("arm64")
+                ? home.resolve("..").normalize()
+                : home;
+    }
+
+    /** Sorted, so that every JVM on this machine chooses the same JDK for a shared cluster. */
+    private static List<Path> list(Path directory) {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.sorted().toList();
         } catch (IOException e) {
             return List.of();
         }
@@ -103,8 +116,10 @@ public record NodeJava(Path home, int feature, String buildId) {
         return feature < FIRST_JAVA_WITHOUT_GET_SUBJECT || release.compareTo(FIRST_KAFKA_WITHOUT_GET_SUBJECT) >= 0
                 ? Optional.empty()
                 : Optional.of("Kafka " + release + " does not support SASL on Java " + feature
-                        + " (KAFKA-17078): run the nodes on Java "
-                        + OLDEST + " to " + (FIRST_JAVA_WITHOUT_GET_SUBJECT - 1) + " with javaHome(...), or use Kafka "
+                        + " (KAFKA-17078): the nodes need Java " + OLDEST + " to "
+                        + (FIRST_JAVA_WITHOUT_GET_SUBJECT - 1)
+                        + ". A cluster that starts with this release finds one beside this JDK or in /usr/lib/jvm."
+                        + " Otherwise name one with javaHome(...), or use Kafka "
                         + FIRST_KAFKA_WITHOUT_GET_SUBJECT + " or later");
     }
 

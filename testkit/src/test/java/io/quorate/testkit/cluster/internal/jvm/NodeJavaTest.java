@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeJavaTest {
     @TempDir
@@ -46,22 +48,24 @@ class NodeJavaTest {
         assertThat(NodeJava.of(home).feature()).isEqualTo(21);
     }
 
-    @Test
-    void theNewestJavaWithSaslIsChosenOnlyIfAReleaseNeedsIt() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "Contents/Home", "x64"})
+    void theNewestJavaWithSaslIsChosenOnlyIfAReleaseNeedsIt(String layout) throws IOException {
+        NodeJava java25 = new NodeJava(home.resolve("25").resolve(layout), 25, "any");
+        List<KafkaRelease> mixed = List.of(KafkaRelease.of("3.9.0"), KafkaRelease.of("3.9.1"));
+        Path missing = home.resolve("missing");
+        assertThat(java25.orOneWithSaslFor(mixed, missing)).isEqualTo(java25);
         for (String version : List.of("11", "17", "21", "24")) {
-            Path bin = Files.createDirectories(home.resolve(version).resolve("bin"));
+            Path bin = Files.createDirectories(
+                    home.resolve(version).resolve(layout).resolve("bin"));
             assertThat(Files.createFile(bin.resolve("java")).toFile().setExecutable(true))
                     .isTrue();
             Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"" + version + ".0.1\"\n");
         }
-        NodeJava java25 = new NodeJava(home, 25, "any");
-        List<KafkaRelease> mixed = List.of(KafkaRelease.of("3.9.0"), KafkaRelease.of("3.9.1"));
-        Path missing = home.resolve("missing");
 
-        assertThat(java25.orOneWithSaslFor(mixed, List.of(missing, home)).home())
-                .isEqualTo(home.resolve("21"));
-        assertThat(java25.orOneWithSaslFor(mixed, List.of(missing))).isEqualTo(java25);
-        assertThat(java25.orOneWithSaslFor(mixed.subList(1, 2), List.of(home))).isEqualTo(java25);
+        assertThat(java25.orOneWithSaslFor(mixed, missing).home())
+                .isEqualTo(home.resolve("21").resolve(layout));
+        assertThat(java25.orOneWithSaslFor(mixed.subList(1, 2), missing)).isEqualTo(java25);
     }
 
     @Test
