@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.ClusterWatch;
+import io.quorate.testkit.distribution.Artifacts;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.time.Time;
 import io.quorate.upgrade.plan.RestartPolicy;
@@ -26,7 +27,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.tools.JmxTool;
 
 /** A cluster of one node, which the script runs instead of the testkit. */
 final class LocalKafka {
@@ -39,12 +39,9 @@ final class LocalKafka {
 
     /** With the jar of {@code kafka-jmx.sh}. */
     private static List<Path> jars(KafkaVersion version) {
-        Path tools = Path.of(JmxTool.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .getPath());
-        return Stream.concat(KafkaDistribution.of(version.toString()).jars().stream(), Stream.of(tools))
+        Stream<Path> tools = Artifacts.resolve("org.apache.kafka:kafka-tools:" + version).stream()
+                .filter(jar -> jar.endsWith("kafka-tools-" + version + ".jar"));
+        return Stream.concat(KafkaDistribution.of(version.toString()).jars().stream(), tools)
                 .toList();
     }
 
