@@ -523,7 +523,7 @@
             <!-- The list of Kafka's packages is a local file, so the build needs no network. -->
             <offlineLinks>
               <offlineLink>
-                <url>https://kafka.apache.org/43/javadoc</url>
+                <url>https://kafka.apache.org/44/javadoc</url>
                 <location>${maven.multiModuleProjectDirectory}/.build/kafka-javadoc</location>
               </offlineLink>
             </offlineLinks>

@@ -81,7 +81,7 @@ class ConfigsAndAccessIT {
         configs = quorate.configs();
 
         Path file = commandConfig(cluster);
-        // The release of kafka-tools on the class path, which has no ConfigCommand yet.
+        // The last release whose ConfigCommand is among the broker's jars.
         String jars = KafkaDistribution.of("4.3.1").jars().stream()
                 .map(Path::toString)
                 .collect(Collectors.joining(File.pathSeparator));

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Applications bring the kafka-clients of their framework: all modules work with the oldest one, and say what it cannot ask for. */
 @KafkaTest
 class OtherClientsIT {
-    /** Others: {@code -Dquorate.clients=4.0.2,4.1.2,4.2.2,4.4.0}. */
+    /** Others: {@code -Dquorate.clients=4.0.2,4.1.2,4.2.2,4.3.1}. */
     static Stream<String> versions() {
         return Stream.of(System.getProperty("quorate.clients", "3.9.2").split(","));
     }

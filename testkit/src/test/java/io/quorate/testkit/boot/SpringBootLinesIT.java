@@ -30,7 +30,7 @@ class SpringBootLinesIT {
                     + "|com/google/code/gson|commons-codec)/.*|.*/jcl-over-slf4j-[^/]*");
 
     @ParameterizedTest
-    @CsvSource({"3.5.16,spring-kafka", "4.2.0,spring-boot-starter-kafka"})
+    @CsvSource({"3.5.16,spring-kafka", "4.2.1,spring-boot-starter-kafka"})
     void theTestsOfAnApplicationPassAndEndQuietly(String boot, String kafka, @TempDir Path directory) throws Exception {
         Path output = directory.resolve("output.txt");
         Process tests = new ProcessBuilder(
