@@ -325,6 +325,7 @@ public abstract class ThrottleLeaseCases {
         assertThat(gateway().alter(Map.of(resource, Map.of(LEADER_REPLICAS, ConfigChange.append(List.of("0:1"))))))
                 .as("a list that is * takes no entries")
                 .containsKey(resource);
+        clear(Set.of(resource));
     }
 
     private boolean reassigned(String topic) {
