@@ -326,6 +326,7 @@ public abstract class ThrottleLeaseCases {
                 .as("a list that is * takes no entries")
                 .containsKey(resource);
         clear(Set.of(resource));
+        awaitConfigs(Map.of(resource, Map.of()));
     }
 
     private boolean reassigned(String topic) {
