@@ -55,6 +55,9 @@
     <quorate.unit.tags>!sweep</quorate.unit.tags>
     <quorate.it.tags>smoke</quorate.it.tags>
     <quorate.tries.percent>10</quorate.tries.percent>
+    <!-- Failsafe ignores -DskipTests by itself, and would start brokers. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
     <jacoco.skip>true</jacoco.skip>
     <!-- The highest JIT tier of unit tests. The optimizing compiler (4) pays off only in a module with long simulations. -->
     <quorate.unit.jit>1</quorate.unit.jit>

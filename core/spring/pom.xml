@@ -19,8 +19,6 @@
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot4.version>4.0.10</spring-boot4.version>
     <spring-kafka.version>3.3.16</spring-kafka.version>
-    <skipTests>false</skipTests>
-    <skipITs>${skipTests}</skipITs>
     <!-- every-line.properties for all lines -->
     <quorate.boot.lines>invoker.properties</quorate.boot.lines>
   </properties>
