@@ -984,7 +984,7 @@
       <!-- Error Prone, NullAway, format, sizes, declared dependencies and Javadoc. -->
       <id>lint</id>
       <properties>
-        <quorate.compiler.plugin>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:InlineMeSuggester:OFF -Xep:NoCanIgnoreReturnValueOnClasses:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:InlineFormatString:OFF -Xep:AnnotateFormatMethod:OFF -Xep:DistinctVarargsChecker:OFF -XepExcludedPaths:.*/generated-.*</quorate.compiler.plugin>
+        <quorate.compiler.plugin>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:InlineMeSuggester:OFF -Xep:NoCanIgnoreReturnValueOnClasses:OFF -Xep:MixedMutabilityReturnType:OFF -XepExcludedPaths:.*/generated-.*</quorate.compiler.plugin>
         <!-- Only here, so that the new warning of a later compiler stops no user. -->
         <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
         <maven.javadoc.skip>false</maven.javadoc.skip>

@@ -32,6 +32,7 @@ final class FormatGate {
      * a {@code .properties} file for one that edits the node's settings, hence {@code probe.conf}. {@code KubernetesLifecycle} reads the
      * cluster id from a script that can succeed only through the {@code exec} on its last line.
      */
+    @SuppressWarnings("InlineFormatString") // the script is too long for its call
     private static final String WAIT = """
             gate=%1$s
             if [ ! -e %2$s ]; then
@@ -79,6 +80,7 @@ final class FormatGate {
             fi
             """;
 
+    @SuppressWarnings("InlineFormatString") // the script is too long for its call
     private static final String PERMIT = """
                 if [ -e "$gate/permit" ]; then
                   echo "Founding a new cluster: $gate/permit exists."
@@ -90,6 +92,7 @@ final class FormatGate {
      * Permits all controllers or none, and only while all of them are empty. It is therefore harmless while any controller has its volume,
      * and no founder misses its vote by starting late.
      */
+    @SuppressWarnings("InlineFormatString") // the script is too long for its call
     private static final String FOUNDING_COMMAND = """
             (pods='%1$s'; k() { kubectl -n %2$s "$@"; }; end=$(($(date +%%s) + 1800));
             formatted() { [ "$(k get pod "$1" --request-timeout=30s

@@ -180,6 +180,7 @@ final class TopicRows {
 
     /** Shares its steps with apply-topics and apply-access, which run in the other columns. */
     private static Operation policyRow() {
+        @SuppressWarnings("InlineFormatString") // the file is too long for its call
         String file = """
                 defaults: {partitions: 2, replicationFactor: 2, retention: 30d}
                 topics: [{name: %1$s}, {name: %2$s}]

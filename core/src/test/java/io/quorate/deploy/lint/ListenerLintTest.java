@@ -150,6 +150,7 @@ class ListenerLintTest {
     @ParameterizedTest
     @CsvSource({"[::1], true", "[::], true", "localhost, false"})
     void propertiesFilesMayShareLocalhostButNoIpv6Address(String host, boolean isWrong) {
+        @SuppressWarnings("InlineFormatString") // the file is too long for its call
         String settings = """
                 process.roles=broker,controller
                 node.id=%d

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.report;
 
+import com.google.errorprone.annotations.FormatMethod;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.MovementBound;
 import io.quorate.reassignment.plan.ReassignmentPlan;
@@ -164,6 +165,7 @@ final class PlanText {
         line("%s", text);
     }
 
+    @FormatMethod
     private void line(String format, Object... arguments) {
         out.append(String.format(Locale.ROOT, format, arguments).stripTrailing())
                 .append(System.lineSeparator());

@@ -209,6 +209,7 @@ class PlannerProperties {
         assertThat(above / clusters).isLessThan(0.005);
     }
 
+    @SuppressWarnings("DistinctVarargsChecker") // two draws, so that low numbers are likelier
     private static double bytesAboveTheBound(Random random) {
         int brokers = 50 + random.nextInt(30);
         ReplicaMapBuilder builder = ReplicaMap.builder(IntStream.range(0, brokers)

@@ -13,6 +13,7 @@ final class RandomCluster {
     final List<PlacementBroker> brokers = new ArrayList<>();
     final ReplicaMap map;
 
+    @SuppressWarnings("DistinctVarargsChecker") // two draws, so that low numbers are likelier
     RandomCluster(long seed, int mostBrokers, int mostPartitions) {
         this.random = new Random(seed);
         int count = 2 + random.nextInt(mostBrokers - 1);
@@ -40,6 +41,7 @@ final class RandomCluster {
         this.map = builder.build();
     }
 
+    @SuppressWarnings("DistinctVarargsChecker") // two draws, so that low numbers are likelier
     private int[] replicas(int hosts, int factor) {
         TreeSet<Integer> chosen = new TreeSet<>();
         List<Integer> order = new ArrayList<>();

@@ -33,6 +33,7 @@ class LeaderBalanceProperties {
                 List<Integer> replicas = new ArrayList<>();
                 for (int wanted = 1 + random.nextInt(Math.min(3, brokers)); replicas.size() < wanted; ) {
                     // Lower indexes are more likely, so that there is something to spread.
+                    @SuppressWarnings("DistinctVarargsChecker") // two draws, so that low numbers are likelier
                     int broker = Math.min(random.nextInt(brokers), random.nextInt(brokers));
                     if (!replicas.contains(broker)) {
                         replicas.add(broker);

@@ -193,6 +193,7 @@ public final class TimelineSvg {
         return LEFT_MARGIN + PLOT_WIDTH * Math.min(1, after.toNanos() / whole);
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // the testkit has no dependency on Error Prone's annotations
     private StringBuilder add(String format, Object... values) {
         return out.append(String.format(Locale.ROOT, format, values));
     }
