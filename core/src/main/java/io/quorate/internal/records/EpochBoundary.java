@@ -24,7 +24,9 @@ public final class EpochBoundary {
     /** The timestamps that remain to be searched, both inclusive. */
     private long low;
 
+    /** Stays below the largest {@code long}, because the search ends when {@link #low} has passed it. */
     private long high = Long.MAX_VALUE - 1;
+
     private boolean knowsHighestTimestamp;
     private boolean foundRecord;
 
@@ -63,7 +65,7 @@ public final class EpochBoundary {
                 .filter(found -> found.offset() >= oldBefore && found.timestamp() >= 0)
                 .ifPresent(found -> {
                     knowsHighestTimestamp = true;
-                    high = found.timestamp();
+                    high = Math.min(high, found.timestamp());
                     // A later epoch proves nothing here, because a broker may report its current epoch with this
                     // answer.
                     if (found.leaderEpoch()

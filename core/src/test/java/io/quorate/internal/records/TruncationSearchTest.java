@@ -7,6 +7,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -67,6 +68,23 @@ class TruncationSearchTest {
         assertThat(search.objections(Map.of(ORDERS, 110L), Map.of(ORDERS, 0), Map.of(ORDERS, 1)))
                 .hasEntrySatisfying(ORDERS, reason -> assertThat(reason).contains("was truncated", "offset 105"));
         assertThat(search.objections(Map.of(ORDERS, 105L), Map.of(ORDERS, 0), Map.of(ORDERS, 1)))
+                .isEmpty();
+    }
+
+    /** A producer can choose any timestamp. Kafka gives negative times other meanings, so the search must never ask for one. */
+    @Test
+    void theLargestPossibleTimestampEndsTheSearch() {
+        var largest = new ListOffsetsResultInfo(100, Long.MAX_VALUE, Optional.of(0));
+        AtomicInteger rounds = new AtomicInteger();
+        var search = new TruncationSearch(times -> {
+            long time = times.getOrDefault(ORDERS, 0L);
+            assertThat(rounds.incrementAndGet()).isLessThan(70);
+            assertThat(time).isGreaterThanOrEqualTo(TruncationSearch.HIGHEST_TIMESTAMP);
+            return Map.of(
+                    ORDERS, Observed.present(time == TruncationSearch.LOG_START ? lookUp(time, -1, 120) : largest));
+        });
+
+        assertThat(search.objections(Map.of(ORDERS, 110L), Map.of(ORDERS, 0), Map.of(ORDERS, 1)))
                 .isEmpty();
     }
 
