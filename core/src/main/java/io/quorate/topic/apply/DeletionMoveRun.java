@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
 import io.quorate.group.GroupChanges;
 import io.quorate.group.ResetPlan;
 import io.quorate.group.ResetProblem;
@@ -23,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -107,7 +111,15 @@ final class DeletionMoveRun {
         List<ResetPlan> resets = planForwardResets(moves, starts);
         if (!resets.isEmpty()) {
             OperationResult result = groups.applyAll(resets);
-            results.add(result.isSuccess() ? result : settleFailure(result, starts));
+            // A commit that is at or past the start by now is not among the changes.
+            boolean hasMovedAll = result.isSuccess()
+                    && resets.stream()
+                                    .mapToLong(reset -> reset.changes().size())
+                                    .sum()
+                            == moves.stream()
+                                    .filter(move -> starts.containsKey(move.partition()))
+                                    .count();
+            results.addAll(hasMovedAll ? List.of(result) : settleMoves(result, starts));
         }
         Repeats.similar(
                         left.keySet().stream()
@@ -121,27 +133,55 @@ final class DeletionMoveRun {
     }
 
     /**
-     * A reset also fails if its group has consumed past the start in the meantime, which needs no move, or if retention has advanced the
-     * start, in which case the groups are moved there.
+     * Reads the starts and the commits again after an incomplete move. Retention may have advanced the start, in which case the groups are
+     * moved there. A consumer may also have started since the check.
      */
-    private OperationResult settleFailure(OperationResult failure, Map<TopicPartition, Long> starts) {
+    private List<OperationResult> settleMoves(OperationResult attempt, Map<TopicPartition, Long> starts) {
         Map<TopicPartition, Long> later = new HashMap<>(starts);
         later.putAll(calls.leaders(List.of())
                 .listOffsets(OffsetQuery.START, starts.keySet())
                 .observed(TopicPartition::toString)
                 .orElse(Map.of()));
-        List<AffectedGroup> behind = keepThoseBehind(moves, later);
-        if (behind.isEmpty()) {
-            return new WriteOutcome(true, "Every group that was to be moved is at or past the new start.");
+        var commits = readCommits(moves);
+        List<AffectedGroup> behind = keepThoseBehind(moves, commits, later);
+        List<OperationResult> results = new ArrayList<>(reportThosePastStart(commits.orElse(Map.of()), later));
+        if (!behind.isEmpty()) {
+            OperationResult last = later.equals(starts) ? attempt : groups.applyAll(planForwardResets(behind, later));
+            results.add(
+                    last.isSuccess()
+                            ? last
+                            : new WriteOutcome(
+                                    false,
+                                    Reasons.concat(
+                                            last.describe(),
+                                            "\n  The records are deleted; plan the same offsets again to move the group.")));
+        } else if (results.isEmpty()) {
+            results.add(new WriteOutcome(true, "Every group that was to be moved is at the new start."));
         }
-        OperationResult last = later.equals(starts) ? failure : groups.applyAll(planForwardResets(behind, later));
-        return last.isSuccess()
-                ? last
-                : new WriteOutcome(
-                        false,
-                        Reasons.concat(
-                                last.describe(),
-                                "\n  The records are deleted; plan the same offsets again to move the group."));
+        return results;
+    }
+
+    /** A commit past the start does not tell whether the group has read the kept records, or was out of range and jumped to the end. */
+    private List<OperationResult> reportThosePastStart(
+            Map<String, Map<TopicPartition, OffsetAndMetadata>> commits, Map<TopicPartition, Long> starts) {
+        Map<AffectedGroup, String> reasons = new LinkedHashMap<>();
+        for (AffectedGroup move : moves) {
+            OffsetAndMetadata commit =
+                    commits.getOrDefault(move.groupId(), Map.of()).get(move.partition());
+            Long start = starts.get(move.partition());
+            if (commit != null && start != null && commit.offset() > start) {
+                reasons.put(
+                        move,
+                        "Group " + move.groupId() + " committed offset " + commit.offset() + " in " + move.partition()
+                                + " during the deletion, and may have skipped the kept records from offset " + start
+                                + ". If its auto.offset.reset is latest, which is the default, stop the group and"
+                                + " reset it to the earliest offset of that partition.");
+            }
+        }
+        return Repeats.similar(reasons.keySet(), AffectedGroup::groupId, move -> requireNonNull(reasons.get(move)))
+                .stream()
+                .<OperationResult>map(line -> new WriteOutcome(false, line))
+                .toList();
     }
 
     private static List<AffectedGroup> movesOf(RecordDeletionPlan plan) {
@@ -156,25 +196,27 @@ final class DeletionMoveRun {
      */
     private List<AffectedGroup> findOverlookedMoves() {
         Set<List<Object>> known = movesOf(plan).stream().map(DeletionRules::key).collect(Collectors.toSet());
-        return keepThoseBehind(
-                movesOf(approved).stream()
-                        .filter(approved.moves()::isMoved)
-                        .filter(move -> !known.contains(DeletionRules.key(move)))
-                        .toList(),
-                plan.offsets());
+        List<AffectedGroup> overlooked = movesOf(approved).stream()
+                .filter(approved.moves()::isMoved)
+                .filter(move -> !known.contains(DeletionRules.key(move)))
+                .toList();
+        return overlooked.isEmpty() ? overlooked : keepThoseBehind(overlooked, readCommits(overlooked), plan.offsets());
     }
 
-    /** Returns the moves whose commit is still before the start, or cannot be read. By default, a hidden group is left as it is. */
-    private List<AffectedGroup> keepThoseBehind(List<AffectedGroup> candidates, Map<TopicPartition, Long> starts) {
-        if (candidates.isEmpty()) {
-            return candidates;
-        }
-        var replies = calls.groups()
+    private Observed<Map<String, Map<TopicPartition, OffsetAndMetadata>>> readCommits(List<AffectedGroup> candidates) {
+        return calls.groups()
                 .fetchOffsets(candidates.stream()
                         .map(AffectedGroup::groupId)
                         .distinct()
-                        .toList());
-        var observed = replies.observed(groupId -> groupId);
+                        .toList())
+                .observed(groupId -> groupId);
+    }
+
+    /** Returns the moves whose commit is still before the start, or cannot be read. By default, a hidden group is left as it is. */
+    private List<AffectedGroup> keepThoseBehind(
+            List<AffectedGroup> candidates,
+            Observed<Map<String, Map<TopicPartition, OffsetAndMetadata>>> observed,
+            Map<TopicPartition, Long> starts) {
         var commits = observed.orElse(Map.of());
         Set<String> hidden = observed.gaps().stream()
                 .filter(gap -> gap.kind() == Gap.Kind.DENIED)

@@ -196,6 +196,9 @@ public final class RecordDeletion {
      * pass, each partition succeeds or fails independently. A missing ACL for a move blocks only a plan from
      * {@link RecordDeletionPlan#movingGroups()}; otherwise the result names the group that was not moved.
      *
+     * <p>A consumer that starts between the deletion and the move of its group may jump to the end. If a group has committed past the new
+     * start by then, the result is a failure that names it, because its commit does not tell whether it has read the kept records.
+     *
      * <p>Nothing is deleted either if an unclean election has truncated a log, and newer records have taken the planned offsets. They are
      * found by lookups by time, so they are missed if none has a higher timestamp than the records that survived.
      *
