@@ -13,8 +13,8 @@ import java.util.TreeMap;
 
 /**
  * A journal entry with the values that a node's configuration file gives to {@link PendingEdits#COMPARED_KEYS} (retention, log dirs and
- * others), so that they outlast the node's restart and a crash of the run. {@link NextStartCheck} writes the {@link #expected} and {@link
- * #saved} entries before a stop. {@link RestoredFile} writes a third kind, with the values that must survive the restore of a file.
+ * others), so that they outlast the node's restart and a crash of the run. {@link NextStartCheck} writes the {@link #expected}, {@link
+ * #saved} and {@link #unreached} entries before a stop. {@link RestoredFile} writes a fourth kind, with the values that must survive the restore of a file.
  *
  * <p>An entry is <em>open</em> from a {@link #write} (an intent) until {@link #close} (its result), and a further write opens it again.
  * Closing only marks the entry: its values stay those of the last write. In the maps, an empty value means that the key is not set, and an
@@ -39,6 +39,15 @@ record RecordedSettings(RunJournal journal, String journalKey) {
      */
     static RecordedSettings saved(RunContext context, int node) {
         return new RecordedSettings(context.journal(), "saved/" + node);
+    }
+
+    /**
+     * The values that a broker ran with before the run reached it. They are written only if they differ from those of the first restarted
+     * broker, and if that broker's file cannot be read. {@link RollbackCheck} needs them to tell a later edit from a difference that the
+     * brokers always had. This entry is never closed.
+     */
+    static RecordedSettings unreached(RunContext context, int node) {
+        return new RecordedSettings(context.journal(), "unreached/" + node);
     }
 
     /** Journals the values. The start id names the process that ran when they were read, or is empty to name none. */

@@ -138,7 +138,8 @@ public final class RunJournal {
         /**
          * With a node id as the subject, the intent holds the static values that the broker is expected to start with, and precedes its
          * stop. The result proves that one start of the broker was accepted, and says nothing about a later start. Subjects with a prefix ({@code saved/}, {@code kept/},
-         * {@code access/}) store values of the node's saved configuration, or values that must survive when that is restored.
+         * {@code access/}) store values of the node's saved configuration, or values that must survive when that is restored. With
+         * {@code unreached/}, they store the values that a broker ran with before the run's first restart.
          */
         EXPECTED_SETTINGS,
         /**
