@@ -6,6 +6,7 @@ import io.quorate.Quorate;
 import io.quorate.claim.Claims;
 import io.quorate.internal.unit.Durations;
 import io.quorate.time.Time;
+import io.quorate.upgrade.internal.phase.ControllersOfRun;
 import io.quorate.upgrade.internal.phase.UpgradeRun;
 import io.quorate.upgrade.internal.run.AdminGateway;
 import io.quorate.upgrade.internal.run.Canary;
@@ -188,7 +189,16 @@ public final class RollingUpgradeCoordinator {
     }
 
     private UpgradeExecution begin(UpgradePlan plan, Mode mode) {
-        return begin(plan, mode, Optional.empty());
+        return begin(withControllersOfContinuedRun(plan, mode), mode, Optional.empty());
+    }
+
+    private UpgradePlan withControllersOfContinuedRun(UpgradePlan plan, Mode mode) {
+        if (!ControllersOfRun.areMissingFrom(plan)) {
+            return plan;
+        }
+        return RunOpening.findPlanOfContinuedRun(plan, mode, launcher.readLatestRun(plan.clusterId()))
+                .map(planOfRun -> ControllersOfRun.addTo(plan, planOfRun))
+                .orElse(plan);
     }
 
     private UpgradeExecution begin(UpgradePlan plan, Mode mode, Optional<String> resumed) {

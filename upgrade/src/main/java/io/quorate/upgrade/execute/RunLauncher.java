@@ -114,16 +114,19 @@ record RunLauncher(
         }
     }
 
+    /** Reads the journal without owning it. */
+    RunJournal readLatestRun(String clusterId) {
+        return requireCluster(new RunJournal(journal.read(clusterId), time), clusterId);
+    }
+
     Optional<UpgradeStatus> status() {
-        String clusterId = clusterId();
-        RunJournal run = requireCluster(new RunJournal(journal.read(clusterId), time), clusterId);
+        RunJournal run = readLatestRun(clusterId());
         return run.containsRun() ? Optional.of(new UpgradeStatus(run, lifecycle)) : Optional.empty();
     }
 
     /** The journal's run, if it is unfinished. A run that only waits for its finalization is left out, because it has no call to resume. */
     Optional<RunJournal> resumableRun() {
-        String clusterId = clusterId();
-        return Optional.of(requireCluster(new RunJournal(journal.read(clusterId), time), clusterId))
+        return Optional.of(readLatestRun(clusterId()))
                 .filter(run -> !run.isSettled() && !run.outcome().equals(Optional.of(Outcome.ROLLED)));
     }
 

@@ -98,12 +98,29 @@ final class RunOpening {
     }
 
     private boolean isRunOfPlan(RunJournal run) {
-        return hasSameGoal(run)
+        return isRunOf(plan, key, run);
+    }
+
+    private static boolean isRunOf(UpgradePlan plan, String key, RunJournal run) {
+        return hasSameGoal(key, run)
                 && PlanKeys.isSameChange(
                         key,
                         Changes.allWithScopePrefixes(plan.request()).set(),
                         PlanDigestCache.of(plan),
                         run::runValue);
+    }
+
+    /** Returns the plan that the run has saved, if a call with this plan concerns that run instead of beginning one of its own. */
+    static Optional<UpgradePlan> findPlanOfContinuedRun(UpgradePlan plan, Mode call, RunJournal run) {
+        String key = journalKey(plan);
+        boolean continuesRun = isRunOf(plan, key, run)
+                ? !run.isSettled() || call == Mode.ROLL_BACK
+                : !run.isSettled()
+                        && hasSameGoal(key, run)
+                        && run.nodesWithStopIntent().stream().anyMatch(run::mayBeUpdated);
+        return continuesRun && !run.runValue(PlanKeys.SAVED_PLAN).isEmpty()
+                ? Optional.of(savedPlan(run, Map.of()))
+                : Optional.empty();
     }
 
     /** The text by which a journal recognizes a plan; {@code PlanKeys} reads it. */
@@ -372,13 +389,13 @@ final class RunOpening {
      * not taken over, because its owner may mean to continue it.
      */
     private boolean isCorrectable() {
-        return hasSameGoal(journal)
+        return hasSameGoal(key, journal)
                 && mode() == Mode.ROLL
                 && (journal.outcome().equals(Optional.of(Outcome.BLOCKED))
                         || !context.stoppedNodesOfRun().isEmpty());
     }
 
-    private boolean hasSameGoal(RunJournal run) {
+    private static boolean hasSameGoal(String key, RunJournal run) {
         return PlanKeys.goal(key).equals(PlanKeys.goal(run.runValue(PlanKeys.PLAN_KEY)));
     }
 
@@ -455,7 +472,7 @@ final class RunOpening {
             values.putAll(journal.encodeIntentForNextRun(Action.PINS, ""));
         }
         // A run that replaces an unfinished one with the same goal keeps the approval and the soak of each roll.
-        if (hasSameGoal(journal) && !journal.isSettled()) {
+        if (hasSameGoal(key, journal) && !journal.isSettled()) {
             plan.rolls()
                     .forEach(roll -> values.putAll(journal.encodeIntentForNextRun(
                             Action.PAUSES, roll.purpose().name())));

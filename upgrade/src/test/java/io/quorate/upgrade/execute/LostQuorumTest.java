@@ -243,6 +243,94 @@ class LostQuorumTest {
         assertThat(scene.voters).allMatch(node -> "720".equals(node.files.get(HOURS)));
     }
 
+    @ParameterizedTest
+    @CsvSource({"CONTROLLER, false", "CONTROLLER, true", "COMBINED, false", "COMBINED, true"})
+    void aPlanThatIsMadeAgainWithoutAQuorumKeepsTheMetadataToo(NodeRole role, boolean rollsBack) {
+        Scene scene = new Scene(role, 3);
+        scene.simulation = scene.simulation.with(SwapOrder.INSTALL_STOP_START);
+        UpgradePlan first = scene.interruptBeforeStopOfEphemeralNode2();
+        scene.crash(2);
+        scene.crash(3);
+        scene.outage = "no quorum";
+        UpgradePlan again = scene.planAgain(UpgradeRequest.restart(), first);
+
+        UpgradeResult result =
+                scene.run(coordinator -> rollsBack ? coordinator.rollBack(again) : coordinator.start(again));
+
+        assertThat(result.describe()).contains("BLOCKED", "Node 2", "metadata");
+        assertThat(scene.cluster.node(2).starts).isEqualTo(1);
+        assertThat(scene.cluster.violations).isEmpty();
+    }
+
+    @Test
+    void theOverrideThatARollbackAsksForWorksWithoutAQuorum() {
+        Scene scene = new Scene(NodeRole.COMBINED, 3);
+        scene.simulation.lifecycle().hasTemplates = true;
+        Map.of(HOURS, "168", KEYSTORE, "old", "plugin.mode", "old").forEach(scene::set);
+        UpgradePlan plan = UpgradePlanner.targeting(Simulation.careless(UpgradeRequest.restart())
+                        .change(ConfigChange.of(Map.of(KEYSTORE, "same-authority", "plugin.mode", "new"), Set.of()))
+                        .build())
+                .plan(scene.simulation.survey());
+        scene.run(coordinator -> coordinator.start(plan)).requireSuccess();
+        scene.set(HOURS, "720");
+        scene.cluster.oldestRecords.put("t0", scene.cluster.now().minus(Duration.ofDays(10)));
+        scene.outage = "no quorum";
+        assertThat(scene.run(coordinator -> coordinator.rollBack(plan)).describe())
+                .contains("BLOCKED", "DATA_LOSS");
+        UpgradePlan accepted =
+                scene.planAgain(UpgradeRequest.restart().override(PreflightCheck.DATA_LOSS, "not needed"), plan);
+        scene.cluster.losses.areExpected = true;
+        scene.simulation.lifecycle().misfortune = node -> scene.outage = "";
+
+        UpgradeResult result = scene.run(coordinator -> coordinator.rollBack(accepted));
+
+        assertThat(result.outcome()).as(result.describe()).isEqualTo(Outcome.ROLLED_BACK);
+        assertThat(scene.voters).allMatch(node -> node.running && "old".equals(node.loaded.get(KEYSTORE)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CONTROLLER, 9", "CONTROLLER, 10", "COMBINED, 9", "COMBINED, 10"})
+    void aPlanFromAnOutageGivesItsSettingsToEveryNodeOnceTheQuorumIsBack(NodeRole role, String threads) {
+        Scene scene = new Scene(role, 3);
+        UpgradePlan first = scene.simulation.restart("num.io.threads", "9");
+        scene.startAndKillAfter(first, UpgradeRecord.Kind.RESULT, "SWAP");
+        scene.outage = "no quorum";
+        UpgradePlan again = scene.simulation.restart("num.io.threads", threads);
+        assertThat(again.roles().values()).noneMatch(NodeRole::isController);
+        scene.outage = "";
+
+        scene.run(coordinator -> coordinator.start(again)).requireSuccess();
+
+        assertThat(scene.cluster.nodes.values())
+                .allMatch(node -> node.running && threads.equals(node.loaded.get("num.io.threads")));
+        assertThat(scene.cluster.violations).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBrokerThatAlwaysHadAShorterRetentionIsRestoredUnlessTheOthersWereEditedSince(boolean areOthersEdited) {
+        Scene scene = new Scene(NodeRole.COMBINED, 3);
+        scene.simulation.lifecycle().hasTemplates = true;
+        Map.of(HOURS, areOthersEdited ? "200" : "720", "plugin.mode", "old").forEach(scene::set);
+        SimulatedNode canary = scene.cluster.node(2);
+        canary.files.put(HOURS, "168");
+        canary.loaded.put(HOURS, "168");
+        UpgradePlan plan = scene.simulation.restart("plugin.mode", SimulatedLifecycle.FATAL);
+        scene.startAndKillAfter(plan, UpgradeRecord.Kind.RESULT, "START");
+        if (areOthersEdited) {
+            scene.set(HOURS, "720");
+        }
+        scene.cluster.oldestRecords.put("t0", scene.cluster.now().minus(Duration.ofDays(10)));
+
+        UpgradeResult result = scene.run(coordinator -> coordinator.rollBack(plan));
+
+        assertThat(result.outcome())
+                .as(result.describe())
+                .isEqualTo(areOthersEdited ? Outcome.BLOCKED : Outcome.ROLLED_BACK);
+        assertThat(canary.running).isEqualTo(!areOthersEdited);
+        assertThat(canary.files).containsEntry(HOURS, areOthersEdited ? "720" : "168");
+    }
+
     @Test
     void withAQuorumAnInterruptedControllerIsReplaced() {
         Scene scene = new Scene(NodeRole.CONTROLLER, 3);
@@ -464,6 +552,16 @@ class LostQuorumTest {
             startAndKillAfter(plan, UpgradeRecord.Kind.INTENT, "STOP");
             assertThat(cluster.nodes.values()).allMatch(node -> node.running && node.starts == 1);
             return plan;
+        }
+
+        /** Plans the same change during the outage, in which the planner sees no controller. */
+        UpgradePlan planAgain(UpgradeRequest.Builder request, UpgradePlan first) {
+            UpgradePlan again = UpgradePlanner.targeting(Simulation.careless(request)
+                            .change(first.request().change())
+                            .build())
+                    .plan(simulation.survey());
+            assertThat(again.roles().values()).noneMatch(NodeRole::isController);
+            return again;
         }
 
         void startAndKillAfter(UpgradePlan plan, UpgradeRecord.Kind kind, String action) {

@@ -78,13 +78,7 @@ class LostQuorumIT {
                     .anyMatch(node -> before.contains(cluster.node(node).pid()));
             assertRestored(cluster, valid);
 
-            // A roll of the followers succeeds, and the next election fails.
-            int leader =
-                    cluster.admin().describeMetadataQuorum().quorumInfo().get().leaderId();
-            UpgradePlan followers = plan(upgrades, untrusted, Set.of(leader % 3 + 1, (leader + 1) % 3 + 1));
-            upgrades.start(followers).await(LIMIT).requireSuccess();
-            cluster.kill(leader);
-            new TestClusterLifecycle(cluster).start(new Fence("operator", 1), leader);
+            UpgradePlan followers = loseQuorumAfterRoll(cluster, upgrades, untrusted);
             ByteArrayOutputStream saved = new ByteArrayOutputStream();
             UpgradePlanJson.write(followers, saved);
 
@@ -93,7 +87,27 @@ class LostQuorumIT {
                             .describe())
                     .contains("ROLLED_BACK", "There is no active controller");
             assertRestored(cluster, valid);
+
+            // An operator who no longer has the plan makes it again, while the controllers are unknown.
+            UpgradePlan again = upgrades.plan(
+                    loseQuorumAfterRoll(cluster, upgrades, untrusted).request());
+            assertThat(again.nodeIds()).containsExactly(4);
+
+            assertThat(upgrades.rollBack(again).await(LIMIT).describe())
+                    .contains("ROLLED_BACK", "There is no active controller");
+            assertRestored(cluster, valid);
         }
+    }
+
+    /** A roll of the followers succeeds, and the next election fails. Returns the plan of that roll. */
+    private static UpgradePlan loseQuorumAfterRoll(TestCluster cluster, Upgrades upgrades, String keystore)
+            throws Exception {
+        int leader = cluster.admin().describeMetadataQuorum().quorumInfo().get().leaderId();
+        UpgradePlan followers = plan(upgrades, keystore, Set.of(leader % 3 + 1, (leader + 1) % 3 + 1));
+        upgrades.start(followers).await(LIMIT).requireSuccess();
+        cluster.kill(leader);
+        new TestClusterLifecycle(cluster).start(new Fence("operator", 1), leader);
+        return followers;
     }
 
     private static UpgradePlan plan(Upgrades upgrades, String keystore, Set<Integer> nodes) {

@@ -257,7 +257,7 @@ record Membership(RunContext context) {
         return new Roll(roll.purpose(), roll.version(), roll.change(), waves);
     }
 
-    private static Rollback fitRollback(Rollback rollback, UnaryOperator<Roll> rollFitter) {
+    static Rollback fitRollback(Rollback rollback, UnaryOperator<Roll> rollFitter) {
         return rollback instanceof Rollback.Possible possible
                 ? new Rollback.Possible(possible.steps().stream()
                         .map(step -> step instanceof RollbackStep.RollBack rollStep

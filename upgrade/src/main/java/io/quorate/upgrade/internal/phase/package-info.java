@@ -5,7 +5,7 @@
  *
  * <p>{@link UpgradeRun} frames every call. It records or loads the baseline, lets {@link Membership} fit the plan to the current brokers,
  * runs one of the three sequences below, verifies the cluster, and builds the result. A migration uses the same frame with phases of its
- * own.
+ * own. Before that frame, {@link ControllersOfRun} completes a plan that was made again while there was no quorum.
  *
  * <p><b>Start</b> ({@link ForwardRolls}):
  *

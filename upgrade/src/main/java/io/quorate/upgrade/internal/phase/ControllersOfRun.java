@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.phase;
+
+import io.quorate.upgrade.plan.NodeRole;
+import io.quorate.upgrade.plan.NodeStep;
+import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.plan.Wave;
+import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.version.DetectedVersion;
+import io.quorate.upgrade.version.Era;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+/**
+ * Gives a plan that continues a run the controllers that the run knows. The coordinator calls it before it opens the journal.
+ *
+ * <p>The planner takes the controllers from the quorum. A plan that is made again while there is no quorum therefore omits dedicated
+ * controllers, and takes combined nodes for brokers. Its call would restore no controller, and would skip the checks that keep a
+ * controller's metadata.
+ */
+public final class ControllersOfRun {
+    private ControllersOfRun() {}
+
+    /** Whether this is a plan for a KRaft cluster that restarts nodes without knowing any controller. */
+    public static boolean areMissingFrom(UpgradePlan plan) {
+        return plan.era() == Era.KRAFT && !plan.rolls().isEmpty() && !hasControllers(plan);
+    }
+
+    private static boolean hasControllers(UpgradePlan plan) {
+        return plan.roles().values().stream().anyMatch(NodeRole::isController);
+    }
+
+    /** Returns the plan with the nodes, roles and waves of the run's plan, or unchanged if that knows no controller either. */
+    public static UpgradePlan addTo(UpgradePlan plan, UpgradePlan planOfRun) {
+        if (!hasControllers(planOfRun)) {
+            return plan;
+        }
+        Map<Integer, DetectedVersion> versions = new TreeMap<>(planOfRun.versions());
+        versions.putAll(plan.versions());
+        Map<Integer, NodeRole> roles = new TreeMap<>(plan.roles());
+        roles.putAll(planOfRun.roles());
+        List<Wave> waves = mergeWaves(plan, planOfRun);
+        UnaryOperator<Roll> withWaves = roll -> new Roll(roll.purpose(), roll.version(), roll.change(), waves);
+        return Membership.builderOf(plan)
+                .versions(versions)
+                .roles(roles)
+                .rolls(plan.rolls().stream().map(withWaves).toList())
+                .rollback(
+                        Membership.fitRollback(plan.rollbackBeforeFinalization(), withWaves),
+                        Membership.fitRollback(plan.rollbackAfterFinalization(), withWaves))
+                .build()
+                .startingFrom(plan.previousSettings());
+    }
+
+    /**
+     * The run's waves keep their order. They are followed by the nodes that only the new plan restarts, because it has corrected settings
+     * for more roles, or because a broker has joined. With KRaft, a plan has one roll.
+     */
+    private static List<Wave> mergeWaves(UpgradePlan plan, UpgradePlan planOfRun) {
+        Roll rollOfRun = planOfRun.rolls().getFirst();
+        List<Wave> waves = new ArrayList<>(rollOfRun.waves());
+        Set<Integer> included = new HashSet<>();
+        rollOfRun.steps().forEach(step -> included.add(step.nodeId()));
+        planOfRun.versions().forEach((node, version) -> {
+            NodeRole role = planOfRun.roles().getOrDefault(node, NodeRole.BROKER);
+            if (role.isController() && Changes.restarts(plan.request(), node, role) && included.add(node)) {
+                waves.add(new Wave(
+                        role, Wave.Kind.REGULAR, List.of(new NodeStep(node, role, Optional.empty(), version))));
+            }
+        });
+        for (Wave wave : plan.rolls().getFirst().waves()) {
+            List<NodeStep> furtherSteps = wave.steps().stream()
+                    .filter(step -> !included.contains(step.nodeId()))
+                    .toList();
+            if (!furtherSteps.isEmpty()) {
+                waves.add(new Wave(wave.role(), wave.kind(), furtherSteps));
+            }
+        }
+        return waves;
+    }
+}
