@@ -193,7 +193,7 @@ public final class RollingUpgradeCoordinator {
     }
 
     private UpgradePlan withControllersOfContinuedRun(UpgradePlan plan, Mode mode) {
-        if (!ControllersOfRun.areMissingFrom(plan)) {
+        if (!ControllersOfRun.mayBeMissingFrom(plan)) {
             return plan;
         }
         return RunOpening.findPlanOfContinuedRun(plan, mode, launcher.readLatestRun(plan.clusterId()))

@@ -110,14 +110,18 @@ final class RunOpening {
                         run::runValue);
     }
 
-    /** Returns the plan that the run has saved, if a call with this plan concerns that run instead of beginning one of its own. */
+    /**
+     * Returns the plan that the run has saved, if a call with this plan may continue that run: with the same settings, or with corrected
+     * ones once the run may have stopped or changed a node.
+     */
     static Optional<UpgradePlan> findPlanOfContinuedRun(UpgradePlan plan, Mode call, RunJournal run) {
         String key = journalKey(plan);
         boolean continuesRun = isRunOf(plan, key, run)
                 ? !run.isSettled() || call == Mode.ROLL_BACK
                 : !run.isSettled()
                         && hasSameGoal(key, run)
-                        && run.nodesWithStopIntent().stream().anyMatch(run::mayBeUpdated);
+                        && (!run.interruptedNodes().isEmpty()
+                                || run.nodesWithStopIntent().stream().anyMatch(run::mayBeUpdated));
         return continuesRun && !run.runValue(PlanKeys.SAVED_PLAN).isEmpty()
                 ? Optional.of(savedPlan(run, Map.of()))
                 : Optional.empty();

@@ -262,6 +262,26 @@ class LostQuorumTest {
         assertThat(scene.cluster.violations).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"CONTROLLER, 10, false", "COMBINED, 10, false", "CONTROLLER, 9, true", "COMBINED, 9, true"})
+    void correctedSettingsOrOneNamedControllerDoNotEndangerTheMetadata(
+            NodeRole role, String threads, boolean namesController) {
+        Scene scene = new Scene(role, 3);
+        scene.interruptBeforeStopOfEphemeralNode2();
+        scene.crash(2);
+        scene.crash(3);
+        scene.outage = "no quorum";
+        UpgradeRequest.Builder request =
+                Simulation.careless(UpgradeRequest.restart()).change(ConfigChange.setting("num.io.threads", threads));
+        UpgradePlan again = UpgradePlanner.targeting((namesController ? request.controller(1) : request).build())
+                .plan(scene.simulation.survey());
+
+        UpgradeResult result = scene.run(coordinator -> coordinator.start(again));
+
+        assertThat(result.describe()).contains("BLOCKED", "Node 2", "metadata");
+        assertThat(scene.cluster.node(2).starts).isEqualTo(1);
+    }
+
     @Test
     void theOverrideThatARollbackAsksForWorksWithoutAQuorum() {
         Scene scene = new Scene(NodeRole.COMBINED, 3);
@@ -306,29 +326,29 @@ class LostQuorumTest {
         assertThat(scene.cluster.violations).isEmpty();
     }
 
+    /** Unless the other brokers had 720 hours from the start, the operator sets that value everywhere after the canary has failed. */
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aBrokerThatAlwaysHadAShorterRetentionIsRestoredUnlessTheOthersWereEditedSince(boolean areOthersEdited) {
+    @CsvSource({"168, 720, ROLLED_BACK", "720, 168, ROLLED_BACK", "168, 200, BLOCKED"})
+    void onlyALaterEditThatTheSavedFileLacksKeepsADifferingBrokerDown(
+            String ownHours, String othersHours, Outcome expected) {
         Scene scene = new Scene(NodeRole.COMBINED, 3);
         scene.simulation.lifecycle().hasTemplates = true;
-        Map.of(HOURS, areOthersEdited ? "200" : "720", "plugin.mode", "old").forEach(scene::set);
+        Map.of(HOURS, othersHours, "plugin.mode", "old").forEach(scene::set);
         SimulatedNode canary = scene.cluster.node(2);
-        canary.files.put(HOURS, "168");
-        canary.loaded.put(HOURS, "168");
+        canary.files.put(HOURS, ownHours);
+        canary.loaded.put(HOURS, ownHours);
         UpgradePlan plan = scene.simulation.restart("plugin.mode", SimulatedLifecycle.FATAL);
         scene.startAndKillAfter(plan, UpgradeRecord.Kind.RESULT, "START");
-        if (areOthersEdited) {
+        if (!othersHours.equals("720")) {
             scene.set(HOURS, "720");
         }
         scene.cluster.oldestRecords.put("t0", scene.cluster.now().minus(Duration.ofDays(10)));
 
         UpgradeResult result = scene.run(coordinator -> coordinator.rollBack(plan));
 
-        assertThat(result.outcome())
-                .as(result.describe())
-                .isEqualTo(areOthersEdited ? Outcome.BLOCKED : Outcome.ROLLED_BACK);
-        assertThat(canary.running).isEqualTo(!areOthersEdited);
-        assertThat(canary.files).containsEntry(HOURS, areOthersEdited ? "720" : "168");
+        assertThat(result.outcome()).as(result.describe()).isEqualTo(expected);
+        assertThat(canary.running).isEqualTo(expected == Outcome.ROLLED_BACK);
+        assertThat(canary.files).containsEntry(HOURS, expected == Outcome.BLOCKED ? "720" : ownHours);
     }
 
     @Test

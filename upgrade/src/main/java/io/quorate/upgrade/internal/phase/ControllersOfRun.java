@@ -28,18 +28,23 @@ import java.util.function.UnaryOperator;
 public final class ControllersOfRun {
     private ControllersOfRun() {}
 
-    /** Whether this is a plan for a KRaft cluster that restarts nodes without knowing any controller. */
-    public static boolean areMissingFrom(UpgradePlan plan) {
-        return plan.era() == Era.KRAFT && !plan.rolls().isEmpty() && !hasControllers(plan);
+    /** Whether this plan restarts nodes of a KRaft cluster, and knows no controller except those that its request names. */
+    public static boolean mayBeMissingFrom(UpgradePlan plan) {
+        return plan.era() == Era.KRAFT
+                && !plan.rolls().isEmpty()
+                && plan.request().controllers().containsAll(controllerIds(plan));
     }
 
-    private static boolean hasControllers(UpgradePlan plan) {
-        return plan.roles().values().stream().anyMatch(NodeRole::isController);
+    private static List<Integer> controllerIds(UpgradePlan plan) {
+        return plan.roles().entrySet().stream()
+                .filter(node -> node.getValue().isController())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
-    /** Returns the plan with the nodes, roles and waves of the run's plan, or unchanged if that knows no controller either. */
+    /** Returns the plan with the nodes, roles and waves of the run's plan, or unchanged if it has all controllers of that plan. */
     public static UpgradePlan addTo(UpgradePlan plan, UpgradePlan planOfRun) {
-        if (!hasControllers(planOfRun)) {
+        if (controllerIds(plan).containsAll(controllerIds(planOfRun))) {
             return plan;
         }
         Map<Integer, DetectedVersion> versions = new TreeMap<>(planOfRun.versions());
