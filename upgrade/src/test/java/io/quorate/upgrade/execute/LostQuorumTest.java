@@ -267,7 +267,7 @@ class LostQuorumTest {
     void correctedSettingsOrOneNamedControllerDoNotEndangerTheMetadata(
             NodeRole role, String threads, boolean namesController) {
         Scene scene = new Scene(role, 3);
-        scene.interruptBeforeStopOfEphemeralNode2();
+        assertThat(scene.interruptBeforeStopOfEphemeralNode2().roles()).containsEntry(2, role);
         scene.crash(2);
         scene.crash(3);
         scene.outage = "no quorum";
