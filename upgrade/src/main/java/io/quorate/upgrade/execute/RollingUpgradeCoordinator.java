@@ -196,7 +196,7 @@ public final class RollingUpgradeCoordinator {
         if (!ControllersOfRun.mayBeMissingFrom(plan)) {
             return plan;
         }
-        return RunOpening.findPlanOfContinuedRun(plan, mode, launcher.readLatestRun(plan.clusterId()))
+        return RunRecognition.findPlanOfContinuedRun(plan, mode, launcher.readLatestRun(plan.clusterId()))
                 .map(planOfRun -> ControllersOfRun.addTo(plan, planOfRun))
                 .orElse(plan);
     }

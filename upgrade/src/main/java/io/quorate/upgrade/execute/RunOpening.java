@@ -24,7 +24,6 @@ import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.Rollback;
 import io.quorate.upgrade.plan.UpgradePlan;
-import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -93,47 +92,12 @@ final class RunOpening {
         this.plan = context.plan();
         this.journal = context.journal();
         this.secrets = Changes.secrets(plan.request());
-        this.key = journalKey(plan);
+        this.key = RunRecognition.journalKey(plan);
         this.isSamePlan = isRunOfPlan(journal);
     }
 
     private boolean isRunOfPlan(RunJournal run) {
-        return isRunOf(plan, key, run);
-    }
-
-    private static boolean isRunOf(UpgradePlan plan, String key, RunJournal run) {
-        return hasSameGoal(key, run)
-                && PlanKeys.isSameChange(
-                        key,
-                        Changes.allWithScopePrefixes(plan.request()).set(),
-                        PlanDigestCache.of(plan),
-                        run::runValue);
-    }
-
-    /**
-     * Returns the plan that the run has saved, if a call with this plan may continue that run: with the same settings, or with corrected
-     * ones once the run may have stopped or changed a node.
-     */
-    static Optional<UpgradePlan> findPlanOfContinuedRun(UpgradePlan plan, Mode call, RunJournal run) {
-        String key = journalKey(plan);
-        boolean continuesRun = isRunOf(plan, key, run)
-                ? !run.isSettled() || call == Mode.ROLL_BACK
-                : !run.isSettled()
-                        && hasSameGoal(key, run)
-                        && (!run.interruptedNodes().isEmpty()
-                                || run.nodesWithStopIntent().stream().anyMatch(run::mayBeUpdated));
-        return continuesRun && !run.runValue(PlanKeys.SAVED_PLAN).isEmpty()
-                ? Optional.of(savedPlan(run, Map.of()))
-                : Optional.empty();
-    }
-
-    /** The text by which a journal recognizes a plan; {@code PlanKeys} reads it. */
-    private static String journalKey(UpgradePlan plan) {
-        UpgradeRequest request = plan.request();
-        String restart = request.chosenNodes().isEmpty() ? "restart" : "restart only " + request.chosenNodes();
-        return plan.clusterId() + " " + plan.era() + " to "
-                + request.target().map(Object::toString).orElse(restart) + ", nodes " + plan.nodeIds() + ", "
-                + Changes.allWithScopePrefixes(request).describe();
+        return RunRecognition.isRunOf(plan, key, run);
     }
 
     /**
@@ -393,14 +357,10 @@ final class RunOpening {
      * not taken over, because its owner may mean to continue it.
      */
     private boolean isCorrectable() {
-        return hasSameGoal(key, journal)
+        return RunRecognition.hasSameGoal(key, journal)
                 && mode() == Mode.ROLL
                 && (journal.outcome().equals(Optional.of(Outcome.BLOCKED))
                         || !context.stoppedNodesOfRun().isEmpty());
-    }
-
-    private static boolean hasSameGoal(String key, RunJournal run) {
-        return PlanKeys.goal(key).equals(PlanKeys.goal(run.runValue(PlanKeys.PLAN_KEY)));
     }
 
     /**
@@ -476,7 +436,7 @@ final class RunOpening {
             values.putAll(journal.encodeIntentForNextRun(Action.PINS, ""));
         }
         // A run that replaces an unfinished one with the same goal keeps the approval and the soak of each roll.
-        if (hasSameGoal(key, journal) && !journal.isSettled()) {
+        if (RunRecognition.hasSameGoal(key, journal) && !journal.isSettled()) {
             plan.rolls()
                     .forEach(roll -> values.putAll(journal.encodeIntentForNextRun(
                             Action.PAUSES, roll.purpose().name())));
