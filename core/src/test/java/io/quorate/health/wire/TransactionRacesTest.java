@@ -11,6 +11,7 @@ import io.quorate.group.transaction.TransactionChanges;
 import io.quorate.group.transaction.TransactionResult;
 import io.quorate.health.bench.WireCluster;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -147,7 +148,6 @@ class TransactionRacesTest {
     @ValueSource(booleans = {true, false})
     void coordinatorsThatDoNotAnswerAreNotAskedAgainButTheLeaderIs(boolean staysOpen) {
         AtomicInteger aborts = new AtomicInteger();
-        List<ApiMessage> afterSecondCheck = new CopyOnWriteArrayList<>();
         AtomicInteger checks = new AtomicInteger();
         OpenTransaction unknown = new OpenTransaction(
                 PARTITION, found().get(0).writer(), Standing.UNKNOWN, firstOffset, Instant.EPOCH, Set.of());
@@ -164,21 +164,32 @@ class TransactionRacesTest {
                                 .setProducerId(PRODUCER)
                                 .setTopics(List.of(topic)))));
             } else if (request instanceof ListTransactionsRequestData) {
-                if (checks.get() >= 2) {
-                    afterSecondCheck.add(request);
-                }
                 return Optional.of(
                         new ListTransactionsResponseData().setErrorCode(Errors.COORDINATOR_NOT_AVAILABLE.code()));
             }
             return answer(nodeId, request);
         });
-        TransactionChanges changes = TransactionChanges.using(admin, Duration.ofSeconds(2));
+        // Listings are counted at the client: a broker may read a request of the first one after that has timed out.
+        Set<Integer> checksBeforeListings = ConcurrentHashMap.newKeySet();
+        Admin watched = onEachListing(() -> checksBeforeListings.add(checks.get()));
+        TransactionChanges changes = TransactionChanges.using(watched, Duration.ofSeconds(2));
 
         TransactionResult result = changes.apply(changes.planDespiteUnknown(List.of(unknown)));
 
         assertThat(result.ended()).containsExactly(unknown);
         assertThat(aborts).hasValue(staysOpen ? 1 : 0);
-        assertThat(afterSecondCheck).isEmpty();
+        assertThat(checksBeforeListings).containsExactly(1);
+    }
+
+    /** Returns a client that runs the action whenever it is told to list transactions. */
+    private Admin onEachListing(Runnable action) {
+        return (Admin) Proxy.newProxyInstance(
+                Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (_, method, arguments) -> {
+                    if (method.getName().equals("listTransactions")) {
+                        action.run();
+                    }
+                    return method.invoke(admin, arguments);
+                });
     }
 
     private static int coordinatorPartition(String id) {
