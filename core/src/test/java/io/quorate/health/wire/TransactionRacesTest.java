@@ -11,7 +11,6 @@ import io.quorate.group.transaction.TransactionChanges;
 import io.quorate.group.transaction.TransactionResult;
 import io.quorate.health.bench.WireCluster;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -171,7 +170,11 @@ class TransactionRacesTest {
         });
         // Listings are counted at the client: a broker may read a request of the first one after that has timed out.
         Set<Integer> checksBeforeListings = ConcurrentHashMap.newKeySet();
-        Admin watched = onEachListing(() -> checksBeforeListings.add(checks.get()));
+        Admin watched = WatchedCalls.of(admin, method -> {
+            if (method.equals("listTransactions")) {
+                checksBeforeListings.add(checks.get());
+            }
+        });
         TransactionChanges changes = TransactionChanges.using(watched, Duration.ofSeconds(2));
 
         TransactionResult result = changes.apply(changes.planDespiteUnknown(List.of(unknown)));
@@ -179,17 +182,6 @@ class TransactionRacesTest {
         assertThat(result.ended()).containsExactly(unknown);
         assertThat(aborts).hasValue(staysOpen ? 1 : 0);
         assertThat(checksBeforeListings).containsExactly(1);
-    }
-
-    /** Returns a client that runs the action whenever it is told to list transactions. */
-    private Admin onEachListing(Runnable action) {
-        return (Admin) Proxy.newProxyInstance(
-                Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (_, method, arguments) -> {
-                    if (method.getName().equals("listTransactions")) {
-                        action.run();
-                    }
-                    return method.invoke(admin, arguments);
-                });
     }
 
     private static int coordinatorPartition(String id) {
