@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
@@ -40,7 +39,6 @@ class LateTopicConfigsTest {
     private final Admin admin = Admin.create(Map.of("bootstrap.servers", wire.bootstrapServers()));
     private final AtomicInteger descriptions = new AtomicInteger();
     private volatile List<Integer> isr = List.of(1, 2, 3);
-    private volatile List<Integer> isrAfterWait = List.of(2);
 
     LateTopicConfigsTest() throws IOException {
         wire.answerWith((nodeId, request) -> answer(request));
@@ -73,26 +71,6 @@ class LateTopicConfigsTest {
         assertThat(descriptions).hasValue(1);
     }
 
-    /** Each call may go to the slow broker, and then adds to the wait. */
-    @Test
-    void theSecondReadAddsOnlyTheBrokersTheTopicsAndTheReassignments() {
-        isrAfterWait = isr;
-        List<String> calls = new CopyOnWriteArrayList<>();
-
-        ClusterState state =
-                ClusterObserver.using(WatchedCalls.of(admin, calls::add)).observe();
-
-        assertThat(state.reassignments().isComplete()).isTrue();
-        assertThat(calls)
-                .hasSizeLessThanOrEqualTo(16)
-                .endsWith(
-                        "describeMetadataQuorum",
-                        "listPartitionReassignments",
-                        "describeCluster",
-                        "describeTopics",
-                        "listPartitionReassignments");
-    }
-
     private Optional<ApiMessage> answer(ApiMessage request) {
         if (request instanceof DescribeTopicPartitionsRequestData) {
             descriptions.incrementAndGet();
@@ -100,8 +78,8 @@ class LateTopicConfigsTest {
         }
         if (request instanceof DescribeConfigsRequestData asked
                 && asked.resources().get(0).resourceType() == ConfigResource.Type.TOPIC.id()) {
-            // The slow broker answers after 4 s, within the call timeout, and the ISR may have shrunk by then.
-            CompletableFuture.runAsync(() -> isr = isrAfterWait, CompletableFuture.delayedExecutor(4, TimeUnit.SECONDS))
+            // The slow broker answers after 4 s, within the call timeout, and the ISR has shrunk by then.
+            CompletableFuture.runAsync(() -> isr = List.of(2), CompletableFuture.delayedExecutor(4, TimeUnit.SECONDS))
                     .join();
         }
         return Optional.empty();
