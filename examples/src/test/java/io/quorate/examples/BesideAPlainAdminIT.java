@@ -70,12 +70,6 @@ class BesideAPlainAdminIT {
     /** The limit of a failing call in connecting.md. */
     private static final Duration CALL = Duration.ofSeconds(30);
 
-    /**
-     * The limit of one call of a plain {@code Admin}: its {@code default.api.timeout.ms}. It serves for an observation that waits for a
-     * slow broker and therefore reads the ISRs twice. The client may send that broker any of its requests, of which there are about 15.
-     */
-    private static final Duration SLOW_OBSERVATION = Duration.ofSeconds(60);
-
     private static final ExecutorService THREADS = Executors.newCachedThreadPool();
     private static final List<String> SECURED = new ArrayList<>();
     private static TokenProvider tokens;
@@ -177,9 +171,8 @@ class BesideAPlainAdminIT {
 
             work.add(plain.describeCluster().nodes());
             work.add(quorate.admin().describeCluster().nodes());
-            Future<ClusterState> observation = THREADS.submit(() -> quorate.observe());
+            work.add(THREADS.submit(() -> quorate.observe()));
             assertThat(work).allSatisfy(one -> assertThat(one).succeedsWithin(CALL));
-            assertThat(observation).succeedsWithin(SLOW_OBSERVATION);
         }
     }
 
