@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
  *       is queried separately. Each call has its own timeout.
  *   <li>Requests that brokers forward to the active controller are sent last, because without a quorum these requests would delay the other
  *       requests.
- *   <li>If one of those requests timed out, or they took more than 2 s longer than those for topics, the brokers, topics and reassignments
- *       are read again, because a broker may have been fenced and have left the ISRs during the wait.
+ *   <li>If one of those requests timed out, or they took more than 2 s longer than those for topics, the brokers and topics are read again,
+ *       because a broker may have been fenced and have left the ISRs during the wait. If a response to this second read is late, another
+ *       broker is asked too. The reassignments are read again only if one was under way or a replica list has changed.
  *   <li>A failed request is recorded as a {@link io.quorate.cluster.Gap} in the affected {@link Section} of the state. A section that could
  *       not be read is therefore never mistaken for an empty section.
  * </ol>

@@ -5,6 +5,7 @@ import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminCalls;
 import java.time.Duration;
@@ -45,28 +46,46 @@ record StaleIsrRecheck(AdminCalls calls) {
         ClusterState state;
         try {
             state = withoutDepartedBrokers(
-                    first, new BrokerReader(calls).read().brokers().orElse(List.of()));
+                    first,
+                    new BrokerReader(Hedging.forSmallReads(calls, first))
+                            .read()
+                            .brokers()
+                            .orElse(List.of()));
         } catch (ClusterObservationException e) {
             return withLaterTopics(first, Observed.unavailable(e.gap()));
         }
         Set<String> names = state.topics().orElse(Map.of()).keySet();
         state = withLaterTopics(
                 state,
-                new TopicReader(calls, state.onlineBrokers())
+                new TopicReader(Hedging.forAllTopics(calls, state), state.onlineBrokers())
                         .askTopics(
                                 names.stream().filter(listed::contains).toList(),
                                 names.stream()
                                         .filter(name -> !listed.contains(name))
                                         .collect(Collectors.toSet()))
                         .get());
-        // Without a later list of reassignments, the replicas of a move that began during the wait would look
-        // permanent.
-        return state.reassignments().isComplete()
+        return state.reassignments().isComplete() && mayHaveOtherReassignments(first, state)
                 ? state.toBuilder()
                         .reassignments(
                                 calls.replicas().requestAllReassignments().get())
                         .build()
                 : state;
+    }
+
+    /**
+     * Whether the reassignments of the first read may not fit the later topics. The replicas of a move that began during the wait would
+     * then look permanent. This request cannot be hedged, because {@code Admin} always sends it to the same broker.
+     */
+    static boolean mayHaveOtherReassignments(ClusterState first, ClusterState later) {
+        return !first.reassignments().orElse(List.of()).isEmpty()
+                || later.topics().orElse(Map.of()).values().stream()
+                        .anyMatch(topic -> first.topic(topic.name())
+                                .filter(before -> replicaLists(before).equals(replicaLists(topic)))
+                                .isEmpty());
+    }
+
+    private static List<List<Integer>> replicaLists(Topic topic) {
+        return topic.partitions().stream().map(Partition::replicas).toList();
     }
 
     /** Takes over which brokers were fenced or are no longer listed. One that has come online stays down, because it was asked nothing. */

@@ -51,9 +51,14 @@ final class VisibilityCheck {
     /** Checks a state whose log dirs were requested, and reads the ACLs only if those leave a doubt. Normally sends no request. */
     TopicVisibility withLogDirs(ClusterState state) {
         TopicVisibility found = byLogDirs(state, state.logDirs());
-        return found.status() == TopicVisibility.Status.UNKNOWN
-                ? byAcls().map(gap -> unknown(gap, state.logDirs())).orElse(TopicVisibility.complete())
-                : found;
+        if (found.status() != TopicVisibility.Status.UNKNOWN) {
+            return found;
+        }
+        boolean hasSilentBroker = state.logDirs().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE);
+        return new VisibilityCheck(hasSilentBroker ? Hedging.forSmallReads(calls, state) : calls, listed)
+                .byAcls()
+                .map(gap -> unknown(gap, state.logDirs()))
+                .orElse(TopicVisibility.complete());
     }
 
     /** Checks the ACLs now. The returned function reads the log dirs, which is expensive, only if the ACLs left a doubt. */

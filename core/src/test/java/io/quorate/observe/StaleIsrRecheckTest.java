@@ -10,6 +10,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 class StaleIsrRecheckTest {
@@ -68,6 +70,28 @@ class StaleIsrRecheckTest {
                     .contains(new UnsafeReason.NotObserved(TIMED_OUT));
             assertThat(StaleIsrRecheck.withLaterTopics(FIRST, later).topics()).isEqualTo(FIRST.topics());
         }
+    }
+
+    @Test
+    void theReassignmentsAreReadAgainOnlyIfOneWasUnderWayOrMayHaveBegun() {
+        ClusterState shrunkIsr = StaleIsrRecheck.withLaterTopics(FIRST, Observed.present(orders(1)));
+        ClusterState moving = FIRST.toBuilder()
+                .reassignments(Observed.present(List.of(new OngoingReassignment(
+                        new TopicPartition("orders", 0), List.of(1, 2), List.of(2), List.of(1)))))
+                .build();
+        Topic withThirdReplica = Topic.builder("orders")
+                .partition(Partition.builder(0)
+                        .replicas(List.of(1, 2, 3))
+                        .leader(1)
+                        .isr(List.of(1, 2))
+                        .build())
+                .build();
+        ClusterState grown =
+                StaleIsrRecheck.withLaterTopics(FIRST, Observed.present(Map.of("orders", withThirdReplica)));
+
+        assertThat(StaleIsrRecheck.mayHaveOtherReassignments(FIRST, shrunkIsr)).isFalse();
+        assertThat(StaleIsrRecheck.mayHaveOtherReassignments(moving, moving)).isTrue();
+        assertThat(StaleIsrRecheck.mayHaveOtherReassignments(FIRST, grown)).isTrue();
     }
 
     private static ClusterState withConfigsGap(Gap.Kind kind) {

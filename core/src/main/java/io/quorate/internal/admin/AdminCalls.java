@@ -48,24 +48,39 @@ public final class AdminCalls {
     private final Duration quotaWait;
     private final boolean retriesReads;
     private final Deadline overallDeadline;
+    private final Optional<Duration> hedgingDelay;
 
     public AdminCalls(Admin admin, Duration callTimeout) {
-        this(admin, callTimeout, DEFAULT_QUOTA_WAIT, true, Deadline.NONE);
+        this(admin, callTimeout, DEFAULT_QUOTA_WAIT, true, Deadline.NONE, Optional.empty());
     }
 
     private AdminCalls(
-            Admin admin, Duration callTimeout, Duration quotaWait, boolean retriesReads, Deadline overallDeadline) {
+            Admin admin,
+            Duration callTimeout,
+            Duration quotaWait,
+            boolean retriesReads,
+            Deadline overallDeadline,
+            Optional<Duration> hedgingDelay) {
         ClientFeature.requireSupportedClient();
         this.admin = requireNonNull(admin, "admin");
         this.callTimeout = callTimeout;
         this.quotaWait = quotaWait;
         this.retriesReads = retriesReads;
         this.overallDeadline = overallDeadline;
+        this.hedgingDelay = hedgingDelay;
     }
 
     /** A copy whose reads are not repeated after a transient error, for probes to which a timeout is an answer. */
     public AdminCalls withoutRetries() {
-        return new AdminCalls(admin, callTimeout, quotaWait, false, overallDeadline);
+        return new AdminCalls(admin, callTimeout, quotaWait, false, overallDeadline, Optional.empty());
+    }
+
+    /**
+     * A copy whose reads are sent a second time if their response takes longer than the delay; see {@link HedgedRead}. Starting such a read
+     * waits for the response. Writes are never hedged, and {@link #withoutRetries} turns hedging off.
+     */
+    public AdminCalls hedgedAfter(Duration delay) {
+        return new AdminCalls(admin, callTimeout, quotaWait, retriesReads, overallDeadline, Optional.of(delay));
     }
 
     /**
@@ -78,7 +93,7 @@ public final class AdminCalls {
 
     /** Limits how long a write waits for a mutation quota; five minutes if not set. */
     public AdminCalls withQuotaWait(Duration limit) {
-        return new AdminCalls(admin, callTimeout, limit, retriesReads, overallDeadline);
+        return new AdminCalls(admin, callTimeout, limit, retriesReads, overallDeadline, hedgingDelay);
     }
 
     /**
@@ -86,7 +101,8 @@ public final class AdminCalls {
      * a later call fails at once with a {@code TimeoutException}. An earlier limit stays in force.
      */
     public AdminCalls within(Duration limit) {
-        return new AdminCalls(admin, callTimeout, quotaWait, retriesReads, Deadline.after(overallDeadline.cap(limit)));
+        return new AdminCalls(
+                admin, callTimeout, quotaWait, retriesReads, Deadline.after(overallDeadline.cap(limit)), hedgingDelay);
     }
 
     /** What is left of the limit of {@link #within}; never negative, and practically infinite without a limit. */
@@ -252,6 +268,13 @@ public final class AdminCalls {
 
     /** Starts a call. A write also uses this for each of its attempts, with retries turned off. */
     <K, V> Replies<K, V> read(Collection<K> keys, Call<K, V> call) {
+        return hedgingDelay.isPresent()
+                ? HedgedRead.firstAnswered(
+                        () -> send(keys, call), hedgingDelay.get(), Deadline.after(overallDeadline.cap(callTimeout)))
+                : send(keys, call);
+    }
+
+    private <K, V> Replies<K, V> send(Collection<K> keys, Call<K, V> call) {
         return new Replies<>(
                 call,
                 keys,

@@ -140,6 +140,21 @@ public final class Replies<K, V> {
         return Observed.of(values, gaps);
     }
 
+    /** Whether a request has been sent that has neither a response nor an error yet. Does not wait. */
+    boolean isPending() {
+        return slots.stream().anyMatch(slot -> slot.future != null && !slot.future.isDone());
+    }
+
+    /** Whether every key has its value, or an error that a retry would not change. Does not wait. */
+    boolean isAnswered() {
+        if (isPending()) {
+            return false;
+        }
+        slots.forEach(Slot::awaitOutcome);
+        return slots.stream()
+                .allMatch(slot -> slot.failure == null ? slot.value != null : !AdminErrors.isTransient(slot.failure));
+    }
+
     /** Completes the call for all keys, the first time that it is called. */
     private void await() {
         if (complete) {

@@ -75,6 +75,9 @@
  *       feature then gets a value or an error for each key.
  * </ol>
  *
+ * <p>If the feature asks for it ({@link AdminCalls#hedgedAfter}), {@link HedgedRead} repeats steps 2 to 4 once while a response is late.
+ * The remaining steps apply to the request that is answered first.
+ *
  * <h3>A write</h3>
  *
  * <ol>
@@ -127,6 +130,7 @@
  *       token endpoint: {@code RenewedLoginsIT} (full).
  *   <li>A read repeats only its failed keys, once; a denial is never repeated; a write that timed out is repeated only if a recheck says
  *       so; nothing is sent after the overall deadline: {@code AdminCallsTest}.
+ *   <li>A hedged read keeps the overall deadline and the usual retry, and a write is never hedged: {@code HedgedReadTest}.
  *   <li>While ZooKeeper is down, a request is resent only after a probe has had a response, and never after its timeout:
  *       {@code ZooKeeperGuardTest}. Probes stay few, and notice the end of even a long outage: {@code ZooKeeperProbeTest}.
  *   <li>No gateway method is repeated after a failed login unless somebody has classified it: {@code RepeatedCallsTest}.
