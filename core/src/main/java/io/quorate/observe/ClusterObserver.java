@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *       requests.
  *   <li>If one of those requests timed out, or they took more than 2 s longer than those for topics, the brokers and topics are read again,
  *       because a broker may have been fenced and have left the ISRs during the wait. If a response to this second read is late, another
- *       broker is asked too. The reassignments are read again only if one was under way or a replica list has changed.
+ *       broker is asked too. The reassignments are read again only if one was under way or a replica is out of sync.
  *   <li>A failed request is recorded as a {@link io.quorate.cluster.Gap} in the affected {@link Section} of the state. A section that could
  *       not be read is therefore never mistaken for an empty section.
  * </ol>

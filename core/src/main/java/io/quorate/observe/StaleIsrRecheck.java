@@ -5,7 +5,6 @@ import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminCalls;
 import java.time.Duration;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -64,7 +64,7 @@ record StaleIsrRecheck(AdminCalls calls) {
                                         .filter(name -> !listed.contains(name))
                                         .collect(Collectors.toSet()))
                         .get());
-        return state.reassignments().isComplete() && mayHaveOtherReassignments(first, state)
+        return state.reassignments().isComplete() && mayHaveReassignments(state)
                 ? state.toBuilder()
                         .reassignments(
                                 calls.replicas().requestAllReassignments().get())
@@ -73,19 +73,17 @@ record StaleIsrRecheck(AdminCalls calls) {
     }
 
     /**
-     * Whether the reassignments of the first read may not fit the later topics. The replicas of a move that began during the wait would
-     * then look permanent. This request cannot be hedged, because {@code Admin} always sends it to the same broker.
+     * Whether the reassignments must be read again. Otherwise the replicas of a move that began during the wait would look permanent. A move
+     * stays under way only while a replica is out of sync. That request cannot be hedged, because {@code Admin} sends it to one fixed broker.
      */
-    static boolean mayHaveOtherReassignments(ClusterState first, ClusterState later) {
-        return !first.reassignments().orElse(List.of()).isEmpty()
-                || later.topics().orElse(Map.of()).values().stream()
-                        .anyMatch(topic -> first.topic(topic.name())
-                                .filter(before -> replicaLists(before).equals(replicaLists(topic)))
-                                .isEmpty());
+    static boolean mayHaveReassignments(ClusterState state) {
+        return !state.reassignments().orElse(List.of()).isEmpty()
+                || state.topics().orElse(Map.of()).values().stream().anyMatch(StaleIsrRecheck::hasReplicaOutOfSync);
     }
 
-    private static List<List<Integer>> replicaLists(Topic topic) {
-        return topic.partitions().stream().map(Partition::replicas).toList();
+    private static boolean hasReplicaOutOfSync(Topic topic) {
+        return IntStream.range(0, topic.partitionCount())
+                .anyMatch(index -> topic.inSyncCount(index) < topic.replicationFactor(index));
     }
 
     /** Takes over which brokers were fenced or are no longer listed. One that has come online stays down, because it was asked nothing. */

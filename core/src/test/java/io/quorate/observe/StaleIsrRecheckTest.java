@@ -73,25 +73,16 @@ class StaleIsrRecheckTest {
     }
 
     @Test
-    void theReassignmentsAreReadAgainOnlyIfOneWasUnderWayOrMayHaveBegun() {
-        ClusterState shrunkIsr = StaleIsrRecheck.withLaterTopics(FIRST, Observed.present(orders(1)));
+    void theReassignmentsAreReadAgainOnlyIfOneWasUnderWayOrAReplicaIsOutOfSync() {
+        ClusterState outOfSync = StaleIsrRecheck.withLaterTopics(FIRST, Observed.present(orders(1)));
         ClusterState moving = FIRST.toBuilder()
                 .reassignments(Observed.present(List.of(new OngoingReassignment(
                         new TopicPartition("orders", 0), List.of(1, 2), List.of(2), List.of(1)))))
                 .build();
-        Topic withThirdReplica = Topic.builder("orders")
-                .partition(Partition.builder(0)
-                        .replicas(List.of(1, 2, 3))
-                        .leader(1)
-                        .isr(List.of(1, 2))
-                        .build())
-                .build();
-        ClusterState grown =
-                StaleIsrRecheck.withLaterTopics(FIRST, Observed.present(Map.of("orders", withThirdReplica)));
 
-        assertThat(StaleIsrRecheck.mayHaveOtherReassignments(FIRST, shrunkIsr)).isFalse();
-        assertThat(StaleIsrRecheck.mayHaveOtherReassignments(moving, moving)).isTrue();
-        assertThat(StaleIsrRecheck.mayHaveOtherReassignments(FIRST, grown)).isTrue();
+        assertThat(StaleIsrRecheck.mayHaveReassignments(FIRST)).isFalse();
+        assertThat(StaleIsrRecheck.mayHaveReassignments(moving)).isTrue();
+        assertThat(StaleIsrRecheck.mayHaveReassignments(outOfSync)).isTrue();
     }
 
     private static ClusterState withConfigsGap(Gap.Kind kind) {

@@ -85,14 +85,16 @@ class LateQuorumTest {
             if (isOfSecondRead && held.add(request.getClass())) {
                 testEnd.join();
             }
+            // No replica is out of sync, because the request for reassignments cannot avoid a broker.
+            List<Integer> replicas = quorumAnswered ? List.of(2, 3) : List.of(1, 2);
             return request instanceof DescribeTopicPartitionsRequestData
-                    ? Optional.of(describeTopic(List.of(1, 2), quorumAnswered ? List.of(2) : List.of(1, 2)))
+                    ? Optional.of(describeTopic(replicas, replicas))
                     : Optional.empty();
         });
 
         assertThat(held).hasSize(2);
         assertThat(state.topics().isComplete()).isTrue();
-        assertThat(state.topic(TOPIC).orElseThrow().partition(0).isr()).containsExactly(2);
+        assertThat(state.topic(TOPIC).orElseThrow().partition(0).isr()).containsExactly(2, 3);
     }
 
     @Test
@@ -101,14 +103,29 @@ class LateQuorumTest {
             case DescribeTopicPartitionsRequestData _ ->
                 Optional.of(describeTopic(quorumAnswered ? List.of(2, 3, 1) : List.of(1, 2), List.of(1, 2)));
             case ListPartitionReassignmentsRequestData _
-            when calls.indexOf("listPartitionReassignments") < calls.lastIndexOf("listPartitionReassignments") ->
-                Optional.of(moveFromBroker1ToBroker3());
+            when isSecondListing() -> Optional.of(removalOfBroker1(List.of(3)));
             default -> Optional.empty();
         });
 
         Topic topic = state.topic(TOPIC).orElseThrow();
         assertThat(topic.partition(0).replicas()).containsExactly(2, 3, 1);
         assertThat(topic.targetReplicas(0)).containsExactly(2, 3);
+    }
+
+    @Test
+    void aMoveThatOnlyRemovesAReplicaIsFoundAlthoughNoReplicaListChanges() {
+        ClusterState state = observe(request -> switch (request) {
+            case DescribeTopicPartitionsRequestData _ -> Optional.of(describeTopic(List.of(2, 3, 1), List.of(1, 2)));
+            case ListPartitionReassignmentsRequestData _
+            when isSecondListing() -> Optional.of(removalOfBroker1(List.of()));
+            default -> Optional.empty();
+        });
+
+        assertThat(state.topic(TOPIC).orElseThrow().targetReplicas(0)).containsExactly(2, 3);
+    }
+
+    private boolean isSecondListing() {
+        return calls.indexOf("listPartitionReassignments") < calls.lastIndexOf("listPartitionReassignments");
     }
 
     /** Observes brokers that answer the quorum after 2.5 s, and the other requests as {@code answers} says. */
@@ -146,13 +163,13 @@ class LateQuorumTest {
         return response;
     }
 
-    private static ApiMessage moveFromBroker1ToBroker3() {
+    private static ApiMessage removalOfBroker1(List<Integer> adding) {
         return new ListPartitionReassignmentsResponseData()
                 .setTopics(List.of(new OngoingTopicReassignment()
                         .setName(TOPIC)
                         .setPartitions(List.of(new OngoingPartitionReassignment()
                                 .setReplicas(List.of(2, 3, 1))
-                                .setAddingReplicas(List.of(3))
+                                .setAddingReplicas(adding)
                                 .setRemovingReplicas(List.of(1))))));
     }
 }
