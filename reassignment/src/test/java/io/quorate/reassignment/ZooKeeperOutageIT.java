@@ -211,6 +211,7 @@ class ZooKeeperOutageIT {
             assertThat(held(cluster, 1)).isBetween(3L, 6L);
 
             cluster.start(Link.ZOOKEEPER);
+            awaitZooKeeperSession(cluster);
             create(cluster, new NewTopic("remedy", 1, (short) 1));
             awaitConfigs(monitors);
         }
@@ -420,6 +421,17 @@ class ZooKeeperOutageIT {
             }
             return false;
         });
+    }
+
+    /**
+     * Waits until the broker can read from ZooKeeper. A ZooKeeper that is starting may accept the broker's connection and never answer it.
+     * The broker's session then expires, and every request that has waited for it fails with an unknown server error.
+     */
+    private static void awaitZooKeeperSession(TestCluster cluster) {
+        var orders = List.of(new ConfigResource(ConfigResource.Type.TOPIC, "orders"));
+        await(() -> catchThrowable(
+                        () -> cluster.admin().describeConfigs(orders).all().get())
+                == null);
     }
 
     private static void awaitError(AdminCalls reader, String text) {
