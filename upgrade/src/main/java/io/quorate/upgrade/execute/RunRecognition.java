@@ -26,7 +26,8 @@ final class RunRecognition {
 
     /**
      * Returns the plan that the run has saved, if a call with this plan may continue that run: with the same settings, or with corrected
-     * ones once the run may have stopped or changed a node.
+     * ones once the run has begun to stop a node. That includes a node that was reverted, because {@link RunOpening} continues the run if
+     * that node is down again.
      */
     static Optional<UpgradePlan> findPlanOfContinuedRun(UpgradePlan plan, Mode call, RunJournal run) {
         String key = journalKey(plan);
@@ -34,8 +35,7 @@ final class RunRecognition {
                 ? !run.isSettled() || call == Mode.ROLL_BACK
                 : !run.isSettled()
                         && hasSameGoal(key, run)
-                        && (!run.interruptedNodes().isEmpty()
-                                || run.nodesWithStopIntent().stream().anyMatch(run::mayBeUpdated));
+                        && !run.nodesWithStopIntent().isEmpty();
         return continuesRun && !run.runValue(PlanKeys.SAVED_PLAN).isEmpty()
                 ? Optional.of(RunOpening.savedPlan(run, Map.of()))
                 : Optional.empty();

@@ -6,6 +6,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.plan.PreflightFinding.Severity;
+import io.quorate.upgrade.plan.internal.FindingText;
 import io.quorate.upgrade.plan.internal.TopicRiskFindings;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +84,7 @@ final class Findings {
     static List<String> describeGaps(Observed<?> section) {
         List<String> lines = new ArrayList<>();
         for (Gap gap : section.gaps()) {
-            lines.add(Reasons.concat("could not read ", gap.describe()));
+            lines.add(Reasons.concat(FindingText.UNREAD, gap.describe()));
         }
         return lines;
     }

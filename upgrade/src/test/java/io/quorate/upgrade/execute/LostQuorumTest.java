@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -282,6 +283,55 @@ class LostQuorumTest {
         assertThat(scene.cluster.node(2).starts).isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"CONTROLLER", "COMBINED"})
+    void correctedSettingsAfterARevertedCanaryKeepTheMetadataAndReachEveryNode(NodeRole role) {
+        Scene scene = new Scene(role, 3);
+        scene.simulation.lifecycle().ephemeral.add("/tmp");
+        scene.set("plugin.mode", "old");
+        UpgradePlan fatal = scene.simulation.restart("plugin.mode", SimulatedLifecycle.FATAL);
+        assertThat(scene.run(coordinator -> coordinator.start(fatal)).outcome()).isEqualTo(Outcome.BLOCKED);
+        scene.cluster.sleep(Duration.ofHours(1));
+        scene.crash(2);
+        scene.crash(3);
+        scene.outage = "no quorum";
+        UpgradePlan corrected = scene.simulation.restart("plugin.mode", "new");
+
+        assertThat(scene.run(coordinator -> coordinator.start(corrected)).describe())
+                .contains("BLOCKED", "Node 2", "metadata");
+
+        List.of(2, 3).forEach(node -> scene.cluster.node(node).start(scene.cluster.nanos()));
+        scene.outage = "";
+        scene.cluster.sleep(Duration.ofMinutes(5));
+        scene.run(coordinator -> coordinator.resume(Map.of()).orElseThrow()).requireSuccess();
+        assertThat(scene.cluster.nodes.values()).allMatch(node -> "new".equals(node.loaded.get("plugin.mode")));
+        assertThat(scene.cluster.violations).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void namingTheRemainingControllersDoesNotBringARemovedOneBack(boolean rollsBack) {
+        Scene scene = new Scene(NodeRole.CONTROLLER, 5);
+        scene.set("num.io.threads", "8");
+        scene.startAndKillAfter(scene.simulation.restart("num.io.threads", "9"), UpgradeRecord.Kind.RESULT, "START");
+        scene.cluster.sleep(Duration.ofMinutes(5));
+        SimulatedNode removed = scene.cluster.node(5);
+        removed.running = false;
+        scene.voters.remove(removed);
+        UpgradeRequest.Builder request =
+                Simulation.careless(UpgradeRequest.restart()).change(ConfigChange.setting("num.io.threads", "9"));
+        scene.voters.forEach(node -> request.controller(node.nodeId));
+        UpgradePlan again = UpgradePlanner.targeting(request.build()).plan(scene.simulation.survey());
+
+        UpgradeResult result =
+                scene.run(coordinator -> rollsBack ? coordinator.rollBack(again) : coordinator.start(again));
+
+        assertThat(result.outcome())
+                .as(result.describe())
+                .isEqualTo(rollsBack ? Outcome.ROLLED_BACK : Outcome.FINISHED);
+        assertThat(removed.running).isFalse();
+    }
+
     @Test
     void theOverrideThatARollbackAsksForWorksWithoutAQuorum() {
         Scene scene = new Scene(NodeRole.COMBINED, 3);
@@ -349,6 +399,45 @@ class LostQuorumTest {
         assertThat(result.outcome()).as(result.describe()).isEqualTo(expected);
         assertThat(canary.running).isEqualTo(expected == Outcome.ROLLED_BACK);
         assertThat(canary.files).containsEntry(HOURS, expected == Outcome.BLOCKED ? "720" : ownHours);
+    }
+
+    /** After the canary has failed, the operator gives every broker a retention of 720 hours, and removes the milliseconds. */
+    @ParameterizedTest
+    @CsvSource({
+        // The canary's milliseconds and hours, and those of the others.
+        "2592000000,    ,          , 168, ROLLED_BACK",
+        " 604800000, 720,          , 168, BLOCKED",
+        "          , 168, 604800000, 720, BLOCKED"
+    })
+    void theKeysOfTheRetentionTimeAreJudgedAsOneSetting(
+            @Nullable String ownMillis,
+            @Nullable String ownHours,
+            @Nullable String othersMillis,
+            String othersHours,
+            Outcome expected) {
+        Scene scene = new Scene(NodeRole.COMBINED, 3);
+        scene.simulation.lifecycle().hasTemplates = true;
+        scene.set("plugin.mode", "old");
+        SimulatedNode canary = scene.cluster.node(2);
+        scene.voters.forEach(node -> setRetention(node, othersMillis, othersHours));
+        setRetention(canary, ownMillis, ownHours);
+        UpgradePlan plan = scene.simulation.restart("plugin.mode", SimulatedLifecycle.FATAL);
+        scene.startAndKillAfter(plan, UpgradeRecord.Kind.RESULT, "START");
+        scene.voters.forEach(node -> setRetention(node, null, "720"));
+        scene.cluster.oldestRecords.put("t0", scene.cluster.now().minus(Duration.ofDays(10)));
+
+        UpgradeResult result = scene.run(coordinator -> coordinator.rollBack(plan));
+
+        assertThat(result.outcome()).as(result.describe()).isEqualTo(expected);
+        assertThat(canary.running).isEqualTo(expected == Outcome.ROLLED_BACK);
+    }
+
+    /** A key whose value is null is removed. */
+    private static void setRetention(SimulatedNode node, @Nullable String millis, @Nullable String hours) {
+        for (Map<String, String> settings : List.of(node.files, node.loaded)) {
+            settings.compute("log.retention.ms", (_, _) -> millis);
+            settings.compute(HOURS, (_, _) -> hours);
+        }
     }
 
     @Test
@@ -551,7 +640,9 @@ class LostQuorumTest {
                     List.of(new ControllerEndpoint("CONTROLLER", new Endpoint("simulated", node.nodeId)))));
             return Observed.present(new MetadataQuorum(
                     new MetadataQuorum.Leadership(leader, 1, cluster.logEnd),
-                    plain.voters(),
+                    plain.voters().stream()
+                            .filter(voter -> voters.contains(cluster.node(voter.nodeId())))
+                            .toList(),
                     List.of(),
                     reportsEndpoints ? endpoints : Map.of()));
         }

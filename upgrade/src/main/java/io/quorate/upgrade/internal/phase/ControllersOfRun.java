@@ -3,10 +3,12 @@ package io.quorate.upgrade.internal.phase;
 
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.NodeStep;
+import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.Wave;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.FindingText;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import java.util.ArrayList;
@@ -28,11 +30,19 @@ import java.util.function.UnaryOperator;
 public final class ControllersOfRun {
     private ControllersOfRun() {}
 
-    /** Whether this plan restarts nodes of a KRaft cluster, and knows no controller except those that its request names. */
+    /** Whether this plan restarts nodes of a KRaft cluster, and was made without a quorum to tell it the controllers. */
     public static boolean mayBeMissingFrom(UpgradePlan plan) {
         return plan.era() == Era.KRAFT
                 && !plan.rolls().isEmpty()
-                && plan.request().controllers().containsAll(controllerIds(plan));
+                && (controllerIds(plan).isEmpty() || wasQuorumUnread(plan));
+    }
+
+    /** A plan whose request names controllers has them either way. If it saw the quorum, a controller that it lacks has been removed. */
+    private static boolean wasQuorumUnread(UpgradePlan plan) {
+        return plan.preflight().findings().stream()
+                .filter(finding -> finding.check() == PreflightCheck.QUORUM)
+                .flatMap(finding -> finding.saw().stream())
+                .anyMatch(line -> line.startsWith(FindingText.UNREAD));
     }
 
     private static List<Integer> controllerIds(UpgradePlan plan) {

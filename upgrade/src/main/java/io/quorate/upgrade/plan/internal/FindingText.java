@@ -26,6 +26,9 @@ public final class FindingText {
      */
     public static final String TOPICS = ". Topics: ";
 
+    /** The stored beginning of a line that says what a check could not read. */
+    public static final String UNREAD = "could not read ";
+
     private static final int SHOWN = 10;
 
     private static final Map<String, String> LABELS_FOR_READER = Map.of(
