@@ -196,7 +196,8 @@ public final class RollingUpgradeCoordinator {
         if (!ControllersOfRun.mayBeMissingFrom(plan)) {
             return plan;
         }
-        return RunRecognition.findPlanOfContinuedRun(plan, mode, launcher.readLatestRun(plan.clusterId()))
+        return RunRecognition.findPlanOfContinuedRun(
+                        plan, mode, launcher.readLatestRun(plan.clusterId()), launcher.lifecycle())
                 .map(planOfRun -> ControllersOfRun.addTo(plan, planOfRun))
                 .orElse(plan);
     }

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.internal.secret.PlanDigestCache;
 import io.quorate.upgrade.internal.secret.PlanKeys;
+import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.internal.Changes;
@@ -26,16 +28,19 @@ final class RunRecognition {
 
     /**
      * Returns the plan that the run has saved, if a call with this plan may continue that run: with the same settings, or with corrected
-     * ones once the run has begun to stop a node. That includes a node that was reverted, because {@link RunOpening} continues the run if
-     * that node is down again.
+     * ones while a node that the run began to stop is interrupted, changed or down. Otherwise {@link RunOpening} begins a new run.
      */
-    static Optional<UpgradePlan> findPlanOfContinuedRun(UpgradePlan plan, Mode call, RunJournal run) {
+    static Optional<UpgradePlan> findPlanOfContinuedRun(
+            UpgradePlan plan, Mode call, RunJournal run, BrokerLifecycle lifecycle) {
         String key = journalKey(plan);
         boolean continuesRun = isRunOf(plan, key, run)
                 ? !run.isSettled() || call == Mode.ROLL_BACK
                 : !run.isSettled()
                         && hasSameGoal(key, run)
-                        && !run.nodesWithStopIntent().isEmpty();
+                        && run.nodesWithStopIntent().stream()
+                                .anyMatch(node -> run.interruptedNodes().contains(node)
+                                        || run.mayBeUpdated(node)
+                                        || !RunContext.status(lifecycle, node).isRunning());
         return continuesRun && !run.runValue(PlanKeys.SAVED_PLAN).isEmpty()
                 ? Optional.of(RunOpening.savedPlan(run, Map.of()))
                 : Optional.empty();

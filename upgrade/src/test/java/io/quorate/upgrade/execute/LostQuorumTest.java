@@ -309,8 +309,8 @@ class LostQuorumTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void namingTheRemainingControllersDoesNotBringARemovedOneBack(boolean rollsBack) {
+    @CsvSource({"false, ''", "true, ''", "false, no description", "true, no description"})
+    void namingTheRemainingControllersDoesNotBringARemovedOneBack(boolean rollsBack, String outageAtPlanning) {
         Scene scene = new Scene(NodeRole.CONTROLLER, 5);
         scene.set("num.io.threads", "8");
         scene.startAndKillAfter(scene.simulation.restart("num.io.threads", "9"), UpgradeRecord.Kind.RESULT, "START");
@@ -321,7 +321,9 @@ class LostQuorumTest {
         UpgradeRequest.Builder request =
                 Simulation.careless(UpgradeRequest.restart()).change(ConfigChange.setting("num.io.threads", "9"));
         scene.voters.forEach(node -> request.controller(node.nodeId));
+        scene.outage = outageAtPlanning;
         UpgradePlan again = UpgradePlanner.targeting(request.build()).plan(scene.simulation.survey());
+        scene.outage = "";
 
         UpgradeResult result =
                 scene.run(coordinator -> rollsBack ? coordinator.rollBack(again) : coordinator.start(again));
@@ -330,6 +332,27 @@ class LostQuorumTest {
                 .as(result.describe())
                 .isEqualTo(rollsBack ? Outcome.ROLLED_BACK : Outcome.FINISHED);
         assertThat(removed.running).isFalse();
+    }
+
+    @Test
+    void aPlanThatReplacesARevertedRunGetsNoneOfItsControllers() {
+        Scene scene = new Scene(NodeRole.CONTROLLER, 3);
+        scene.set("plugin.mode", "old");
+        UpgradePlan fatal = scene.simulation.restart("plugin.mode", SimulatedLifecycle.FATAL);
+        assertThat(scene.run(coordinator -> coordinator.start(fatal)).outcome()).isEqualTo(Outcome.BLOCKED);
+        scene.cluster.sleep(Duration.ofDays(3));
+        List<Integer> starts = scene.voters.stream().map(node -> node.starts).toList();
+        scene.outage = "no description";
+        UpgradePlan forBrokers = UpgradePlanner.targeting(Simulation.careless(UpgradeRequest.restart()
+                                .policy(new RestartPolicy(
+                                        SafetyLevel.NONE, 0, RestartPolicy.QuorumRule.MAY_BE_LOST, Set.of())))
+                        .change(NodeRole.BROKER, ConfigChange.setting("num.io.threads", "9"))
+                        .build())
+                .plan(scene.simulation.survey());
+
+        scene.run(coordinator -> coordinator.start(forBrokers)).requireSuccess();
+
+        assertThat(scene.voters.stream().map(node -> node.starts)).containsExactlyElementsOf(starts);
     }
 
     @Test
@@ -405,9 +428,10 @@ class LostQuorumTest {
     @ParameterizedTest
     @CsvSource({
         // The canary's milliseconds and hours, and those of the others.
-        "2592000000,    ,          , 168, ROLLED_BACK",
-        " 604800000, 720,          , 168, BLOCKED",
-        "          , 168, 604800000, 720, BLOCKED"
+        "2592000000,    ,           , 168, ROLLED_BACK",
+        " 604800000, 720,           , 168, BLOCKED",
+        "          , 168,  604800000, 720, BLOCKED",
+        "          , 168, 2592000000, 168, BLOCKED"
     })
     void theKeysOfTheRetentionTimeAreJudgedAsOneSetting(
             @Nullable String ownMillis,
@@ -430,6 +454,22 @@ class LostQuorumTest {
 
         assertThat(result.outcome()).as(result.describe()).isEqualTo(expected);
         assertThat(canary.running).isEqualTo(expected == Outcome.ROLLED_BACK);
+    }
+
+    @Test
+    void anEditOfHoursThatMillisecondsOverrideKeepsNoBrokerDown() {
+        Scene scene = new Scene(NodeRole.COMBINED, 3);
+        scene.simulation.lifecycle().hasTemplates = true;
+        scene.set("plugin.mode", "old");
+        scene.voters.forEach(node -> setRetention(node, node.nodeId == 2 ? "604800000" : "2592000000", "168"));
+        UpgradePlan plan = scene.simulation.restart("plugin.mode", SimulatedLifecycle.FATAL);
+        scene.startAndKillAfter(plan, UpgradeRecord.Kind.RESULT, "START");
+        scene.set(HOURS, "24");
+        scene.cluster.oldestRecords.put("t0", scene.cluster.now().minus(Duration.ofDays(10)));
+
+        UpgradeResult result = scene.run(coordinator -> coordinator.rollBack(plan));
+
+        assertThat(result.outcome()).as(result.describe()).isEqualTo(Outcome.ROLLED_BACK);
     }
 
     /** A key whose value is null is removed. */

@@ -37,8 +37,8 @@ public final class ControllersOfRun {
                 && (controllerIds(plan).isEmpty() || wasQuorumUnread(plan));
     }
 
-    /** A plan whose request names controllers has them either way. If it saw the quorum, a controller that it lacks has been removed. */
-    private static boolean wasQuorumUnread(UpgradePlan plan) {
+    /** Whether the plan was made without a quorum. Otherwise it has every voter, whichever controllers its request names. */
+    static boolean wasQuorumUnread(UpgradePlan plan) {
         return plan.preflight().findings().stream()
                 .filter(finding -> finding.check() == PreflightCheck.QUORUM)
                 .flatMap(finding -> finding.saw().stream())

@@ -3,6 +3,7 @@ package io.quorate.upgrade.internal.phase;
 
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.upgrade.internal.run.ClusterIdCheck;
@@ -39,7 +40,7 @@ import java.util.function.UnaryOperator;
  */
 record Membership(RunContext context) {
     /**
-     * Returns a context whose plan lacks the decommissioned brokers, and warns of each. A finalization and a rollback also take in brokers
+     * Returns a context whose plan lacks the decommissioned nodes, and warns of each. A finalization and a rollback also take in brokers
      * that have joined, because they concern the whole cluster. A start does not, because it restarts only what was reviewed. Every call
      * takes in interrupted nodes.
      */
@@ -52,7 +53,11 @@ record Membership(RunContext context) {
                         .value()
                         .filter(state -> state.topics().isComplete());
         observed.ifPresent(state -> ClusterIdCheck.requireClusterOfPlan(context.plan(), state));
-        Set<Integer> removed = observed.map(this::decommissionedBrokers).orElse(Set.of());
+        Set<Integer> removedBrokers = observed.map(this::decommissionedBrokers).orElse(Set.of());
+        Set<Integer> removedControllers = observed.flatMap(
+                        state -> state.quorum().value())
+                .map(this::decommissionedControllersOfRun)
+                .orElse(Set.of());
         // A broker that an earlier call left down may be missing from both Kafka and the plan, but not the journal.
         Set<Integer> unplanned = context.journal().interruptedNodes();
         observed.filter(state -> mode != Mode.ROLL).ifPresent(state -> unplanned.addAll(state.onlineBrokers()));
@@ -62,11 +67,16 @@ record Membership(RunContext context) {
         List<NodeStep> added = unplanned.stream()
                 .map(node -> stepForAddedBroker(observed, node))
                 .toList();
-        removed.forEach(
+        removedBrokers.forEach(
                 node -> context.tracker()
                         .warn(
                                 "Broker " + node
                                         + " is no longer in the cluster (not listed, not running and without replicas), so it was skipped."));
+        removedControllers.forEach(node -> context.tracker()
+                .warn("Controller " + node
+                        + " is no longer in the cluster (not a voter and not running), so it was skipped."));
+        Set<Integer> removed = new TreeSet<>(removedBrokers);
+        removed.addAll(removedControllers);
         return removed.isEmpty() && added.isEmpty()
                 ? context
                 : context.with(rebuildPlan(removed, added), context.gateway(), context.nodeUpdate());
@@ -185,6 +195,26 @@ record Membership(RunContext context) {
                 topic.partition(index).replicas().forEach(removed::remove);
             }
         }
+        removed.removeIf(node -> context.status(node).isRunning());
+        return removed;
+    }
+
+    /**
+     * Returns the dedicated controllers that {@link ControllersOfRun} has added to the plan, and that the planner would have left out had it
+     * seen this quorum: they are neither voters nor running. An interrupted node never counts.
+     */
+    private Set<Integer> decommissionedControllersOfRun(MetadataQuorum quorum) {
+        UpgradePlan plan = context.plan();
+        Set<Integer> removed = new TreeSet<>();
+        if (ControllersOfRun.wasQuorumUnread(plan)) {
+            plan.roles().forEach((node, role) -> {
+                if (role == NodeRole.CONTROLLER && !quorum.isVoter(node)) {
+                    removed.add(node);
+                }
+            });
+        }
+        removed.removeAll(plan.request().controllers());
+        removed.removeAll(context.journal().interruptedNodes());
         removed.removeIf(node -> context.status(node).isRunning());
         return removed;
     }
