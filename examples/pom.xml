@@ -144,6 +144,17 @@
       <artifactId>spring-core</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- What users bring themselves for some samples of the manual, which ReleasedManualTest compiles. -->
+    <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers-kafka</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-client-api</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -196,6 +207,9 @@
               <ignoredUnusedDeclaredDependencies combine.children="append">
                 <!-- what the starter expects of an application -->
                 <dependency>org.springframework.boot:*</dependency>
+                <!-- only for the compiler in ReleasedManualTest -->
+                <dependency>org.testcontainers:testcontainers-kafka</dependency>
+                <dependency>io.fabric8:kubernetes-client-api</dependency>
                 <!-- runs in ClusterInUse -->
                 <dependency>org.apache.kafka:kafka-streams</dependency>
               </ignoredUnusedDeclaredDependencies>

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -42,36 +40,6 @@ public record ReleasedFile(Path path) {
             }
         }
         return copy;
-    }
-
-    /**
-     * Asserts that each line of every release's file of this name is among the current lines. {@code -Drecord.release=NAME} stores
-     * the lines that no release has yet.
-     */
-    public static void assertLinesKept(String name, List<String> current) throws IOException {
-        List<String> released = new ArrayList<>();
-        try (Stream<Path> releases = Files.list(of("").path())) {
-            for (Path file :
-                    releases.map(one -> one.resolve(name)).filter(Files::exists).toList()) {
-                released.addAll(Files.readAllLines(file));
-            }
-        }
-        assertThat(released)
-                .filteredOn(line -> !current.contains(line))
-                .as("released in %s, and now changed or removed", name)
-                .isEmpty();
-        String release = System.getProperty("record.release");
-        if (release == null) {
-            assertThat(released).as("lines of %s", name).isNotEmpty();
-        } else {
-            Files.write(
-                    Files.createDirectories(of(release).path()).resolve(name),
-                    current.stream()
-                            .filter(line -> !released.contains(line))
-                            .sorted()
-                            .toList(),
-                    StandardOpenOption.CREATE_NEW);
-        }
     }
 
     /** Asserts that JSON which was written anew has everything of the old one, in its order; it may have more. */

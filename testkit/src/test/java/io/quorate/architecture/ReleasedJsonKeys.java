@@ -45,7 +45,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks that every public {@code toJson()} of a module still writes the keys in {@code json-keys.txt}. It is called on generated values
- * in which no collection or optional is empty. Keys that are data appear as {@code x} or {@code 1}.
+ * in which no collection or optional is empty. Keys that are data appear as {@code x} or {@code 1}. {@code -Drecord.release=true} adds the
+ * new keys to the file.
  */
 public abstract class ReleasedJsonKeys {
     private static final Path CLASSES = Path.of("target", "classes");
@@ -105,7 +106,15 @@ public abstract class ReleasedJsonKeys {
         // The subjects of facts are data, and here depend on the generated values. The stored tickets of a release pin
         // them.
         keys.removeIf(key -> key.contains(".facts."));
-        ReleasedFile.assertLinesKept("json-keys.txt", List.copyOf(keys));
+        Path released = ReleasedFile.of("json-keys.txt").path();
+        assertThat(Files.readAllLines(released))
+                .isNotEmpty()
+                .filteredOn(key -> !keys.contains(key))
+                .as("keys that a release wrote, and that are now renamed or removed")
+                .isEmpty();
+        if (Boolean.getBoolean("record.release")) {
+            Files.write(released, keys);
+        }
     }
 
     private static List<Method> writers() throws IOException, ClassNotFoundException {
