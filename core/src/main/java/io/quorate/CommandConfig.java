@@ -51,7 +51,7 @@ final class CommandConfig {
                     && clientsOfOneRole(ClientConfigFile.read(file))
                             .anyMatch(client -> client.config().containsKey(ClientSettings.BOOTSTRAP)
                                     || client.config().containsKey("security.protocol"));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false; // Kafka's tools accept an empty file, and one with unknown keys
         }
     }

@@ -176,7 +176,7 @@ public final class AccessGrant {
          */
         public Builder role(AccessRole role, Collection<String> names) {
             names.forEach(name -> role.acls(principal, ANYWHERE, name));
-            roles.computeIfAbsent(role, any -> new TreeSet<>()).addAll(names);
+            roles.computeIfAbsent(role, _ -> new TreeSet<>()).addAll(names);
             return this;
         }
 

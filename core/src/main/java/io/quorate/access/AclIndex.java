@@ -34,8 +34,8 @@ final class AclIndex {
 
     private AclIndex(Collection<AclBinding> acls, Function<AclBinding, String> principal) {
         acls.forEach(acl -> byPrincipal
-                .computeIfAbsent(principal.apply(acl), any -> new EnumMap<>(ResourceType.class))
-                .computeIfAbsent(acl.pattern().resourceType(), any -> new Names())
+                .computeIfAbsent(principal.apply(acl), _ -> new EnumMap<>(ResourceType.class))
+                .computeIfAbsent(acl.pattern().resourceType(), _ -> new Names())
                 .add(acl));
     }
 
@@ -78,7 +78,7 @@ final class AclIndex {
             String name = acl.pattern().name();
             boolean isPrefixed = acl.pattern().patternType() == PatternType.PREFIXED;
             (isPrefixed ? prefixed : literal)
-                    .computeIfAbsent(name, any -> new ArrayList<>(1))
+                    .computeIfAbsent(name, _ -> new ArrayList<>(1))
                     .add(acl);
             if (isPrefixed) {
                 prefixLengths.add(name.length());

@@ -76,8 +76,8 @@ public record ExistingAccess(AccessPolicy policy, List<String> leftOut) {
         access.acls()
                 .orElse(List.of())
                 .forEach(acl -> byPrincipal
-                        .computeIfAbsent(acl.entry().principal(), any -> new TreeMap<>())
-                        .computeIfAbsent(acl.entry().host(), any -> new HashSet<>())
+                        .computeIfAbsent(acl.entry().principal(), _ -> new TreeMap<>())
+                        .computeIfAbsent(acl.entry().host(), _ -> new HashSet<>())
                         .add(acl));
         byPrincipal.forEach((principal, byHost) -> byHost.forEach((host, acls) -> {
             try {

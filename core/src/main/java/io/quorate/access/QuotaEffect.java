@@ -84,10 +84,10 @@ final class QuotaEffect {
     }
 
     private Limits registerAndGetLimits(String key, List<Part> entity) {
-        Limits limits = byKey.computeIfAbsent(key, any -> new Limits());
+        Limits limits = byKey.computeIfAbsent(key, _ -> new Limits());
         entity.forEach(part -> part.name()
                 .ifPresent(name -> limits.names
-                        .computeIfAbsent(part.type(), any -> new TreeSet<>(Set.of(UNNAMED)))
+                        .computeIfAbsent(part.type(), _ -> new TreeSet<>(Set.of(UNNAMED)))
                         .add(name)));
         return limits;
     }

@@ -89,7 +89,7 @@ final class BackupFile {
         ClusterBackup older;
         try {
             older = BackupReader.read(file);
-        } catch (BackupException e) {
+        } catch (BackupException _) {
             return mayBeBackup()
                     ? Optional.of(new Keeping(
                             "it could not be read to compare it with the new backup",
@@ -105,7 +105,7 @@ final class BackupFile {
             return new String(in.readNBytes(1_024), StandardCharsets.UTF_8)
                     .strip()
                     .startsWith("{");
-        } catch (IOException e) {
+        } catch (IOException _) {
             return true;
         }
     }

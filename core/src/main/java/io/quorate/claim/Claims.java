@@ -316,7 +316,7 @@ public final class Claims implements AutoCloseable {
     private @Nullable Lease announce(Claim claim) {
         try {
             return log == null ? null : Lease.announce(log, claim, expiry);
-        } catch (KafkaException e) {
+        } catch (KafkaException _) {
             return null; // no producer can be created, and that must not keep a node down
         }
     }

@@ -74,7 +74,7 @@ public record AuditReport(ClientRole role, ClientGoal goal, List<AuditFinding> f
             boolean ofKey = one.seen().isEmpty();
             AuditFinding said =
                     ofKey ? new AuditFinding(one.rule(), one.severity(), "", "", one.reason(), one.fix()) : one;
-            keys.computeIfAbsent(said, any -> new ArrayList<>()).add(one.key());
+            keys.computeIfAbsent(said, _ -> new ArrayList<>()).add(one.key());
         }
         List<String> lines = new ArrayList<>();
         keys.forEach((said, names) -> {

@@ -50,7 +50,7 @@ final class ClassRules {
         try {
             Class.forName(name, false, loader());
             return true;
-        } catch (ClassNotFoundException | LinkageError e) {
+        } catch (ClassNotFoundException | LinkageError _) {
             return false;
         }
     }
@@ -112,7 +112,7 @@ final class ClassRules {
             boolean constructible =
                     Arrays.stream(found.getDeclaredConstructors()).anyMatch(one -> one.getParameterCount() == 0);
             return constructible ? Optional.empty() : Optional.of("has no no-argument constructor");
-        } catch (ClassNotFoundException | LinkageError e) {
+        } catch (ClassNotFoundException | LinkageError _) {
             return Optional.of("cannot be loaded here");
         }
     }

@@ -141,12 +141,12 @@ public final class ClientAudit {
             reports.put(name, audit(config));
             identities(config)
                     .forEach(id ->
-                            usedBy.computeIfAbsent(id, any -> new TreeSet<>()).add(name));
+                            usedBy.computeIfAbsent(id, _ -> new TreeSet<>()).add(name));
         });
         usedBy.forEach((id, names) -> {
             if (names.size() > 1) {
                 names.forEach(name ->
-                        reports.computeIfPresent(name, (any, report) -> withDuplicateIdFinding(report, id, names)));
+                        reports.computeIfPresent(name, (_, report) -> withDuplicateIdFinding(report, id, names)));
             }
         });
         return reports;

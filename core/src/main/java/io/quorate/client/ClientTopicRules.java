@@ -159,7 +159,7 @@ final class ClientTopicRules {
     }
 
     private static void add(Map<Flaw, Set<String>> flaws, Flaw flaw, String topic) {
-        flaws.computeIfAbsent(flaw, any -> new TreeSet<>()).add(topic);
+        flaws.computeIfAbsent(flaw, _ -> new TreeSet<>()).add(topic);
     }
 
     private static void checkBufferMemory(AuditContext context, ClusterState cluster, Set<String> topics) {

@@ -240,7 +240,7 @@ final class EffectiveConfig {
         }
         try {
             return value == null ? 0 : Long.parseLong(Secrets.text(value).strip());
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return 0;
         }
     }

@@ -113,7 +113,7 @@ final class QuarkusClients implements FileClients {
         entries.forEach((name, value) -> {
             Matcher channel = CHANNEL.matcher(name);
             if (channel.matches() && channel.group(1).equals(role == ClientRole.PRODUCER ? "outgoing" : "incoming")) {
-                channels.computeIfAbsent(channel.group(2).replace("\"", ""), any -> new TreeMap<>())
+                channels.computeIfAbsent(channel.group(2).replace("\"", ""), _ -> new TreeMap<>())
                         .put(channel.group(3), value);
             }
         });

@@ -51,7 +51,7 @@ final class Secrets {
         try {
             String text = value.toString();
             return text == null ? "" : text;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             return "a " + value.getClass().getName();
         }
     }

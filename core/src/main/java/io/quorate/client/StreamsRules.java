@@ -107,7 +107,7 @@ final class StreamsRules {
         try {
             ConfigDef.Type type = key.equals(COMMIT) ? ConfigDef.Type.LONG : ConfigDef.Type.INT;
             return ConfigDef.parseType(key, config.given(key), type) != null;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             return false;
         }
     }

@@ -138,7 +138,7 @@ final class ClusterJson {
     private static Object logDir(LogDir dir) {
         Map<String, Map<Integer, Long>> sizes = new TreeMap<>();
         dir.sizes()
-                .forEach((name, bytes) -> sizes.computeIfAbsent(name.topic(), any -> new TreeMap<>())
+                .forEach((name, bytes) -> sizes.computeIfAbsent(name.topic(), _ -> new TreeMap<>())
                         .put(name.partition(), bytes));
         return object(
                 "path", dir.path(),

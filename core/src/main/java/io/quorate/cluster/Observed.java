@@ -44,7 +44,7 @@ public sealed interface Observed<T> {
         List<Gap> missing = gaps().stream()
                 .filter(gap -> value().isEmpty() || gap.kind() != Gap.Kind.UNSUPPORTED)
                 .toList();
-        return value().filter(any -> missing.isEmpty()).orElseThrow(() -> new ClusterReadException(missing));
+        return value().filter(_ -> missing.isEmpty()).orElseThrow(() -> new ClusterReadException(missing));
     }
 
     /**

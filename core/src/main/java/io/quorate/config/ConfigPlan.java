@@ -308,7 +308,7 @@ public final class ConfigPlan implements Plan {
                     String key = effect.get("key").text();
                     for (String scope :
                             List.of(key, key + " of " + effect.get("subject").text())) {
-                        shown.computeIfAbsent(scope, any -> new HashSet<>())
+                        shown.computeIfAbsent(scope, _ -> new HashSet<>())
                                 .addAll(effect.get("risks")
                                         .fields(JsonTree::text)
                                         .keySet());

@@ -168,7 +168,7 @@ final class ConfigReads {
             return listing.errors().isEmpty()
                     && listing.groups().stream()
                             .noneMatch(group -> group.groupId().equals(groupId));
-        } catch (KafkaException e) {
+        } catch (KafkaException _) {
             return false; // only a note depends on it
         }
     }

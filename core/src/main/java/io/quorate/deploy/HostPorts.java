@@ -41,7 +41,7 @@ record HostPorts(ClusterTopology topology) {
         List<String> shared = new ArrayList<>();
         for (TopologyNode node : topology.nodes().values()) {
             for (Endpoint address : addresses(node)) {
-                int owner = owners.computeIfAbsent(address.port(), any -> node.nodeId());
+                int owner = owners.computeIfAbsent(address.port(), _ -> node.nodeId());
                 if (owner != node.nodeId()) {
                     shared.add("nodes " + owner + " and " + node.nodeId() + " both publish port " + address.port());
                 }

@@ -178,7 +178,7 @@ final class PodManifests {
     private YamlMap formatContainer() {
         String config = CONFIG + "/${HOSTNAME}.properties";
         String tool = "/opt/kafka/bin/kafka-storage.sh";
-        String script = gate.filter(any -> first.isController())
+        String script = gate.filter(_ -> first.isController())
                 .map(present -> present.script(first, config, tool))
                 .orElseGet(() -> "exec "
                         + StorageFormat.of(topology, first.nodeId(), config).shell(tool))

@@ -63,7 +63,7 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
                     .toList();
             if (brokers.size() > 1) {
                 brokers.forEach(broker ->
-                        hosted.computeIfAbsent(broker, any -> new ArrayList<>()).add(name));
+                        hosted.computeIfAbsent(broker, _ -> new ArrayList<>()).add(name));
             }
         }
         Map<TopicPartition, Map<Integer, List<ProducerState>>> states = new HashMap<>();
@@ -71,10 +71,10 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
         hosted.forEach((broker, names) -> calls.replicas()
                 .describeProducers(broker, names)
                 .forEach((name, reply) -> {
-                    var byBroker = states.computeIfAbsent(name, any -> new HashMap<>());
+                    var byBroker = states.computeIfAbsent(name, _ -> new HashMap<>());
                     var read = reply.observed("producer state of broker " + broker);
                     read.value().ifPresent(found -> byBroker.put(broker, found.activeProducers()));
-                    gaps.computeIfAbsent(name, any -> new ArrayList<>()).addAll(read.gaps());
+                    gaps.computeIfAbsent(name, _ -> new ArrayList<>()).addAll(read.gaps());
                 }));
         Map<TopicPartition, Observed<Map<Integer, List<ProducerState>>>> producers = new HashMap<>();
         states.forEach((name, found) -> producers.put(name, Observed.of(found, gaps.getOrDefault(name, List.of()))));
@@ -85,7 +85,7 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
     Optional<ClusterState> tryToRead(Collection<TopicPartition> partitions, Set<Section> sections) {
         try {
             return Optional.of(readTopicsOf(partitions, sections));
-        } catch (ClusterObservationException e) {
+        } catch (ClusterObservationException _) {
             return Optional.empty();
         }
     }
@@ -136,7 +136,7 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
                         ElectionReader::offsetsOf,
                         (id, offsets) -> offsets.forEach((partition, commit) -> {
                             if (commit != null && partitions.contains(partition)) {
-                                commits.computeIfAbsent(id, any -> new HashMap<>())
+                                commits.computeIfAbsent(id, _ -> new HashMap<>())
                                         .put(partition, commit.offset());
                             }
                         })));
@@ -150,7 +150,7 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
                             ElectionReader::offsetsOf,
                             (id, starts) -> starts.forEach((partition, start) -> {
                                 if (start.isPresent() && partitions.contains(partition)) {
-                                    commits.computeIfAbsent(id, any -> new HashMap<>())
+                                    commits.computeIfAbsent(id, _ -> new HashMap<>())
                                             .put(partition, start.get().offset());
                                 }
                             })));

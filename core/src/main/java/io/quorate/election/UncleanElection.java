@@ -202,7 +202,7 @@ final class UncleanElection {
         for (var read : List.of(plan.basis().commits(), now)) {
             read.orElse(Map.of())
                     .forEach((group, offsets) ->
-                            offsets.forEach((name, offset) -> highest.computeIfAbsent(group, any -> new HashMap<>())
+                            offsets.forEach((name, offset) -> highest.computeIfAbsent(group, _ -> new HashMap<>())
                                     .merge(name, offset, Math::max)));
         }
         return Observed.of(

@@ -156,7 +156,7 @@ public record ConsumerGroup(
         Map<String, List<GroupPartition>> byTopic = new TreeMap<>();
         partitions
                 .orElse(Map.of())
-                .forEach((partition, one) -> byTopic.computeIfAbsent(partition.topic(), any -> new ArrayList<>())
+                .forEach((partition, one) -> byTopic.computeIfAbsent(partition.topic(), _ -> new ArrayList<>())
                         .add(one));
         Map<String, LagSum> sums = new TreeMap<>();
         byTopic.forEach((topic, all) -> sums.put(topic, LagSum.of(all)));

@@ -49,7 +49,7 @@ final class DescribedGroups {
     Map<String, Supplier<Observed<GroupDescription>>> ask(Collection<ListedGroup> groups) {
         Map<Call, List<String>> byCall = new EnumMap<>(Call.class);
         groups.forEach(group ->
-                byCall.computeIfAbsent(callFor(group), any -> new ArrayList<>()).add(group.groupId()));
+                byCall.computeIfAbsent(callFor(group), _ -> new ArrayList<>()).add(group.groupId()));
         Map<String, Supplier<Observed<GroupDescription>>> asked = new TreeMap<>();
         GroupCalls groupCalls = calls.groups()
                 .batchedIfSupported(groups.stream().map(ListedGroup::type).toList());
@@ -94,7 +94,7 @@ final class DescribedGroups {
                 .observed("features")
                 .value()
                 .filter(features -> features.finalizedFeatures().containsKey(type + ".version"))
-                .map(any -> new ListedGroup(id, GroupType.parse(type), type, GroupPhase.UNKNOWN))
+                .map(_ -> new ListedGroup(id, GroupType.parse(type), type, GroupPhase.UNKNOWN))
                 .map(guess -> read(List.of(guess)).get(id))
                 .flatMap(Observed::value)
                 .map(group -> new ListedGroup(id, group.type(), type, group.phase()));

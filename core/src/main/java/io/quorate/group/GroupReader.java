@@ -104,7 +104,7 @@ final class GroupReader {
         for (GroupObservation group : observed) {
             group.commits().orElse(Map.of()).keySet().forEach(partition -> committedTopics.add(partition.topic()));
             ByPartition<TopicPartition> partitions =
-                    wanted.computeIfAbsent(isolation(group.id()), any -> new ByPartition<>());
+                    wanted.computeIfAbsent(isolation(group.id()), _ -> new ByPartition<>());
             group.partitions().forEach(partition -> partitions.put(partition, partition));
         }
         PartitionCounts counts = PartitionCounts.ask(leaders, committedTopics, partitionCounts);

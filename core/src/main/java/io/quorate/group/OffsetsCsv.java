@@ -155,7 +155,7 @@ public final class OffsetsCsv {
                         ? addOffset(
                                 cells,
                                 groups.computeIfAbsent(
-                                        columns == 4 ? cells.get(0) : onlyGroup.orElseThrow(), any -> new HashMap<>()))
+                                        columns == 4 ? cells.get(0) : onlyGroup.orElseThrow(), _ -> new HashMap<>()))
                         : Optional.of("expected " + (columns == 4 ? "group," : "") + "topic,partition,offset"
                                 + wrongSeparatorHint(String.join(",", row.fields())));
                 problem.ifPresent(text -> problems.add("line " + line + ": " + text));
@@ -217,7 +217,7 @@ public final class OffsetsCsv {
             return offsets.put(partition, offset) == null
                     ? Optional.empty()
                     : Optional.of(partition + " is listed twice");
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return Optional.of(
                     "expected integers for partition and offset, or one header of [group,]topic,partition,offset above all data");
         }

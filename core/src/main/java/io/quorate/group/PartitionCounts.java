@@ -39,7 +39,7 @@ record PartitionCounts(Map<String, Integer> counts, List<Gap> gaps) {
     Set<TopicPartition> otherPartitionsOfSameTopics(Set<TopicPartition> partitions) {
         Map<String, BitSet> known = new HashMap<>();
         for (TopicPartition partition : partitions) {
-            BitSet has = known.computeIfAbsent(partition.topic(), any -> new BitSet());
+            BitSet has = known.computeIfAbsent(partition.topic(), _ -> new BitSet());
             if (partition.partition() >= 0 && partition.partition() < counts.getOrDefault(partition.topic(), 0)) {
                 has.set(partition.partition());
             }

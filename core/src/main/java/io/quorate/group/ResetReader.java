@@ -163,7 +163,7 @@ final class ResetReader {
         if (behind.isEmpty()) {
             return ends;
         }
-        positions.putAll(SettledCommits.read(calls, behind, any -> ends, leaders));
+        positions.putAll(SettledCommits.read(calls, behind, _ -> ends, leaders));
         return ends.withLaterEnds(leaders, all, IsolationLevel.READ_UNCOMMITTED);
     }
 
@@ -363,7 +363,7 @@ final class ResetReader {
                         ? Optional.of(RecordTime.clampedMinus(time.now(), ago.ago()))
                         : Optional.empty();
         return instant.map(then -> leaders.findFirstOffsetsNotOlderThan(
-                        partitions, any -> RecordTime.clampedMillis(then), preceding::timestamps))
+                        partitions, _ -> RecordTime.clampedMillis(then), preceding::timestamps))
                 .orElse(Map.of());
     }
 

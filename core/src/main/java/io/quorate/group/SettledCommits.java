@@ -56,7 +56,7 @@ final class SettledCommits {
         if (!GroupCommits.isShare(requireNonNull(groups.get(id)))) {
             found.orElse(Map.of()).forEach((partition, one) -> {
                 if (logs.startsAfter(partition, one.commit().orElseThrow().offset())) {
-                    doubtful.computeIfAbsent(id, any -> new HashMap<>()).put(partition, one);
+                    doubtful.computeIfAbsent(id, _ -> new HashMap<>()).put(partition, one);
                 }
             });
         }
@@ -95,7 +95,7 @@ final class SettledCommits {
 
     private void accept(String id, TopicPartition partition, Commit commit) {
         commitsOf(id).put(partition, commit);
-        doubtful.computeIfPresent(id, (any, partitions) -> {
+        doubtful.computeIfPresent(id, (_, partitions) -> {
             partitions.remove(partition);
             return partitions.isEmpty() ? null : partitions;
         });

@@ -91,7 +91,7 @@ final class SingleGroupReader {
         // Members of a share group share partitions.
         Map<TopicPartition, List<GroupMember>> owners = new HashMap<>();
         members.forEach(member -> member.assignment()
-                .forEach(partition -> owners.computeIfAbsent(partition, any -> new ArrayList<>())
+                .forEach(partition -> owners.computeIfAbsent(partition, _ -> new ArrayList<>())
                         .add(member)));
         TextTable table = new TextTable(
                 "TOPIC", "PARTITION", "CURRENT-OFFSET", "LOG-END-OFFSET", "LAG", "CONSUMER-ID", "HOST", "CLIENT-ID");

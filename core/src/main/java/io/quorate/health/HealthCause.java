@@ -87,7 +87,7 @@ public record HealthCause(HealthFinding finding, List<HealthFinding> effects) {
                     .filter(entry -> !affected.isEmpty() && entry.getValue().containsAll(affected))
                     .map(Map.Entry::getKey)
                     .findFirst();
-            List<HealthFinding> below = effects.computeIfAbsent(cause.orElse(finding), any -> new ArrayList<>());
+            List<HealthFinding> below = effects.computeIfAbsent(cause.orElse(finding), _ -> new ArrayList<>());
             if (cause.isPresent()) {
                 below.add(finding);
             }

@@ -28,7 +28,7 @@ record RetentionAtRisk(Map<Map<String, Long>, List<Integer>> brokers, boolean is
         BrokerSettings.byBroker(state).forEach((nodeId, broker) -> {
             Map<String, Long> lost = RetentionReset.lostTimes(broker);
             if (!lost.isEmpty() && RetentionReset.mayAffect(broker)) {
-                brokers.computeIfAbsent(lost, any -> new ArrayList<>()).add(nodeId);
+                brokers.computeIfAbsent(lost, _ -> new ArrayList<>()).add(nodeId);
             }
         });
         return brokers.values().stream()

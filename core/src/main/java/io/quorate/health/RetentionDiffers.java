@@ -17,7 +17,7 @@ record RetentionDiffers(Map<Long, List<Integer>> brokers) implements SettingFind
         Map<Long, List<Integer>> brokers = new TreeMap<>();
         BrokerSettings.byBroker(state)
                 .forEach((nodeId, broker) -> RetentionReset.configuredMillis(broker, RetentionReset.RETENTION_KEY)
-                        .ifPresent(time -> brokers.computeIfAbsent(time, any -> new ArrayList<>())
+                        .ifPresent(time -> brokers.computeIfAbsent(time, _ -> new ArrayList<>())
                                 .add(nodeId)));
         return brokers.size() < 2 ? Optional.empty() : Optional.of(new RetentionDiffers(brokers));
     }

@@ -53,7 +53,7 @@ record RetentionOverridden(Map<Times, List<Integer>> brokers) implements Setting
             ConfigSet cluster =
                     ignoring.contains(nodeId) ? NONE : state.clusterDefaults().orElse(NONE);
             longestOverridden(broker, BrokerSettings.of(file), BrokerSettings.of(cluster))
-                    .ifPresent(times -> brokers.computeIfAbsent(times, any -> new ArrayList<>())
+                    .ifPresent(times -> brokers.computeIfAbsent(times, _ -> new ArrayList<>())
                             .add(nodeId));
         });
         return brokers.isEmpty() ? Optional.empty() : Optional.of(new RetentionOverridden(brokers));

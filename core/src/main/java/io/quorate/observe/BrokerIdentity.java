@@ -52,7 +52,7 @@ record BrokerIdentity(Optional<Integer> id, boolean denied) {
                             .findFirst(),
                     results.stream()
                             .anyMatch(result -> result.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code()));
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException _) {
             return AS_ADVERTISED; // a producer does not need this request
         }
     }

@@ -302,7 +302,7 @@ final class ConnectionProbe {
     private List<InetAddress> lookUp(String host) {
         try {
             return List.of(resolver.resolve(host));
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return List.of();
         }
     }
@@ -354,7 +354,7 @@ final class ConnectionProbe {
                 }
             }
             return results;
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new OperationInterruptedException("the diagnosis of the connection");
         } catch (ExecutionException e) {

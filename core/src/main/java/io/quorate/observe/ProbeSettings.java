@@ -217,7 +217,7 @@ final class ProbeSettings {
         try {
             channels(transportProtocol(), prefixes).close();
             return true;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             return false;
         }
     }

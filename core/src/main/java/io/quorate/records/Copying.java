@@ -275,11 +275,11 @@ final class Copying<K, V> {
     private Optional<ProducerRecord<byte[], byte[]>> copyOf(ConsumerRecord<byte[], byte[]> raw) {
         try {
             return Optional.of(raw)
-                    .filter(any -> reading.selection.includesTime(raw.timestamp())
+                    .filter(_ -> reading.selection.includesTime(raw.timestamp())
                             && decoding.filter().test(decoding.decode().apply(raw)))
                     .map(mapping)
                     .filter(record -> record.key() != null);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             return Optional.empty(); // no earlier copy can have written it
         }
     }
@@ -320,7 +320,7 @@ final class Copying<K, V> {
             SizeRetention target = retention.computeIfAbsent(
                     record.topic(), topic -> new SizeRetention(reading.cluster, targets, topic));
             firstSent
-                    .computeIfAbsent(record.topic(), any -> new HashMap<>())
+                    .computeIfAbsent(record.topic(), _ -> new HashMap<>())
                     .putIfAbsent(raw.partition(), raw.offset());
             writing.send(
                     record,
@@ -344,7 +344,7 @@ final class Copying<K, V> {
     private Consumer<Delivery> trackDelivery(ConsumerRecord<byte[], byte[]> raw) {
         int partition = raw.partition();
         long offset = raw.offset();
-        return progress.computeIfAbsent(partition, any -> new CopyProgress())
+        return progress.computeIfAbsent(partition, _ -> new CopyProgress())
                 .sending(offset)
                 .andThen(delivery -> recordOutcome(partition, offset, delivery));
     }

@@ -77,9 +77,9 @@ final class FetchProbe implements AutoCloseable {
                 }
             }
             return Optional.empty();
-        } catch (InterruptException e) {
+        } catch (InterruptException _) {
             throw new OperationInterruptedException("records of topic " + partition.topic());
-        } catch (KafkaException e) {
+        } catch (KafkaException _) {
             return Optional.empty();
         }
     }

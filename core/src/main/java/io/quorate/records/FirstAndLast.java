@@ -115,7 +115,7 @@ final class FirstAndLast<K, V> {
     private void firstOfEach(Scan scan, List<Span> spans) {
         Map<TopicPartition, PartitionSearch> all = new HashMap<>();
         scan.read(spans, (span, raw) -> {
-            PartitionSearch progress = all.computeIfAbsent(span.partition, any -> new PartitionSearch());
+            PartitionSearch progress = all.computeIfAbsent(span.partition, _ -> new PartitionSearch());
             offer(progress, raw, best::pollLast);
             if (progress.selected == wanted) {
                 span.end = raw.offset() + 1;
@@ -142,7 +142,7 @@ final class FirstAndLast<K, V> {
                 span.end = start;
                 windows.put(span.partition, window);
                 starts.put(span.partition, start);
-                PartitionSearch progress = all.computeIfAbsent(span.partition, any -> new PartitionSearch());
+                PartitionSearch progress = all.computeIfAbsent(span.partition, _ -> new PartitionSearch());
                 // This window holds earlier offsets than the last one, so its highest timestamp starts afresh.
                 progress.time = -1;
                 progress.ceiling = progress.lowest;

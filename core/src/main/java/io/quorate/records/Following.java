@@ -122,7 +122,7 @@ final class Following {
                         if (span.next >= span.available) {
                             reading.stopAwaiting(partition);
                         }
-                    } else if (Time.system().nanos() - failingSince.computeIfAbsent(partition, any -> asked)
+                    } else if (Time.system().nanos() - failingSince.computeIfAbsent(partition, _ -> asked)
                                     >= patience.toNanos()
                             && !reading.cluster.closed().getAsBoolean()) {
                         failingSince.remove(partition);

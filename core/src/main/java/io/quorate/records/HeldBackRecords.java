@@ -65,7 +65,7 @@ final class HeldBackRecords<K, V> {
     private boolean mayPassFilter(ConsumerRecord<byte[], byte[]> raw) {
         try {
             return decoding.filter().test(decoding.decode().apply(raw));
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             return true; // the copy that reaches the record reports this
         }
     }

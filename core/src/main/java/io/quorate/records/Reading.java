@@ -128,7 +128,7 @@ final class Reading<K, V> {
                         remaining.stream()
                                 .filter(one -> !withUnknownEnd.contains(one))
                                 .toList(),
-                        any -> time);
+                        _ -> time);
         Map<TopicPartition, Long> starts = readStarts(leaders, remaining);
         remaining.retainAll(starts.keySet());
         for (TopicPartition partition : remaining) {
@@ -183,7 +183,7 @@ final class Reading<K, V> {
         // A follow without a start must deliver what was written since it began, but locate() put these spans at the
         // present log end. Move them back by timestamp; -1 means that the lookup found none, or failed.
         for (Span span : selection.hasStart() ? List.<Span>of() : added) {
-            long since = leaders.listOffsets(OffsetQuery.atTime(any -> startMillis), List.of(span.partition))
+            long since = leaders.listOffsets(OffsetQuery.atTime(_ -> startMillis), List.of(span.partition))
                     .only()
                     .observed("")
                     .orElse(-1L);

@@ -120,9 +120,9 @@ final class Scan implements AutoCloseable {
                     }
                     consumer.poll(Duration.ofMillis(10));
                 }
-            } catch (InterruptException e) {
+            } catch (InterruptException _) {
                 throw interrupted();
-            } catch (KafkaException e) {
+            } catch (KafkaException _) {
                 consumer.unsubscribe(); // a lasting error recurs during the read, which reports it
             }
             consumer.resume(consumer.assignment());
@@ -221,7 +221,7 @@ final class Scan implements AutoCloseable {
     private ConsumerRecords<byte[], byte[]> fetch() {
         try {
             return consumer.poll(POLL);
-        } catch (InterruptException e) {
+        } catch (InterruptException _) {
             throw interrupted();
         } catch (OffsetOutOfRangeException e) {
             handleOutOfRange(e);
@@ -285,12 +285,12 @@ final class Scan implements AutoCloseable {
     private long position(TopicPartition partition) {
         try {
             return consumer.position(partition, Duration.ZERO);
-        } catch (InterruptException e) {
+        } catch (InterruptException _) {
             throw interrupted();
         } catch (OffsetOutOfRangeException e) {
             handleOutOfRange(e);
             return -1;
-        } catch (KafkaException e) {
+        } catch (KafkaException _) {
             return -1; // a lasting error comes again from poll, or ends as a stall
         }
     }

@@ -57,7 +57,7 @@ final class TargetTopics {
         return topic.error()
                 .map(error -> failures.computeIfAbsent(
                         name,
-                        any -> ClusterAccess.gap(
+                        _ -> ClusterAccess.gap(
                                 name, AdminErrors.withMissingTopicAcl(error, AclOperation.WRITE, name), missing)))
                 .or(() -> topic.get().isInternal() ? internalTopicRefusal(name) : Optional.empty());
     }
@@ -170,7 +170,7 @@ final class TargetTopics {
     Optional<String> config(String name, String key) {
         return configs.computeIfAbsent(
                         name,
-                        any -> cluster.calls()
+                        _ -> cluster.calls()
                                 .configs()
                                 .describe(ConfigCalls.topicResource(name))
                                 .observed(name)

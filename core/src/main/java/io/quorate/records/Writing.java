@@ -148,7 +148,7 @@ final class Writing implements AutoCloseable {
         return new SendResult(IntStream.range(0, records.size())
                 .mapToObj(index -> deliveries.computeIfAbsent(
                         index,
-                        any -> Delivery.notWritten(new Gap(
+                        _ -> Delivery.notWritten(new Gap(
                                 Gap.topicSubject(records.get(index).topic()),
                                 Gap.Kind.NOT_ASKED,
                                 "not sent because of record " + blockingIndex.get()))))
@@ -177,7 +177,7 @@ final class Writing implements AutoCloseable {
                     record,
                     (metadata, error) ->
                             once.accept(error == null ? Delivery.written(metadata) : failed(topic, explained(error))));
-        } catch (InterruptException e) {
+        } catch (InterruptException _) {
             throw interrupted();
         } catch (KafkaException e) {
             once.accept(Delivery.notWritten(gap(topic, e)));
@@ -243,7 +243,7 @@ final class Writing implements AutoCloseable {
             do {
                 producer.flush();
             } while (pending.get() > 0);
-        } catch (InterruptException e) {
+        } catch (InterruptException _) {
             throw interrupted();
         }
     }

@@ -173,7 +173,7 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
         try {
             policy.config(key, value);
             return Optional.empty();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.of(", which is not valid in Kafka");
         }
     }
@@ -204,7 +204,7 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
     private static boolean satisfiesRules(ClusterState state, List<TopicPolicy> all, TopicRules rules) {
         try {
             return policies(all, rules).validate(state).isAsDeclared();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false; // a topic's declaration contradicts the rule
         }
     }

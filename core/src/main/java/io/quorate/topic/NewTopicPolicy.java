@@ -49,7 +49,7 @@ final class NewTopicPolicy {
         }
         try {
             return policy.build();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return declared; // the rule contradicts the policy, and is reported once the topic exists
         }
     }

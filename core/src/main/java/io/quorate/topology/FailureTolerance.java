@@ -224,7 +224,7 @@ public final class FailureTolerance {
             case STATIC ->
                 Optional.of("A static quorum lets an empty disk vote, so data is safe only if a controller"
                                 + " that lost its disk stays down until the others have a leader and have caught up.")
-                        .filter(any -> topology.controllers().size() > 1);
+                        .filter(_ -> topology.controllers().size() > 1);
             case DYNAMIC ->
                 Optional.of("Data is safe only if the founding format command is replaced after the first"
                         + " start, by that of changeFrom(quorate.topology()).topology(), or if the controllers run from"

@@ -52,7 +52,7 @@ class QuotaProperties {
             existing.keySet().forEach(entity -> changed.putIfAbsent(entity, random.nextBoolean() ? 100.0 : 300.0));
             plan.steps()
                     .forEach(step ->
-                            changed.compute(((ChangeLimit) step).entity(), (entity, any) -> existing.get(entity)));
+                            changed.compute(((ChangeLimit) step).entity(), (entity, _) -> existing.get(entity)));
             existing.clear();
             existing.putAll(changed);
         }

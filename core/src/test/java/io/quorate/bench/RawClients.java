@@ -98,7 +98,7 @@ final class RawClients {
         asked.add(configs(admin, ConfigResource.Type.TOPIC, Live.get(names)));
         asked.add(brokerConfigs(admin, Live.get(nodes)));
         var groups = Live.get(listing).stream()
-                .collect(Collectors.toMap(GroupListing::groupId, any -> new ListConsumerGroupOffsetsSpec()));
+                .collect(Collectors.toMap(GroupListing::groupId, _ -> new ListConsumerGroupOffsetsSpec()));
         // Before Kafka 3.0, a request has one group.
         var commits = (layout == Layout.ZOOKEEPER
                         ? groups.keySet().stream().map(admin::listConsumerGroupOffsets)

@@ -76,7 +76,7 @@ public final class RecordsBenchmark {
     /** In milliseconds. The candidates take turns, after three rounds to warm up. */
     private static List<Double> medians(int rounds, long expected, List<LongSupplier> candidates) {
         List<List<Double>> times = new ArrayList<>();
-        candidates.forEach(any -> times.add(new ArrayList<>()));
+        candidates.forEach(_ -> times.add(new ArrayList<>()));
         for (int round = -3; round < rounds; round++) {
             for (int index = 0; index < candidates.size(); index++) {
                 long start = System.nanoTime();

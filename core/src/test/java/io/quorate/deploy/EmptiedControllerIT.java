@@ -211,7 +211,7 @@ class EmptiedControllerIT {
     private boolean controllerListens(int nodeId) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port(nodeId, "CONTROLLER"))) {
             return socket.isConnected();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -239,7 +239,7 @@ class EmptiedControllerIT {
         boolean held = Await.until(Time.system(), LIMIT, () -> {
             try {
                 return condition.call();
-            } catch (ExecutionException e) {
+            } catch (ExecutionException _) {
                 return false;
             } catch (Exception e) {
                 throw new AssertionError(what, e);

@@ -91,7 +91,7 @@ public final class RenderedCluster implements AutoCloseable {
                 if (GIVEN.add(port)) {
                     return port;
                 }
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // taken
             }
         }
@@ -254,7 +254,7 @@ public final class RenderedCluster implements AutoCloseable {
         for (Process process : running.values()) {
             try {
                 process.waitFor(30, TimeUnit.SECONDS);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         }

@@ -91,7 +91,7 @@ class ElectionsIT {
             for (List<Integer> recordsThenStop : List.of(List.of(10, 2), List.of(80, 3), List.of(10, 4))) {
                 OFFLINE.stream()
                         .flatMap(topic -> IntStream.range(0, recordsThenStop.get(0))
-                                .mapToObj(i -> producer.send(new ProducerRecord<>(topic, 0, null, new byte[100]))))
+                                .mapToObj(_ -> producer.send(new ProducerRecord<>(topic, 0, null, new byte[100]))))
                         .toList()
                         .forEach(Live::get);
                 cluster.stop(recordsThenStop.get(1));

@@ -261,7 +261,7 @@ enum MatrixFault {
             Live.get(admin.createTopics(List.of(topic), new CreateTopicsOptions().validateOnly(true))
                     .all());
             return true;
-        } catch (TopicExistsException e) {
+        } catch (TopicExistsException _) {
             return false;
         }
     }

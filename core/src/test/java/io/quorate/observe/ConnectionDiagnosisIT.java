@@ -147,7 +147,7 @@ class ConnectionDiagnosisIT {
                 threads.execute(() -> copy(client, back));
                 threads.execute(() -> copy(back, client));
             }
-        } catch (IOException | RejectedExecutionException e) {
+        } catch (IOException | RejectedExecutionException _) {
             // The test has ended.
         }
     }
@@ -156,7 +156,7 @@ class ConnectionDiagnosisIT {
         try (from;
                 to) {
             from.getInputStream().transferTo(to.getOutputStream());
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The other direction has closed both.
         }
     }

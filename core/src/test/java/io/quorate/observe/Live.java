@@ -164,7 +164,7 @@ public final class Live implements AutoCloseable {
         try (KafkaProducer<byte[], byte[]> producer =
                 new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
             var sent = IntStream.range(0, records)
-                    .mapToObj(i -> producer.send(new ProducerRecord<>(topic, 0, null, new byte[100])))
+                    .mapToObj(_ -> producer.send(new ProducerRecord<>(topic, 0, null, new byte[100])))
                     .toList();
             for (var future : sent) {
                 future.get(60, TimeUnit.SECONDS);

@@ -75,7 +75,7 @@ final class ManyListeners implements AutoCloseable {
 
     /** Nothing listens on the port of a name that is no listener. */
     int port(String name) {
-        return ports.computeIfAbsent(name, any -> PortLease.take()).port();
+        return ports.computeIfAbsent(name, _ -> PortLease.take()).port();
     }
 
     String address(String name) {

@@ -28,7 +28,7 @@ final class OtherService implements AutoCloseable {
                     client.getOutputStream().write(greeting.getBytes(ISO_8859_1));
                     received.add(
                             hangsUp ? "" : new String(client.getInputStream().readAllBytes(), ISO_8859_1));
-                } catch (IOException e) {
+                } catch (IOException _) {
                     received.add("");
                 }
             }

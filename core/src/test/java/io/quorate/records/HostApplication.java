@@ -91,7 +91,7 @@ final class HostApplication {
             consumer.subscribe(List.of("escaped"));
             Live.until(
                     () -> consumer.poll(Duration.ofMillis(100)),
-                    any -> !consumer.assignment().isEmpty());
+                    _ -> !consumer.assignment().isEmpty());
             assertThat(quorate.groups().describeTable(group))
                     .contains("be\\u0007ll", "a\\u001b[2J\\u000ab")
                     .doesNotContain("\007", "\033");

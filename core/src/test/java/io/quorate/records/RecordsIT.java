@@ -243,7 +243,7 @@ class RecordsIT {
 
         assertThatThrownBy(() -> records.first(numbers, 3)).hasMessageContaining("offset 1 of numbers-0");
         assertThat(records.last(numbers, 2).count()).isEqualTo(2);
-        assertThat(records.forEach(numbers.onUnreadable((raw, error) -> skipped.add(raw.offset())), any -> {})
+        assertThat(records.forEach(numbers.onUnreadable((raw, error) -> skipped.add(raw.offset())), _ -> {})
                         .count())
                 .isEqualTo(3);
         assertThat(skipped).containsExactly(1L);
@@ -327,13 +327,13 @@ class RecordsIT {
         Quorate other = connect(Map.of());
 
         assertThat(other.records()
-                        .follow(quiet, any -> {}, () -> {
+                        .follow(quiet, _ -> {}, () -> {
                             other.close();
                             return false;
                         })
                         .isSuccess())
                 .isTrue();
-        assertThatThrownBy(() -> records.follow(quiet, any -> {}, () -> {
+        assertThatThrownBy(() -> records.follow(quiet, _ -> {}, () -> {
                     Thread.currentThread().interrupt();
                     return false;
                 }))

@@ -113,7 +113,7 @@ class FailureToleranceIT {
         topology.failureTolerance().rows().entrySet().stream()
                 .sorted(Comparator.comparing(row -> row.getKey().controllers() == 0))
                 .forEach(row -> rows.computeIfAbsent(
-                                worst(topology, row.getKey(), row.getValue()), any -> new ArrayList<>())
+                                worst(topology, row.getKey(), row.getValue()), _ -> new ArrayList<>())
                         .add(row.getKey()));
         return rows;
     }
@@ -226,7 +226,7 @@ class FailureToleranceIT {
                         .quorumInfo()
                         .get(10, TimeUnit.SECONDS);
                 return quorum.leaderId() >= 0 && !lost.contains(quorum.leaderId());
-            } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException e) {
+            } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException _) {
                 return false;
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
@@ -253,7 +253,7 @@ class FailureToleranceIT {
                 return true;
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
-            } catch (Exception e) {
+            } catch (Exception _) {
                 return false;
             }
         }
@@ -273,7 +273,7 @@ class FailureToleranceIT {
         }
 
         private List<List<Integer>> placement() {
-            return PLACED.computeIfAbsent(cluster, any -> {
+            return PLACED.computeIfAbsent(cluster, _ -> {
                 try {
                     return admin
                             .describeTopics(List.of(TOPIC))

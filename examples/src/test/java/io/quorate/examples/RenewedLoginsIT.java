@@ -97,7 +97,7 @@ class RenewedLoginsIT {
             Map<String, String> settings = new HashMap<>(stores(key));
             for (String listener : List.of("SSL", "SASL_PLAINTEXT")) {
                 String address = "127.0.0.1:" + PortLease.take().port();
-                ADDRESSES.computeIfAbsent(listener, any -> new ArrayList<>()).add(address);
+                ADDRESSES.computeIfAbsent(listener, _ -> new ArrayList<>()).add(address);
                 for (String name : List.of("listeners", "advertised.listeners")) {
                     settings.put(
                             name,

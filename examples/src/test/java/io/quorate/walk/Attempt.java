@@ -162,7 +162,7 @@ final class Attempt<P> {
                     .isFalse());
             again = told(operation.plan.get());
         }
-        if (!operation.nothingToDo.orElse(any -> false).test(again)) {
+        if (!operation.nothingToDo.orElse(_ -> false).test(again)) {
             run = Optional.of(operation.start.apply(again));
             await();
             result.orElseThrow().requireSuccess();

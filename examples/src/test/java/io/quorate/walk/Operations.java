@@ -210,7 +210,7 @@ final class Operations {
                                 .boxed()
                                 .collect(Collectors.toMap(
                                         partition -> new TopicPartition(ClusterInUse.ORDERS, partition),
-                                        any -> new OffsetAndMetadata(0))))
+                                        _ -> new OffsetAndMetadata(0))))
                 .all()
                 .get();
         return reset(group, new ResetTarget.Offset(1), 1);

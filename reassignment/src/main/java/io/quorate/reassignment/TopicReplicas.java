@@ -140,7 +140,7 @@ public final class TopicReplicas implements TopicReassigner {
                         result.outcome() == ReassignmentResult.Outcome.COMPLETED,
                         describe(result),
                         unfinishedByTopic(result)));
-            } catch (StillRunningException e) {
+            } catch (StillRunningException _) {
                 return Optional.empty();
             }
         }

@@ -53,7 +53,7 @@ final class BackgroundCheck implements AutoCloseable {
                                     : WHILE_UNREACHABLE,
                             Time.system())
                     .until("the start-up check", this::attempt, passed -> passed);
-        } catch (OperationInterruptedException e) {
+        } catch (OperationInterruptedException _) {
             LOGGER.debug("The application closed before the start-up check passed.");
         }
     }

@@ -43,7 +43,7 @@ final class ClientFactories {
             return bean instanceof KafkaOperations<?, ?> template && isReal(bean, "producerFactory")
                     ? Optional.ofNullable(template.getProducerFactory())
                     : Optional.empty();
-        } catch (UnsupportedOperationException e) {
+        } catch (UnsupportedOperationException _) {
             // A RoutingKafkaTemplate has a factory for each topic pattern, and lists none of them.
             return Optional.empty();
         }

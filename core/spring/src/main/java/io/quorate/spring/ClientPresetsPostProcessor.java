@@ -117,7 +117,7 @@ final class ClientPresetsPostProcessor implements BeanPostProcessor, PriorityOrd
         Map<String, Object> config = factory.read();
         Map<String, Object> added = first ? factory.missing(preset, config) : new HashMap<>();
         // Use the recorded instance of each value, so that it can be recognized as the preset's later.
-        added.replaceAll((key, value) -> handedOut.computeIfAbsent(Map.entry(key, value), any -> value));
+        added.replaceAll((key, value) -> handedOut.computeIfAbsent(Map.entry(key, value), _ -> value));
         config.putAll(added);
 
         Set<String> ofPreset = keysOfPreset(config);

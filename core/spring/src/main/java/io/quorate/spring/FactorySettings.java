@@ -32,7 +32,7 @@ record FactorySettings(
     Map<String, Object> read() {
         try {
             return new HashMap<>(reader.get());
-        } catch (UnsupportedOperationException e) {
+        } catch (UnsupportedOperationException _) {
             return new HashMap<>();
         }
     }
@@ -47,7 +47,7 @@ record FactorySettings(
             if (!added.isEmpty()) {
                 updater.accept(added);
             }
-        } catch (UnsupportedOperationException e) {
+        } catch (UnsupportedOperationException _) {
             return false;
         }
         return read().keySet().containsAll(added.keySet());

@@ -94,7 +94,7 @@ final class MonitorAutoConfiguration {
                 QuorateProperties properties, ConfigurableApplicationContext context) {
             try {
                 return Optional.of(ClusterTopics.of(properties, context).get(0));
-            } catch (StartRefusedException e) {
+            } catch (StartRefusedException _) {
                 // The start-up check reports the invalid declaration. If that check is off, the health endpoint does.
                 return Optional.empty();
             }

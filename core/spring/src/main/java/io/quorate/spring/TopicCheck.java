@@ -273,7 +273,7 @@ final class TopicCheck {
      * environment variable names is never created.
      */
     private boolean mayChange(String topic) {
-        Optional<NewTopic> bean = cluster.bean(topic).filter(any -> admin.autoCreates());
+        Optional<NewTopic> bean = cluster.bean(topic).filter(_ -> admin.autoCreates());
         if (bean.filter(placed -> placed.replicasAssignments() != null).isPresent()
                 || cluster.isNamedByVariable(topic)) {
             return false;
@@ -284,7 +284,7 @@ final class TopicCheck {
     /** Whether {@code KafkaAdmin} is about to remove the drift, as it would without Quorate. */
     private boolean isLeftToSpring(TopicDrift drift) {
         NewTopic bean =
-                cluster.bean(drift.topic()).filter(any -> admin.autoCreates()).orElse(null);
+                cluster.bean(drift.topic()).filter(_ -> admin.autoCreates()).orElse(null);
         if (bean == null) {
             return false;
         }

@@ -84,7 +84,7 @@ final class UsedTopics implements AutoCloseable {
         inspection.start();
         try {
             inspection.join(HEAD_START.toMillis());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -163,7 +163,7 @@ final class UsedTopics implements AutoCloseable {
     private void report(Set<String> declared) {
         try (connections) {
             usages.values().forEach(usage -> report(usage, declared));
-        } catch (OperationInterruptedException e) {
+        } catch (OperationInterruptedException _) {
             LOGGER.debug("The application closed before its topics were inspected.");
         }
     }

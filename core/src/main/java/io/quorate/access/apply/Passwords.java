@@ -225,7 +225,7 @@ final class Passwords {
             calls.configs()
                     .describe(brokers, ConfigCalls::brokerResource, (nodeId, config) -> config)
                     .forEachValueCollectingGaps(String::valueOf, (nodeId, config) -> configs.add(config));
-        } catch (KafkaException e) {
+        } catch (KafkaException _) {
             return List.of();
         }
         return configs;

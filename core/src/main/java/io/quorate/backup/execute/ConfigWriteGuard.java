@@ -122,7 +122,7 @@ record ConfigWriteGuard(RestorePlan plan, RestoreTarget target) {
         for (RestoreStep step : whole.steps()) {
             if (step.item() instanceof RestoreItem.OfConfigs item) {
                 RestoreItem resource = new RestoreItem.OfConfigs(item.scope(), item.name(), Optional.empty());
-                byResource.computeIfAbsent(resource, any -> new ArrayList<>()).add(step);
+                byResource.computeIfAbsent(resource, _ -> new ArrayList<>()).add(step);
             }
         }
         Object basis = PlannedSteps.basisOf(whole.steps(), Object.class).orElseThrow();

@@ -23,7 +23,7 @@ final class DeletedTopics {
 
     /** A gap alone proves no deletion, because a lagging broker also answers "not found". So the topics are listed again. */
     static ClusterBackup resolve(ClusterBackup backup, Supplier<Observed<Set<String>>> listing) {
-        if (backup.gaps().stream().noneMatch(gap -> mayBeCausedByDeletion(gap, any -> true))) {
+        if (backup.gaps().stream().noneMatch(gap -> mayBeCausedByDeletion(gap, _ -> true))) {
             return backup;
         }
         return listing.get()

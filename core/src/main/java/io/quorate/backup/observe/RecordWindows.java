@@ -87,7 +87,7 @@ record RecordWindows(AdminCalls calls, @Nullable Records records, Time time) {
                         lastProgressNanos = Time.system().nanos();
                     }
                 }
-            } catch (InterruptException e) {
+            } catch (InterruptException _) {
                 throw new OperationInterruptedException("records at committed offsets");
             } finally {
                 Consumers.closeEvenIfInterrupted(consumer);
@@ -107,7 +107,7 @@ record RecordWindows(AdminCalls calls, @Nullable Records records, Time time) {
         own.putIfAbsent("max.partition.fetch.bytes", 256 << 10); // windows are short, and more of them fit a response
         try {
             return Optional.of(KafkaClients.createConsumer("records", own, new ByteArrayDeserializer()));
-        } catch (KafkaException e) { // settings that only a consumer refuses
+        } catch (KafkaException _) { // settings that only a consumer refuses
             return Optional.empty();
         }
     }

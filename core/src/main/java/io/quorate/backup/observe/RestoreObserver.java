@@ -148,7 +148,7 @@ public final class RestoreObserver {
             group.offsets().orElse(Map.of()).forEach((partition, offset) -> {
                 Topic topic = topics.get(partition.topic());
                 if (topic != null && partition.partition() < topic.partitionCount()) {
-                    offsets.computeIfAbsent(partition, any -> new ArrayList<>()).add(offset);
+                    offsets.computeIfAbsent(partition, _ -> new ArrayList<>()).add(offset);
                 }
             });
         }

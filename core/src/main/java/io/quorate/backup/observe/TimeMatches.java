@@ -40,7 +40,7 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
             Map<TopicPartition, Observed<LogRange>> ranges) {
         Map<PartitionTime, List<OffsetBackup>> saved = new HashMap<>();
         offsets.forEach((partition, all) -> all.forEach(offset -> offset.recordTime()
-                .ifPresent(at -> saved.computeIfAbsent(new PartitionTime(partition, at), any -> new ArrayList<>())
+                .ifPresent(at -> saved.computeIfAbsent(new PartitionTime(partition, at), _ -> new ArrayList<>())
                         .add(offset))));
         Map<PartitionTime, Observed<Long>> answers = new HashMap<>();
         Map<PartitionTime, Window> unmatched = new HashMap<>();

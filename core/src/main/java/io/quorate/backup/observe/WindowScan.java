@@ -42,7 +42,7 @@ final class WindowScan<K> {
             Consumer<byte[], byte[]> consumer, Map<K, Window> windows, BiConsumer<K, NavigableMap<Long, Long>> action) {
         this.consumer = consumer;
         this.action = action;
-        windows.forEach((key, window) -> open.computeIfAbsent(window.partition(), any -> new Log())
+        windows.forEach((key, window) -> open.computeIfAbsent(window.partition(), _ -> new Log())
                 .windows
                 .add(Map.entry(key, window)));
         consumer.assign(Set.copyOf(open.keySet()));
@@ -103,7 +103,7 @@ final class WindowScan<K> {
     private long position(TopicPartition partition) {
         try {
             return consumer.position(partition, Duration.ZERO);
-        } catch (KafkaException e) {
+        } catch (KafkaException _) {
             return -1; // a lasting error or an interrupt comes again from poll
         }
     }

@@ -65,7 +65,7 @@ final class AccessRestoreRules {
         // A resource without ACLs may be open to everyone. Its first ACL then locks all other principals out.
         Predicate<ResourcePattern> getsFirstAcl = FirstAcls.mayBeOpenWithoutAcls(cluster.state())
                 ? new FirstAcls(current)::wouldBeFirstAclOn
-                : any -> false;
+                : _ -> false;
         Set<AclBinding> there = new HashSet<>(current);
         Map<AccessStep, String> waiting = allowsWaitingForRefusedDenials(
                 saved.stream().filter(acl -> !there.contains(acl)).toList());
@@ -101,7 +101,7 @@ final class AccessRestoreRules {
     }
 
     private static void refuseWaitingAllow(RestoreItem item, String wait, Optional<String> harm, Steps steps) {
-        harm.ifPresent(any -> steps.addRiskyAccess(item));
+        harm.ifPresent(_ -> steps.addRiskyAccess(item));
         steps.refuse(
                 item,
                 wait + harm.map(text -> "; " + text).orElse(""),
@@ -231,7 +231,7 @@ final class AccessRestoreRules {
         }
         steps.observedOrRefuse(section, target.scramUsers())
                 .ifPresent(there -> saved.get()
-                        .forEach((user, byMechanism) -> byMechanism.forEach((mechanism, any) -> {
+                        .forEach((user, byMechanism) -> byMechanism.forEach((mechanism, _) -> {
                             RestoreItem item = new RestoreItem.OfScramUser(user, mechanism);
                             String name = EncodedUserNames.resolveStoredName(user, there.keySet());
                             if (there.getOrDefault(name, Map.of()).containsKey(mechanism)) {

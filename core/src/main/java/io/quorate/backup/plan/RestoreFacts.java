@@ -48,7 +48,7 @@ record RestoreFacts(
                 .orElse(new RestoreFacts(Map.of(), List.of(), Map.of(), List.of()));
         PlanFacts facts = new PlanFacts("restore", plan.targetId());
         plan.writes().forEach(step -> basis.addStepFacts(step, facts));
-        afterStop.forEach(group -> basis.addCommitFacts(group, any -> Approval.ANY_CURRENT_VALUE, facts));
+        afterStop.forEach(group -> basis.addCommitFacts(group, _ -> Approval.ANY_CURRENT_VALUE, facts));
         return facts.toMap();
     }
 

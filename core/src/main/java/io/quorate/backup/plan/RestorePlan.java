@@ -338,7 +338,7 @@ public record RestorePlan(
     /** Returns the subjects of the ACLs and quotas that need consent. Absent if all ACLs and quotas match the backup. */
     private Optional<List<String>> riskyAccess() {
         return PlannedSteps.basisOf(steps, RestoreFacts.class)
-                .filter(any -> steps.stream()
+                .filter(_ -> steps.stream()
                         .anyMatch(step -> step.section().isAclsOrQuotas() && step.outcome() != Outcome.SAME))
                 .map(RestoreFacts::riskyAccess);
     }

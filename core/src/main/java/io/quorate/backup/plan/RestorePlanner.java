@@ -76,7 +76,7 @@ public final class RestorePlanner {
             warnOfStreamsState(backup, target, steps);
             warnOfNewTimestamps(backup, target, steps);
         }
-        selection.ifPresent(any -> steps.keep("ACLs, quotas, and all that the restore does not name"));
+        selection.ifPresent(_ -> steps.keep("ACLs, quotas, and all that the restore does not name"));
         List<RestoreStep> decided = PlannedSteps.withBasis(
                 steps.steps(),
                 RestoreFacts.of(target.state(), steps.warnings(), steps.offlineTopics(), steps.riskyAccess()));

@@ -49,7 +49,7 @@ final class RunningConsumers {
                     .orElse(Map.of())
                     .keySet()
                     .forEach(partition -> groupsByTopic
-                            .computeIfAbsent(partition.topic(), any -> new TreeSet<>())
+                            .computeIfAbsent(partition.topic(), _ -> new TreeSet<>())
                             .add(id));
         }
     }

@@ -123,7 +123,7 @@ final class ClusterIdRules implements Rules {
         try {
             Uuid.fromString(text);
             return true;
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
     }

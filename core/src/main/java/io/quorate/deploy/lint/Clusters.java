@@ -35,7 +35,7 @@ final class Clusters {
         composeCluster
                 .keySet()
                 .forEach(node -> projectHosts
-                        .computeIfAbsent(node.project, any -> new HashSet<>())
+                        .computeIfAbsent(node.project, _ -> new HashSet<>())
                         .addAll(node.hosts));
         return groupBySharedKey(
                         found.nodes,

@@ -33,7 +33,7 @@ final class ComposeIncludes {
     private static void join(
             String file, Map<String, List<Yaml>> parts, Manifests found, Map<String, Set<String>> joined) {
         List<Yaml> own = parts.getOrDefault(file, new ArrayList<>());
-        Set<String> taken = joined.computeIfAbsent(file, any -> new HashSet<>());
+        Set<String> taken = joined.computeIfAbsent(file, _ -> new HashSet<>());
         Deque<Yaml> names = new ArrayDeque<>(included(own));
         for (Yaml name = names.poll(); name != null; name = names.poll()) {
             String wanted = name.textOr("");

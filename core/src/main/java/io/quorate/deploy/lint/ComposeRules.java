@@ -93,7 +93,7 @@ final class ComposeRules implements Rules {
                 continue;
             }
             List<Binding> earlier =
-                    taken.computeIfAbsent(own.published() + "/" + own.protocol(), any -> new ArrayList<>());
+                    taken.computeIfAbsent(own.published() + "/" + own.protocol(), _ -> new ArrayList<>());
             earlier.stream()
                     .filter(other -> !other.service().equals(node.name))
                     .filter(other -> own.includesAddressOf(other) || other.includesAddressOf(own))

@@ -106,7 +106,7 @@ final class InternalTopicRules implements Rules {
             }
             OptionalInt minIsr = topic.minIsr(node);
             if (isWhole && replicas.getAsInt() > brokers) {
-                tooMany.computeIfAbsent(valueSource(node, topic.replicas()), any -> new ArrayList<>())
+                tooMany.computeIfAbsent(valueSource(node, topic.replicas()), _ -> new ArrayList<>())
                         .add(topic);
             } else if (isWhole
                     && minIsr.orElse(1) > replicas.getAsInt()
@@ -118,7 +118,7 @@ final class InternalTopicRules implements Rules {
                 reportMinIsrAboveReplicas(node, topic, replicas.getAsInt(), findings);
             } else if ((targetReplicas > 1 && replicas.getAsInt() == 1)
                     || (targetReplicas == DEFAULT_REPLICAS && minIsr.orElse(2) == 1)) {
-                tooFew.computeIfAbsent(valueSource(node, topic.keyToReport(node)), any -> new ArrayList<>())
+                tooFew.computeIfAbsent(valueSource(node, topic.keyToReport(node)), _ -> new ArrayList<>())
                         .add(topic);
             }
         }

@@ -65,7 +65,7 @@ final class LintFindingCollector {
     private void add(FindingText message, KafkaNode node, Place place) {
         FindingText inNodeSyntax =
                 new FindingText(message.rule(), message.severity(), message.breaks(), node.inNodeSyntax(message.fix()));
-        ofNodes.computeIfAbsent(inNodeSyntax, any -> new Subjects(place, new LinkedHashSet<>()))
+        ofNodes.computeIfAbsent(inNodeSyntax, _ -> new Subjects(place, new LinkedHashSet<>()))
                 .names()
                 .add(name(node));
     }

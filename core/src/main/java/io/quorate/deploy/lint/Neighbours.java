@@ -40,7 +40,7 @@ final class Neighbours {
         }
         // The index narrows the search to texts that contain the first DNS label of one of the hosts.
         Map<String, List<Text>> index = byWord.computeIfAbsent(
-                compose ? node.project : "", any -> index(compose ? services(node, found) : resources(found)));
+                compose ? node.project : "", _ -> index(compose ? services(node, found) : resources(found)));
         Yaml own = node.workload.map(Workload::document).orElse(node.service);
         for (Text text : hosts.stream()
                 .flatMap(host -> index.getOrDefault(NOT_IN_LABEL.split(host, 2)[0], List.of()).stream())
@@ -65,7 +65,7 @@ final class Neighbours {
                 .splitAsStream(text.text())
                 .distinct()
                 .forEach(word ->
-                        index.computeIfAbsent(word, any -> new ArrayList<>()).add(text)));
+                        index.computeIfAbsent(word, _ -> new ArrayList<>()).add(text)));
         return index;
     }
 

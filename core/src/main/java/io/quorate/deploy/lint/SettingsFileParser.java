@@ -85,7 +85,7 @@ final class SettingsFileParser {
     private static Map<String, String> parseEntry(String line, int number) {
         try {
             return DataFile.parse(line);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw new UnreadableFile(
                     number, "\\u is not followed by four hexadecimal digits. Write a backslash as \\\\");
         }

@@ -35,7 +35,7 @@ final class ShortList {
             if (sizes.getOrDefault(file, 0L) <= MOST || seen.merge(group, 1, Integer::sum) <= IN_FULL) {
                 lines.add(text.apply(one));
             } else {
-                more.computeIfAbsent(group, any -> new ArrayList<>())
+                more.computeIfAbsent(group, _ -> new ArrayList<>())
                         .add(place.apply(one).line());
             }
         }

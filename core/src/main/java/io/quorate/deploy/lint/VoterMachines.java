@@ -21,7 +21,7 @@ final class VoterMachines implements Rules {
                 Map<String, Set<String>> idsByMachine = new TreeMap<>();
                 Voters.of(node)
                         .forEach(voter -> idsByMachine
-                                .computeIfAbsent(machine(voter), any -> new TreeSet<>())
+                                .computeIfAbsent(machine(voter), _ -> new TreeSet<>())
                                 .add(voter.id()));
                 idsByMachine.forEach((machine, ids) -> {
                     if (ids.size() > 1) {

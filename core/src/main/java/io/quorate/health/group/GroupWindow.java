@@ -217,7 +217,7 @@ final class GroupWindow {
             if (log.isPresent()
                     && (log.get().assigned() || (isRebalancing(group) && uncommitted.containsKey(partition)))) {
                 verdict = uncommitted
-                        .computeIfAbsent(partition, any -> new UncommittedWindow())
+                        .computeIfAbsent(partition, _ -> new UncommittedWindow())
                         .recordPollAndJudge(log.get(), evidence.hasWaitingRecords(group.groupId(), partition));
             } else if (log.isEmpty() && group.assignedTopics().orElse(Set.of()).contains(partition.topic())) {
                 verdict = UncommittedWindow.LAG_UNKNOWN;
@@ -246,7 +246,7 @@ final class GroupWindow {
             long lag = one.lag() instanceof PartitionLag.BelowLogStart below
                     ? below.remaining()
                     : ((PartitionLag.Lag) one.lag()).offsets();
-            PartitionWindow window = partitions.computeIfAbsent(partition, any -> new PartitionWindow());
+            PartitionWindow window = partitions.computeIfAbsent(partition, _ -> new PartitionWindow());
             window.add(commit, lag, lost, millis);
             if (window.lostRecords()) {
                 lostIn = partition;

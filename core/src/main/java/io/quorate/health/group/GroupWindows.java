@@ -56,7 +56,7 @@ public final class GroupWindows {
         Map<String, ConsumerGroup> groups = seen.orElse(Map.of());
         Map<String, GroupHealth> health = new TreeMap<>();
         groups.forEach((id, group) -> health.put(
-                id, windows.computeIfAbsent(id, any -> new GroupWindow()).add(group, evidence, at.toEpochMilli())));
+                id, windows.computeIfAbsent(id, _ -> new GroupWindow()).add(group, evidence, at.toEpochMilli())));
         // A gap in a returned group's partitions does not explain why another group is missing.
         Set<Gap> listingGaps = new LinkedHashSet<>(seen.gaps());
         groups.values().forEach(group -> group.partitions().gaps().forEach(listingGaps::remove));
@@ -89,7 +89,7 @@ public final class GroupWindows {
         windows.entrySet()
                 .removeIf(one -> !groups.containsKey(one.getKey())
                         && one.getValue().recordMissedPoll() > PartitionWindow.WINDOW_POLLS);
-        windows.keySet().forEach(id -> health.computeIfAbsent(id, any -> GroupHealth.unknown(id, why)));
+        windows.keySet().forEach(id -> health.computeIfAbsent(id, _ -> GroupHealth.unknown(id, why)));
     }
 
     /** {@return the number of tracked groups} */

@@ -36,7 +36,7 @@ final class GaugeTable {
     }
 
     private void publish(Family family, Map<List<String>, Double> values) {
-        Map<List<String>, Cell> known = cells.computeIfAbsent(family, any -> new HashMap<>());
+        Map<List<String>, Cell> known = cells.computeIfAbsent(family, _ -> new HashMap<>());
         known.entrySet().removeIf(entry -> {
             boolean gone = !values.containsKey(entry.getKey());
             if (gone) {

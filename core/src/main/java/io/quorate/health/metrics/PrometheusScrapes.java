@@ -35,7 +35,7 @@ final class PrometheusScrapes {
                     "io.micrometer.prometheusmetrics.PrometheusMeterRegistry",
                     false,
                     PrometheusScrapes.class.getClassLoader());
-        } catch (ClassNotFoundException e) {
+        } catch (ClassNotFoundException _) {
             return () -> {};
         }
         PrometheusScrapes scrapes = new PrometheusScrapes(

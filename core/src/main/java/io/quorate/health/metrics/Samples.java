@@ -18,7 +18,7 @@ final class Samples {
     private final Map<Family, Map<List<String>, Double>> values = new EnumMap<>(Family.class);
 
     void put(Family family, double value, String... tagValues) {
-        values.computeIfAbsent(family, any -> new LinkedHashMap<>()).put(List.of(tagValues), value);
+        values.computeIfAbsent(family, _ -> new LinkedHashMap<>()).put(List.of(tagValues), value);
     }
 
     /**

@@ -123,7 +123,7 @@ final class ScrapeConsistentGauges {
             while (rest > 0 && !running.isEmpty()) {
                 rest = ended.awaitNanos(rest);
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -145,7 +145,7 @@ final class ScrapeConsistentGauges {
                 left = changed.awaitNanos(left);
             }
             trackNewScrape();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
             lock.unlock();

@@ -89,7 +89,7 @@ final class CertificateWatch implements AutoCloseable {
         Map<Integer, X509Certificate> known = new HashMap<>(cachedCertificates.orElse(Map.of()));
         known.keySet().retainAll(state.onlineBrokers());
         known.putAll(read.orElse(Map.of()));
-        cachedCertificates = read.map(any -> known);
+        cachedCertificates = read.map(_ -> known);
         readAt = readStartedAt;
     }
 

@@ -47,7 +47,7 @@ final class DeniedConfigs {
         }
         return observed.topicConfigs()
                 .value()
-                .filter(any -> !denialsByTopic.isEmpty())
+                .filter(_ -> !denialsByTopic.isEmpty())
                 .map(configs -> observed.toBuilder()
                         .topicConfigs(Observed.of(configs, gaps))
                         .build())

@@ -204,7 +204,7 @@ public final class HealthMonitor implements AutoCloseable {
         Latest last = latest;
         if (last == null) {
             return ownTopics.map(
-                    any -> new TopicReadiness(closed ? Status.DOWN : Status.UNKNOWN, describeMissingSnapshot()));
+                    _ -> new TopicReadiness(closed ? Status.DOWN : Status.UNKNOWN, describeMissingSnapshot()));
         }
         return last.topics()
                 .map(topics -> reasonIfOutdated(last)
@@ -271,7 +271,7 @@ public final class HealthMonitor implements AutoCloseable {
         if (Thread.currentThread() != thread) {
             try {
                 thread.join(CLOSE_TIMEOUT.toMillis());
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         }
@@ -295,7 +295,7 @@ public final class HealthMonitor implements AutoCloseable {
                             "the next poll");
                 }
             }
-        } catch (OperationInterruptedException e) {
+        } catch (OperationInterruptedException _) {
             if (!closed) {
                 LOGGER.warn("The health monitor was interrupted and has stopped.");
             }

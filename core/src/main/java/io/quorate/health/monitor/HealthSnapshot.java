@@ -117,7 +117,7 @@ public final class HealthSnapshot {
      * {@linkplain HealthMonitorBuilder#topics topics}.
      */
     public Optional<Instant> groupsReadAt() {
-        return groups.value().map(any -> groupsAt);
+        return groups.value().map(_ -> groupsAt);
     }
 
     /**
@@ -144,14 +144,14 @@ public final class HealthSnapshot {
     public Optional<Duration> age(HealthSection section) {
         Optional<?> value = state.flatMap(section::in).flatMap(Observed::value);
         Optional<Instant> read = switch (section) {
-            case BROKERS, QUORUM, TOPICS, REASSIGNMENTS -> value.map(any -> takenAt);
-            case FEATURES -> value.map(any -> readAt.getOrDefault(Section.FEATURES, takenAt));
-            case TOPIC_CONFIGS -> value.map(any -> readAt.getOrDefault(Section.TOPIC_CONFIGS, takenAt));
+            case BROKERS, QUORUM, TOPICS, REASSIGNMENTS -> value.map(_ -> takenAt);
+            case FEATURES -> value.map(_ -> readAt.getOrDefault(Section.FEATURES, takenAt));
+            case TOPIC_CONFIGS -> value.map(_ -> readAt.getOrDefault(Section.TOPIC_CONFIGS, takenAt));
             case BROKER_CONFIGS, CLUSTER_DEFAULTS ->
-                value.map(any -> readAt.getOrDefault(Section.BROKER_CONFIGS, takenAt));
-            case LOG_DIRS -> value.map(any -> readAt.getOrDefault(Section.LOG_DIRS, takenAt));
-            case TRANSACTIONS -> transactions.value().map(any -> transactionsAt);
-            case TIERED_STORAGE -> tiered.value().map(any -> tieredAt);
+                value.map(_ -> readAt.getOrDefault(Section.BROKER_CONFIGS, takenAt));
+            case LOG_DIRS -> value.map(_ -> readAt.getOrDefault(Section.LOG_DIRS, takenAt));
+            case TRANSACTIONS -> transactions.value().map(_ -> transactionsAt);
+            case TIERED_STORAGE -> tiered.value().map(_ -> tieredAt);
         };
         return read.map(at -> at.isAfter(takenAt) ? Duration.ZERO : Duration.between(at, takenAt));
     }

@@ -65,7 +65,7 @@ final class PollCircuitBreaker {
         InstantSource monotonic = () -> Instant.EPOCH.plusNanos(time.nanos());
         try {
             return config.clock(monotonic.withZone(ZoneOffset.UTC));
-        } catch (NoSuchMethodError e) {
+        } catch (NoSuchMethodError _) {
             return config; // resilience4j 2.2, which Spring Cloud for Boot 3.5 brings, has no clock setting
         }
     }

@@ -82,7 +82,7 @@ final class TailProofs {
             }
         });
         var recentOffsets =
-                OffsetQuery.atTime(any -> now.minus(RECENT).toEpochMilli()).send(leaders, withoutProducers);
+                OffsetQuery.atTime(_ -> now.minus(RECENT).toEpochMilli()).send(leaders, withoutProducers);
         var offsetsAtMarkerTime = OffsetQuery.atTime(
                         partition -> Objects.requireNonNull(oldestMarkerTimes.get(partition)))
                 .send(leaders, oldestMarkerTimes.keySet());

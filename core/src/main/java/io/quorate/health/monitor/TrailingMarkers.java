@@ -125,7 +125,7 @@ final class TrailingMarkers {
             Content content = contents.get(wait.tail());
             if (content == Content.ONLY_MARKERS) {
                 behindMarkers
-                        .computeIfAbsent(reader.groupId(), any -> new HashSet<>())
+                        .computeIfAbsent(reader.groupId(), _ -> new HashSet<>())
                         .add(reader.partition());
             } else if (content == Content.RECORDS && wait.hasMembers()) {
                 behindRecords.add(reader);
@@ -133,7 +133,7 @@ final class TrailingMarkers {
         });
         Map<String, ConsumerGroup> result = new HashMap<>(byId);
         behindMarkers.forEach(
-                (id, partitions) -> result.computeIfPresent(id, (any, group) -> withoutLagIn(partitions, group)));
+                (id, partitions) -> result.computeIfPresent(id, (_, group) -> withoutLagIn(partitions, group)));
         return new GroupRead(Observed.of(result, groups.gaps()), evidence);
     }
 
@@ -259,7 +259,7 @@ final class TrailingMarkers {
                 group.type(),
                 group.phase(),
                 group.members(),
-                group.partitions().map(any -> all),
+                group.partitions().map(_ -> all),
                 group.assignedTopics());
     }
 }

@@ -196,7 +196,7 @@ public final class BrokerProbe implements AutoCloseable {
             // Brokers hear of a new topic one after the other.
             try {
                 return ClusterWatch.using(observer).await(state -> unmetTopicConditions(state, partitions), timeout);
-            } catch (ConditionNotMetException e) {
+            } catch (ConditionNotMetException _) {
                 return observer.observe();
             }
         }

@@ -82,7 +82,7 @@ final class ProbeClients implements AutoCloseable {
         try {
             partitionByBroker.forEach((nodeId, partition) -> send(nodeId, partition, acknowledged));
             return readBack(acknowledged, partitionByBroker.keySet(), begun);
-        } catch (InterruptException e) {
+        } catch (InterruptException _) {
             throw new OperationInterruptedException("the records of the probe");
         } finally {
             consumer.assign(Set.of());

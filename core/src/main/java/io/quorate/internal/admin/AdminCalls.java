@@ -259,7 +259,7 @@ public final class AdminCalls {
             found = keys.stream().collect(Collectors.groupingBy(read.apply(keys)));
         } catch (OperationInterruptedException e) {
             throw e;
-        } catch (KafkaException | KafkaOperationException e) {
+        } catch (KafkaException | KafkaOperationException _) {
             return List.of(); // the keys keep the error of their write
         }
         found.getOrDefault(Recheck.APPLIED, List.of()).forEach(failures::remove);

@@ -118,7 +118,7 @@ final class BootstrapCheck {
                     check.answers.put(next.get().getKey(), next.get().getValue());
                 }
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
             throw new KafkaException("Could not test the bootstrap servers", e.getCause());
@@ -182,7 +182,7 @@ final class BootstrapCheck {
                 }
             }
             return best;
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return Answer.UNKNOWN_HOST;
         }
     }
@@ -213,9 +213,9 @@ final class BootstrapCheck {
                 return channel.socket().getInputStream().read() < 0 ? Answer.DISCONNECTED : Answer.USABLE;
             }
             return Answer.USABLE;
-        } catch (SocketTimeoutException | NoRouteToHostException e) {
+        } catch (SocketTimeoutException | NoRouteToHostException _) {
             return Answer.SILENT;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return connected ? Answer.DISCONNECTED : Answer.REFUSED;
         }
     }
@@ -238,7 +238,7 @@ final class BootstrapCheck {
             ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
             engine.wrap(ByteBuffer.allocate(0), hello);
             return Arrays.copyOf(hello.array(), hello.position());
-        } catch (GeneralSecurityException | IOException e) {
+        } catch (GeneralSecurityException | IOException _) {
             return new byte[0]; // then an open port counts as usable
         }
     }

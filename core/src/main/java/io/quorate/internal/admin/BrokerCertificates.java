@@ -75,14 +75,14 @@ public final class BrokerCertificates {
                 Broker broker = brokers.get(i);
                 try {
                     found.put(broker.nodeId(), results.get(i).get());
-                } catch (ExecutionException | CancellationException e) {
+                } catch (ExecutionException | CancellationException _) {
                     gaps.add(new Gap(
                             "certificate of broker " + broker.nodeId(),
                             Gap.Kind.FAILED,
                             "no TLS handshake with " + BootstrapAddresses.format(broker.endpoint())));
                 }
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new OperationInterruptedException("the brokers' certificates");
         } finally {

@@ -88,7 +88,7 @@ public final class ClientContext {
         ClassLoader libraryLoader = ClientContext.class.getClassLoader();
         try {
             return Class.forName(Admin.class.getName(), false, current).equals(Admin.class) ? current : libraryLoader;
-        } catch (ClassNotFoundException e) {
+        } catch (ClassNotFoundException _) {
             return libraryLoader;
         }
     }

@@ -97,10 +97,10 @@ final class ClusterIdGuard {
                 recentTimeout = Deadline.after(SHARED_TIMEOUT);
             }
             throw e.getCause() instanceof KafkaException cause ? cause : new KafkaException(e.getCause());
-        } catch (java.util.concurrent.TimeoutException e) {
+        } catch (java.util.concurrent.TimeoutException _) {
             recentTimeout = Deadline.after(SHARED_TIMEOUT);
             throw noResponse();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new OperationInterruptedException("the id of the cluster");
         }

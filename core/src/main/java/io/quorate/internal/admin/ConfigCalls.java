@@ -108,7 +108,7 @@ public final class ConfigCalls {
                         .withPrecheck(batch -> key -> Optional.ofNullable(ConfigTypeSupport.BY_TYPE_NAME.get(
                                         resource.apply(key).type().name()))
                                 .flatMap(support -> unsupportedErrors.computeIfAbsent(
-                                        support, any -> support.errorIfUnsupported(calls.withoutRetries()))))
+                                        support, _ -> support.errorIfUnsupported(calls.withoutRetries()))))
                         .readsZooKeeper(
                                 key -> resource.apply(key).type() == ConfigResource.Type.TOPIC,
                                 (client, batch) -> client.describeConfigs(

@@ -48,7 +48,7 @@ final class CordonedLogDirs {
                 nodeId -> "cordoned log dirs of broker " + nodeId,
                 (nodeId, cordonedPaths) -> dirsByBroker.computeIfPresent(
                         nodeId,
-                        (any, dirs) -> dirs.stream()
+                        (_, dirs) -> dirs.stream()
                                 .map(dir -> markedIfCordoned(dir, cordonedPaths))
                                 .toList()));
         return failedReads.stream()

@@ -48,7 +48,7 @@ public final class GuardedSslEngineFactory implements SslEngineFactory {
                             resolved.getOrDefault(FACTORY_KEY, KAFKA_DEFAULT_FACTORY),
                             ConfigDef.Type.CLASS));
             clientSettings.put(FACTORY_KEY, GuardedSslEngineFactory.class);
-        } catch (ConfigException e) {
+        } catch (ConfigException _) {
             // The class was not found, so the settings stay unchanged. The client reports a wrong name itself, and
             // still works, unguarded, if a later release of Kafka has moved the default factory.
         }
@@ -80,7 +80,7 @@ public final class GuardedSslEngineFactory implements SslEngineFactory {
                     && !isCutOff("ssl.truststore.location")) {
                 configure(settings);
             }
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException _) {
             // The file may be half written. The previous stores stay in use, and the next connection tries again.
         }
     }

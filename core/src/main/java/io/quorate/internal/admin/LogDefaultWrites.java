@@ -145,7 +145,7 @@ final class LogDefaultWrites {
         });
         return errors.values().stream()
                 .findFirst()
-                .filter(any -> settingsByBroker.isEmpty() || anyMayResetRetention(settingsByBroker));
+                .filter(_ -> settingsByBroker.isEmpty() || anyMayResetRetention(settingsByBroker));
     }
 
     private static boolean anyMayResetRetention(Map<Integer, BrokerSettings> brokers) {

@@ -54,7 +54,7 @@ public final class MissingTopics {
     private Set<String> listTopicsOrNone() {
         try {
             return calls.withoutRetries().topics().listNames().get();
-        } catch (KafkaException | OperationInterruptedException e) {
+        } catch (KafkaException | OperationInterruptedException _) {
             return Set.of();
         }
     }

@@ -55,7 +55,7 @@ final class ProvidedAddresses {
             Map<String, Object> addresses = new HashMap<>(KafkaClients.resolveAndCheck(settingsToResolve));
             addresses.keySet().retainAll(ADDRESS_KEYS);
             return BootstrapAddresses.validAddressesIn(addresses).isEmpty() ? latest : addresses;
-        } catch (KafkaException e) {
+        } catch (KafkaException _) {
             return latest; // the creation of the next client reports a provider that still fails
         }
     }

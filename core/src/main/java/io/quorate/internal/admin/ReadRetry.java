@@ -100,7 +100,7 @@ final class ReadRetry {
                     throw error;
                 });
             });
-        } catch (KafkaException e) {
+        } catch (KafkaException _) {
             // Each key keeps its own error. Retry also ends this way if it is interrupted.
             if (Thread.currentThread().isInterrupted()) {
                 throw new OperationInterruptedException(call.name());

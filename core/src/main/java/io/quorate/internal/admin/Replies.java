@@ -403,7 +403,7 @@ public final class Replies<K, V> {
                 failure = overallDeadline.hasPassed()
                         ? overallDeadline.exceededError("No response to " + call.name())
                         : new TimeoutException("No response to " + call.name() + " within " + timeout, e);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 throw new OperationInterruptedException(call.name());
             }

@@ -77,7 +77,7 @@ public final class TlsGreeting implements X509TrustManager, X509KeyManager {
             }
             ((SSLSocket) tls).startHandshake();
             return greeting;
-        } catch (IOException | GeneralSecurityException e) {
+        } catch (IOException | GeneralSecurityException _) {
             // What was shown before the handshake failed still counts.
             return greeting;
         }
@@ -113,7 +113,7 @@ public final class TlsGreeting implements X509TrustManager, X509KeyManager {
                                     name.get(0).equals(DNS_NAME) || name.get(0).equals(IP_ADDRESS))
                             .map(name -> String.valueOf(name.get(1)))
                             .toList();
-        } catch (CertificateParsingException e) {
+        } catch (CertificateParsingException _) {
             return subject;
         }
     }

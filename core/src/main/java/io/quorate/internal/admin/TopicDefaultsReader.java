@@ -63,7 +63,7 @@ public final class TopicDefaultsReader {
             InheritedConfigs.replicaBrokers(topic, state.onlineBrokers()).stream()
                     .filter(broker -> needsAsking(state, broker, brokerConfigGaps))
                     .forEach(broker -> topicsByBroker
-                            .computeIfAbsent(broker, none -> new ArrayList<>())
+                            .computeIfAbsent(broker, _ -> new ArrayList<>())
                             .add(topic.name()));
         }
         if (topicsByBroker.isEmpty()) {

@@ -301,7 +301,7 @@ final class ZooKeeperProbe {
             Set<String> before = topics;
             topics = cluster.topics();
             return (before != null && !before.equals(topics)) || !brokers.equals(cluster.brokers());
-        } catch (KafkaException e) {
+        } catch (KafkaException _) {
             return false;
         }
     }

@@ -105,7 +105,7 @@ public final class IgnoredDefaults {
     private static boolean isSameDouble(String inUse, String expected) {
         try {
             return inUse.contains(".") && Double.valueOf(inUse).equals(Double.valueOf(expected));
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return false;
         }
     }

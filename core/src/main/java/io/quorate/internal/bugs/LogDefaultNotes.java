@@ -62,7 +62,7 @@ public final class LogDefaultNotes {
                         .computeIfAbsent(
                                 RetentionReset.describeRetention(before) + " to "
                                         + RetentionReset.describeRetention(after),
-                                any -> new ArrayList<>())
+                                _ -> new ArrayList<>())
                         .add(nodeId);
             }
         });

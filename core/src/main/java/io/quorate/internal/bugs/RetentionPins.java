@@ -71,7 +71,7 @@ public final class RetentionPins {
     public static RetentionPins of(ClusterState state, Map<String, Map<String, String>> values) {
         Map<String, Map<String, Optional<String>>> changes = new HashMap<>();
         values.forEach((resourceName, set) -> set.forEach((key, value) ->
-                changes.computeIfAbsent(resourceName, any -> new HashMap<>()).put(key, Optional.of(value))));
+                changes.computeIfAbsent(resourceName, _ -> new HashMap<>()).put(key, Optional.of(value))));
         return of(BrokerSettings.byBroker(state), changes);
     }
 
@@ -139,7 +139,7 @@ public final class RetentionPins {
 
     /** Records a pin, and applies it to the simulated settings. */
     private void addPin(String resourceName, String key, long time) {
-        pins.computeIfAbsent(resourceName, any -> new TreeMap<>()).put(key, String.valueOf(time));
+        pins.computeIfAbsent(resourceName, _ -> new TreeMap<>()).put(key, String.valueOf(time));
         simulateEdit(resourceName, key, Optional.of(String.valueOf(time)));
     }
 
@@ -199,7 +199,7 @@ public final class RetentionPins {
             if (resourceName.equals(CLUSTER)) {
                 parts.add(text + " on the cluster");
             } else {
-                brokersByPinText.computeIfAbsent(text, any -> new ArrayList<>()).add(resourceName);
+                brokersByPinText.computeIfAbsent(text, _ -> new ArrayList<>()).add(resourceName);
             }
         });
         brokersByPinText.forEach((text, ids) -> parts.add(text + " on " + Text.named("broker", ids)));

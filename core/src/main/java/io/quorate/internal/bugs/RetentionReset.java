@@ -91,7 +91,7 @@ public final class RetentionReset {
             return Optional.of(broker.effectiveValue(key)
                     .map(value -> Math.max(-1, Long.parseLong(value.value().strip())))
                     .orElse(SEVEN_DAYS));
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return Optional.empty();
         }
     }

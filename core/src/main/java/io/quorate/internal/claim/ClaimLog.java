@@ -197,7 +197,7 @@ public final class ClaimLog implements AutoCloseable {
                     .filter(info -> info.partition() == 0)
                     .findFirst()
                     .map(PartitionInfo::leader);
-        } catch (InterruptException e) {
+        } catch (InterruptException _) {
             throw new OperationInterruptedException("a claim");
         }
     }
@@ -262,7 +262,7 @@ public final class ClaimLog implements AutoCloseable {
                     .get();
         } catch (ExecutionException e) {
             throw e.getCause() instanceof KafkaException known ? known : new KafkaException(e.getCause());
-        } catch (InterruptedException | InterruptException e) {
+        } catch (InterruptedException | InterruptException _) {
             Thread.currentThread().interrupt();
             throw new OperationInterruptedException("a claim");
         }
@@ -281,7 +281,7 @@ public final class ClaimLog implements AutoCloseable {
                 }
                 failedReads = 0;
                 return complete;
-            } catch (InterruptException e) {
+            } catch (InterruptException _) {
                 throw new OperationInterruptedException("claims");
             } catch (KafkaException e) {
                 failedReads++;
@@ -367,7 +367,7 @@ public final class ClaimLog implements AutoCloseable {
         ClaimRecord known = recordsByKey.get(key);
         String id = key.substring(keyPrefix.length(), key.length() - CLAIM_SUFFIX.length());
         recordsByKey.put(key, ClaimRecord.parse(id, record, known == null ? record.offset() : known.token()));
-        Deque<Position> keyPositions = positionsByKey.computeIfAbsent(key, any -> new ArrayDeque<>());
+        Deque<Position> keyPositions = positionsByKey.computeIfAbsent(key, _ -> new ArrayDeque<>());
         keyPositions.addLast(position);
         if (keyPositions.size() > MAX_POSITIONS_PER_KEY) {
             keyPositions.removeFirst();
@@ -407,7 +407,7 @@ public final class ClaimLog implements AutoCloseable {
             if (reader != null) {
                 Consumers.close(reader, Duration.ZERO);
             }
-        } catch (InterruptException e) {
+        } catch (InterruptException _) {
             Thread.currentThread().interrupt(); // it has closed its connections all the same
         }
     }

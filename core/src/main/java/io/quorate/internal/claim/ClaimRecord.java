@@ -58,7 +58,7 @@ public record ClaimRecord(Claim claim, Duration expiry, long token) {
                     json.optional("role", role -> claim.forRole(role.text())).orElse(claim),
                     expiry,
                     token == NO_TOKEN_YET ? tokenIfFirst : token);
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | IllegalArgumentException _) {
             // The value may be a claim in a form that only a later release knows. So it counts as a claim until it is
             // broken or a day old.
             Duration day = Duration.ofDays(1);

@@ -185,7 +185,7 @@ public record CompactedTopic(AdminCalls calls, String name, Time time) {
         var failures = AdminCalls.writeAndRecheck(
                 List.of(name),
                 names -> calls.topics().create(List.of(topic), WriteMode.APPLY),
-                names -> any -> Recheck.appliedIf(readCleanupPolicy().isPresent()));
+                names -> _ -> Recheck.appliedIf(readCleanupPolicy().isPresent()));
         boolean exists =
                 failures.values().removeIf(error -> AdminErrors.classify(error) == AdminErrors.Kind.ALREADY_DONE);
         AdminErrors.throwFirst(failures);

@@ -279,7 +279,7 @@ public final class Lease implements AutoCloseable {
             if (closeRequested.getCount() == 0 || !log.isClosed()) {
                 tryWriteTombstone(log.claimKey(id()));
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
             producer.close(Duration.ZERO);
@@ -323,7 +323,7 @@ public final class Lease implements AutoCloseable {
         closeRequested.countDown();
         try {
             renewalThread.join(MAX_RENEWAL_INTERVAL.toMillis());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

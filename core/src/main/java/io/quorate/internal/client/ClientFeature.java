@@ -69,7 +69,7 @@ public enum ClientFeature {
     private static boolean canLink(Supplier<?> reference) {
         try {
             return reference.get() != null;
-        } catch (LinkageError e) {
+        } catch (LinkageError _) {
             return false;
         }
     }
@@ -106,7 +106,7 @@ public enum ClientFeature {
                 properties.load(in);
             }
             return properties.getProperty("version", "another version");
-        } catch (IOException e) {
+        } catch (IOException _) {
             return "another version";
         }
     }

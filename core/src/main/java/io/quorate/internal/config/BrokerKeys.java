@@ -229,7 +229,7 @@ public final class BrokerKeys {
         try {
             var _ = Double.parseDouble(text);
             return Optional.empty();
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return Optional.of("a number");
         }
     }

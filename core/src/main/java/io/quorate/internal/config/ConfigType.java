@@ -66,7 +66,7 @@ public enum ConfigType {
         ConfigType type = of(key);
         try {
             return type.normalised(one).equals(type.normalised(other));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             // What Kafka itself could not read is the same only if it is written the same.
             return one.equals(other);
         }
@@ -77,7 +77,7 @@ public enum ConfigType {
         try {
             of(key).normalised(value);
             return Optional.empty();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.of(key + " must be " + describeExpectedValue(of(key)) + ", not '" + value + "'");
         }
     }

@@ -146,7 +146,7 @@ public record EffectiveConfigs(Function<String, Optional<String>> valueByKey) {
                 return limit(key.substring(LOCAL.length()));
             }
             return OptionalLong.of(asLimit(number));
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return OptionalLong.empty();
         }
     }

@@ -260,7 +260,7 @@ public final class InheritedConfigs {
         Map<String, List<Integer>> values = new TreeMap<>();
         defaultsByBroker.forEach((broker, defaults) -> Optional.ofNullable(defaults.get(key))
                 .ifPresent(value ->
-                        values.computeIfAbsent(value, none -> new ArrayList<>()).add(broker)));
+                        values.computeIfAbsent(value, _ -> new ArrayList<>()).add(broker)));
         return values;
     }
 

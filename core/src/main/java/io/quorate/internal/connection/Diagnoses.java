@@ -96,9 +96,9 @@ public final class Diagnoses implements Diagnoser {
         try {
             return Optional.of(recentOrNewDiagnosis(maxAge).get(wait.toMillis(), TimeUnit.MILLISECONDS))
                     .filter(diagnosis -> !diagnosis.isSuccess());
-        } catch (TimeoutException | ExecutionException e) {
+        } catch (TimeoutException | ExecutionException _) {
             return Optional.empty(); // the call keeps Kafka's own error
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return Optional.empty();
         }

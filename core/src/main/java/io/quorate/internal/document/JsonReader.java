@@ -47,7 +47,7 @@ public final class JsonReader {
 
         PathNode getOrAddChild(String name) {
             if (!name.equals("[]")) {
-                return fields.computeIfAbsent(name, any -> new PathNode());
+                return fields.computeIfAbsent(name, _ -> new PathNode());
             }
             elements = elements == null ? new PathNode() : elements;
             return elements;

@@ -62,7 +62,7 @@ public record JsonTree(String path, @Nullable Object value) {
                 .maxStringLength(JsonReader.MAX_CHARACTERS);
         try {
             return limits.maxNameLength(1 << 20).build();
-        } catch (NoSuchMethodError e) {
+        } catch (NoSuchMethodError _) {
             // Jackson 2.15 has no limit on names that would have to be raised.
             return limits.build();
         }

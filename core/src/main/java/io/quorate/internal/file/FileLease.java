@@ -83,7 +83,7 @@ public final class FileLease implements AutoCloseable {
         try {
             @Nullable FileLock lock = channel.tryLock(LOCK_POSITION, 1, false);
             return lock != null;
-        } catch (OverlappingFileLockException e) {
+        } catch (OverlappingFileLockException _) {
             // This process holds the lock through a copy of this class in another class loader.
             return false;
         }
@@ -106,7 +106,7 @@ public final class FileLease implements AutoCloseable {
     private static String hostName() {
         try {
             return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return "this host";
         }
     }

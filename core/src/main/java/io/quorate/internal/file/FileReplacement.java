@@ -58,7 +58,7 @@ public final class FileReplacement implements Closeable {
             // shared directory.
             Files.readAttributes(file, BasicFileAttributes.class);
             return Files.isSymbolicLink(file) ? file.toRealPath() : file;
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Files.isSymbolicLink(file) ? followLinks(file.resolveSibling(Files.readSymbolicLink(file))) : file;
         }
     }
@@ -104,7 +104,7 @@ public final class FileReplacement implements Closeable {
         try {
             change.apply();
             return true;
-        } catch (FileSystemException e) {
+        } catch (FileSystemException _) {
             return false;
         }
     }
@@ -145,7 +145,7 @@ public final class FileReplacement implements Closeable {
             return true;
         } catch (FileAlreadyExistsException e) {
             throw e;
-        } catch (FileSystemException | UnsupportedOperationException e) {
+        } catch (FileSystemException | UnsupportedOperationException _) {
             return false;
         }
     }

@@ -98,7 +98,7 @@ public final class JournalFile implements AutoCloseable {
     static void forceDirectory(Path directory) {
         try (FileChannel opened = FileChannel.open(directory, StandardOpenOption.READ)) {
             opened.force(true);
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Where a directory cannot be opened, as on Windows, its entries are written by the file system itself.
             return;
         }
@@ -128,7 +128,7 @@ public final class JournalFile implements AutoCloseable {
     public static void read(Path file, ExceptionFactory exceptions, LineHandler handler) {
         try (InputStream in = Files.newInputStream(file)) {
             new JournalLines(file, exceptions, handler).read(in);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return;
         } catch (IOException e) {
             throw exceptions.create("Could not read the journal " + file + ": " + e + ".", e);

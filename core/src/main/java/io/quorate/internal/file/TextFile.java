@@ -46,7 +46,7 @@ public final class TextFile {
                 .results()
                 .skip(MAX_LINES)
                 .findAny()
-                .map(any -> "it has more than " + MAX_LINES + " lines");
+                .map(_ -> "it has more than " + MAX_LINES + " lines");
     }
 
     /** Reads a whole file. The limit is enforced while reading, because a pipe or a device has no size that could be checked first. */
@@ -74,7 +74,7 @@ public final class TextFile {
         byte[] bytes = readBytes(file);
         try {
             return decodeStrictly(bytes);
-        } catch (CharConversionException e) {
+        } catch (CharConversionException _) {
             return new String(bytes, StandardCharsets.ISO_8859_1);
         }
     }
@@ -84,7 +84,7 @@ public final class TextFile {
         byte[] bytes = readBytes(file);
         try {
             return decodeStrictly(bytes);
-        } catch (CharConversionException e) {
+        } catch (CharConversionException _) {
             return new String(bytes, detectCharset(bytes));
         }
     }

@@ -41,9 +41,9 @@ public final class BackgroundRead<T> implements AutoCloseable {
         try {
             task.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             return true;
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (ExecutionException | TimeoutException _) {
             return task.isDone();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new OperationInterruptedException(subject);
         }
@@ -53,7 +53,7 @@ public final class BackgroundRead<T> implements AutoCloseable {
     public T get() {
         try {
             return task.get();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new OperationInterruptedException(subject);
         } catch (ExecutionException e) {

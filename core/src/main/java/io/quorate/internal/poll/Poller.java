@@ -113,7 +113,7 @@ public final class Poller {
     public static void pause(Time time, Duration duration, String what) {
         try {
             time.sleep(duration);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new OperationInterruptedException(what);
         }

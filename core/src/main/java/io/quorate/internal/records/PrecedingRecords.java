@@ -20,7 +20,7 @@ public record PrecedingRecords(@Nullable Records records) {
     public Map<TopicPartition, Observed<Long>> timestamps(Map<TopicPartition, Long> offsets) {
         Map<String, Map<Integer, Long>> topics = new HashMap<>();
         offsets.forEach((key, offset) ->
-                topics.computeIfAbsent(key.topic(), any -> new HashMap<>()).put(key.partition(), offset));
+                topics.computeIfAbsent(key.topic(), _ -> new HashMap<>()).put(key.partition(), offset));
         Map<TopicPartition, Observed<Long>> all = new HashMap<>();
         topics.forEach((topic, ends) -> {
             Map<Integer, Long> found = new HashMap<>();

@@ -84,8 +84,8 @@ public final class TruncationSearch {
     public Map<TopicPartition, EpochBoundary> findBoundaries(Map<TopicPartition, Integer> plannedEpochs) {
         Map<TopicPartition, EpochBoundary> all = new HashMap<>();
         plannedEpochs.forEach((partition, epoch) -> all.put(partition, new EpochBoundary(partition, epoch)));
-        askOneRound(all, any -> true, any -> LOG_START, EpochBoundary::acceptLogStart);
-        askOneRound(all, EpochBoundary::needsLookup, any -> HIGHEST_TIMESTAMP, EpochBoundary::acceptHighestTimestamp);
+        askOneRound(all, _ -> true, _ -> LOG_START, EpochBoundary::acceptLogStart);
+        askOneRound(all, EpochBoundary::needsLookup, _ -> HIGHEST_TIMESTAMP, EpochBoundary::acceptHighestTimestamp);
         while (all.values().stream().anyMatch(EpochBoundary::needsLookup)) {
             askOneRound(all, EpochBoundary::needsLookup, EpochBoundary::nextTime, EpochBoundary::acceptLookup);
         }

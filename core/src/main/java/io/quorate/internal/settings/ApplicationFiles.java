@@ -62,7 +62,7 @@ final class ApplicationFiles {
         try (Stream<Path> siblings = Files.list(file.resolveSibling("."))) {
             return siblings.map(ApplicationFiles::nameOf)
                     .anyMatch(name -> name.startsWith(base + "-") && !read.contains(name));
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException | UncheckedIOException _) {
             // A directory may allow its files to be read, but not to be listed.
             return true;
         }

@@ -113,7 +113,7 @@ public final class Reasons {
     private static Throwable create(Class<? extends Throwable> type, String message) {
         try {
             return type.getConstructor(String.class).newInstance(message);
-        } catch (ReflectiveOperationException e) {
+        } catch (ReflectiveOperationException _) {
             return new ApiException(message);
         }
     }

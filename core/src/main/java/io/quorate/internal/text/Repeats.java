@@ -65,7 +65,7 @@ public final class Repeats {
         record Loss(String victim, List<?> figures, String text) {}
         Map<List<?>, List<T>> byVictim = new LinkedHashMap<>();
         all.forEach(
-                one -> byVictim.computeIfAbsent(List.of(kind.apply(one), victim.apply(one)), any -> new ArrayList<>())
+                one -> byVictim.computeIfAbsent(List.of(kind.apply(one), victim.apply(one)), _ -> new ArrayList<>())
                         .add(one));
         List<Loss> losses = new ArrayList<>();
         for (List<T> own : byVictim.values()) {
@@ -140,7 +140,7 @@ public final class Repeats {
             BiFunction<String, String, R> result) {
         boolean whole = isShort(all, text);
         Map<Object, List<String>> kinds = new HashMap<>();
-        all.forEach(one -> kinds.computeIfAbsent(kind.apply(one), any -> new ArrayList<>())
+        all.forEach(one -> kinds.computeIfAbsent(kind.apply(one), _ -> new ArrayList<>())
                 .add(name.apply(one).toString()));
         List<R> shown = new ArrayList<>();
         for (T one : all) {

@@ -24,7 +24,7 @@ public final class RecordTime {
         }
         try {
             return time.toEpochMilli();
-        } catch (ArithmeticException e) {
+        } catch (ArithmeticException _) {
             return Long.MAX_VALUE;
         }
     }
@@ -33,7 +33,7 @@ public final class RecordTime {
     public static Instant clampedMinus(Instant now, Duration ago) {
         try {
             return now.minus(ago);
-        } catch (DateTimeException | ArithmeticException e) {
+        } catch (DateTimeException | ArithmeticException _) {
             return ago.isNegative() ? Instant.MAX : Instant.MIN;
         }
     }

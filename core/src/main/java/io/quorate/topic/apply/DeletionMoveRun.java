@@ -242,7 +242,7 @@ final class DeletionMoveRun {
         for (AffectedGroup group : commits) {
             Long start = starts.get(group.partition());
             if (start != null) {
-                offsets.computeIfAbsent(group.groupId(), any -> new HashMap<>()).put(group.partition(), start);
+                offsets.computeIfAbsent(group.groupId(), _ -> new HashMap<>()).put(group.partition(), start);
             }
         }
         Map<String, ResetTarget> targets = new HashMap<>();

@@ -84,7 +84,7 @@ record DeletionMoves(Choice choice, Map<List<Object>, Obstacle> obstacles) {
                     + obstacle.map(why -> "; nothing is deleted while " + why).orElse("");
         }
         return ", and may skip the kept records too: it is not moved"
-                + obstacle.filter(any -> choice == Choice.STOPPED)
+                + obstacle.filter(_ -> choice == Choice.STOPPED)
                         .map(why -> ", because " + why)
                         .orElse("");
     }

@@ -67,7 +67,7 @@ final class StartUpRetry {
             return describeFirst(result.after().violations().stream()
                             .filter(drift -> drift instanceof TopicDrift.NotReadable unread
                                     && unread.gap().kind() == Gap.Kind.VANISHED))
-                    .filter(any -> confirmationsLeft-- > 0);
+                    .filter(_ -> confirmationsLeft-- > 0);
         }
         if (!waitsForOthers && isRejectedForGood(relevantDrifts, result)) {
             return Optional.empty();

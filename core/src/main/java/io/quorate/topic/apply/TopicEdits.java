@@ -249,7 +249,7 @@ final class TopicEdits {
         for (AlterConfigOp operation : operations) {
             // Empty unless the operation sets a value.
             Optional<String> value = Optional.ofNullable(operation.configEntry().value())
-                    .filter(any -> operation.opType() == AlterConfigOp.OpType.SET);
+                    .filter(_ -> operation.opType() == AlterConfigOp.OpType.SET);
             InternalTopics.objectionToConfigChange(
                             topic, operation.configEntry().name(), value)
                     .ifPresent(reason -> {

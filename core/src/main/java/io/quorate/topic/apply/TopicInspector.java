@@ -36,7 +36,7 @@ record TopicInspector(TopicUsage usage, TopicReads reads) {
             return new DefaultsReader(reads.calls(), state)
                     .read(List.of(application + "-quorate-preview-changelog"))
                     .replicationFactor();
-        } catch (KafkaException e) {
+        } catch (KafkaException _) {
             return OptionalInt.empty();
         }
     }

@@ -89,7 +89,7 @@ final class TopicLookup {
         List<Topic> seen = List.of(find(topic).orElseThrow(() -> missingTopicError("read offsets of", topic)));
         SortedMap<Integer, Long> offsets = new TreeMap<>();
         calls.leaders(seen)
-                .findFirstOffsetsNotOlderThan(LeaderCalls.allPartitionsOf(seen), any -> millis)
+                .findFirstOffsetsNotOlderThan(LeaderCalls.allPartitionsOf(seen), _ -> millis)
                 .forEach((partition, found) -> {
                     requireNoGaps(
                             found.value().isEmpty() ? found.gaps() : List.of(), "read the offset of " + partition);

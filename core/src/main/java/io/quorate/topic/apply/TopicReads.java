@@ -167,9 +167,9 @@ final class TopicReads {
                 continue;
             }
             if (drift instanceof TopicDrift.Config config) {
-                values.computeIfAbsent(drift.topic(), none -> new HashMap<>()).put(config.key(), config.declared());
+                values.computeIfAbsent(drift.topic(), _ -> new HashMap<>()).put(config.key(), config.declared());
             } else if (drift instanceof TopicDrift.Inherited pin) {
-                values.computeIfAbsent(drift.topic(), none -> new HashMap<>())
+                values.computeIfAbsent(drift.topic(), _ -> new HashMap<>())
                         .put(pin.key(), pin.seen().value());
             }
         }

@@ -91,7 +91,7 @@ final class AccessSections {
                             name,
                             "owns",
                             text -> LikelyMistakes.mistakeInResourceName(ResourceType.ANY, text)
-                                    .filter(any -> !text.isEmpty() && !text.contains("=")))
+                                    .filter(_ -> !text.isEmpty() && !text.contains("=")))
                     .ifPresent(text -> values.applyOrReport(name, text, t -> {
                         inventory.addOwnedName(t, name);
                         owned.add(t);
@@ -223,7 +223,7 @@ final class AccessSections {
                     word.endsWith("ByteRate")
                             ? Sizes.bytes(t.replaceFirst("/s$", "")).orElse(t)
                             : t));
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             values.addProblem(
                     value,
                     word + " must be a number" + (word.endsWith("ByteRate") ? " or a size like 10 MB" : "") + ", not '"

@@ -112,7 +112,7 @@ final class DeclarationReader {
         Optional<String> text = text(value, what);
         try {
             return text.isPresent() ? OptionalInt.of(Integer.parseInt(text.get())) : OptionalInt.empty();
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             addProblem(value, what + " must be an integer, not '" + text.orElse("") + "'");
             return OptionalInt.empty();
         }
@@ -135,7 +135,7 @@ final class DeclarationReader {
         }
         try {
             return text.map(DurationText::parse);
-        } catch (DateTimeParseException | ArithmeticException e) {
+        } catch (DateTimeParseException | ArithmeticException _) {
             addProblem(
                     value, what + " must be a duration such as 7d, 12h, 30m or PT36H, not '" + text.orElse("") + "'");
             return Optional.empty();

@@ -350,7 +350,7 @@ final class PolicyReader {
                 String last = ends[ends.length - 1].trim();
                 int maximum = last.isEmpty() ? Integer.MAX_VALUE : Integer.parseInt(last);
                 values.applyOrReport(value, minimum, least -> range.set(least, maximum));
-            } catch (NumberFormatException e) {
+            } catch (NumberFormatException _) {
                 values.addProblem(
                         value, key + " must be a number like 12 or a range like 12..24 or 12.., not '" + text + "'");
             }

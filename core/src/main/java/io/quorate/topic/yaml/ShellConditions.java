@@ -125,7 +125,7 @@ final class ShellConditions {
         }
         return Optional.of(openBlocks.element().whyMayNotRun)
                 .filter(doubt -> !doubt.isEmpty())
-                .or(() -> Optional.of(CONDITION).filter(any -> currentGuard() == Guard.TEST));
+                .or(() -> Optional.of(CONDITION).filter(_ -> currentGuard() == Guard.TEST));
     }
 
     /** Whether a program, or a function of the script, is known to run its arguments as a command. */

@@ -26,7 +26,7 @@ final class Sizes {
         try {
             BigDecimal bytes = new BigDecimal(matcher.group(1)).multiply(BigDecimal.valueOf(unit));
             return Optional.of(String.valueOf(bytes.longValueExact()));
-        } catch (ArithmeticException e) {
+        } catch (ArithmeticException _) {
             return Optional.empty();
         }
     }

@@ -59,7 +59,7 @@ record TopicsCommand(Map<String, List<String>> options, List<String> others) {
                     && !rest.element().startsWith("--")) {
                 value = rest.remove();
             }
-            options.computeIfAbsent(name.get(), any -> new ArrayList<>()).add(value == null ? "" : value);
+            options.computeIfAbsent(name.get(), _ -> new ArrayList<>()).add(value == null ? "" : value);
         }
         // Connection options say nothing about a topic, so they are dropped and may contain variables.
         options.keySet().removeAll(CONNECTION);

@@ -15,7 +15,7 @@ final class Units {
         if (config.endsWith(".ms") && !text.matches("\\s*-?\\d+\\s*")) {
             try {
                 return String.valueOf(DurationText.parse(text).toMillis());
-            } catch (DateTimeParseException | ArithmeticException e) {
+            } catch (DateTimeParseException | ArithmeticException _) {
                 return text;
             }
         }

@@ -80,7 +80,7 @@ class SampledRecordsTest {
     @ParameterizedTest
     @ValueSource(ints = {20, 600})
     void checksumsDecideInBurstsAndWithSkewedClocks(int run) {
-        for (List<RecordStamp> log : List.of(records(i -> 0), records(i -> i * 10 + (i % 2 == 0 ? 55 : 0)))) {
+        for (List<RecordStamp> log : List.of(records(_ -> 0), records(i -> i * 10 + (i % 2 == 0 ? 55 : 0)))) {
             for (Map<String, String> configs : List.of(COMPACT, Map.<String, String>of())) {
                 Move move = move(configs).source(side -> read(side, log, 101, run));
 
@@ -98,7 +98,7 @@ class SampledRecordsTest {
     @ParameterizedTest
     @ValueSource(ints = {20, 600})
     void aCopyWithLogAppendTimeIsMatchedByChecksums(int run) {
-        List<RecordStamp> copy = records(i -> DAY);
+        List<RecordStamp> copy = records(_ -> DAY);
         Move move = move(Map.of("message.timestamp.type", "LogAppendTime"))
                 .source(side -> read(side, records(i -> i), 101, run))
                 .target(side -> read(side, copy, 99, run));

@@ -219,7 +219,7 @@ class RestoreByTimeIT {
     @Tag("full")
     void logAppendTimeNeedsNoConsent() {
         live.topic("stamped", List.of(List.of(1)), Map.of("message.timestamp.type", "LogAppendTime"));
-        write("stamped", true, n -> past);
+        write("stamped", true, _ -> past);
         ClusterBackup backup = Quorate.using(live.admin()).backup();
         replace("stamped", Map.of());
 

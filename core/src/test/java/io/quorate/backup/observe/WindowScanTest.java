@@ -45,7 +45,7 @@ class WindowScanTest {
     @Test
     void deletedRecordsAreSkippedAndATruncatedLogIsLeftOut() {
         consumer.setPollException(new OffsetOutOfRangeException(Map.of(A, 1L, B, 7L)));
-        assertThat(scan.poll(any -> Map.of(A, 4L, B, 0L))).isTrue();
+        assertThat(scan.poll(_ -> Map.of(A, 4L, B, 0L))).isTrue();
         fetch(A, 4, 90);
         assertThat(read).isEqualTo(Map.of("wide", List.of(4L), "inner", List.of(), "far", List.of(90L)));
         assertThat(scan.dropFinishedAndHasMore()).isFalse();
@@ -55,7 +55,7 @@ class WindowScanTest {
     void aDamagedPartitionDoesNotStopTheOthers() {
         consumer.setPollException(
                 new KafkaException("Received exception when fetching the next record from a-0. If needed, seek"));
-        assertThat(scan.poll(any -> Map.of())).isFalse();
+        assertThat(scan.poll(_ -> Map.of())).isFalse();
         fetch(B, 7);
         assertThat(read).containsOnlyKeys("other");
         assertThat(scan.dropFinishedAndHasMore()).isFalse();
@@ -66,6 +66,6 @@ class WindowScanTest {
         for (long offset : offsets) {
             consumer.addRecord(new ConsumerRecord<>(log.topic(), 0, offset, new byte[0], new byte[0]));
         }
-        assertThat(scan.poll(any -> Map.of())).isTrue();
+        assertThat(scan.poll(_ -> Map.of())).isTrue();
     }
 }

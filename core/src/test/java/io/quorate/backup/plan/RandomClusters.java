@@ -133,7 +133,7 @@ final class RandomClusters {
     private void config(SimulatedCluster cluster, ConfigScope scope, String name, String key) {
         if (often()) {
             Objects.requireNonNull(cluster.configs.get(scope))
-                    .computeIfAbsent(name, any -> new TreeMap<>())
+                    .computeIfAbsent(name, _ -> new TreeMap<>())
                     .put(key, String.valueOf(1 + random.nextInt(3)));
         }
     }

@@ -484,7 +484,7 @@ class RestorePlannerTest {
 
     private static void set(SimulatedCluster cluster, ConfigScope scope, String name, String key, String value) {
         Objects.requireNonNull(cluster.configs.get(scope))
-                .computeIfAbsent(name, any -> new HashMap<>())
+                .computeIfAbsent(name, _ -> new HashMap<>())
                 .put(key, value);
     }
 }

@@ -80,7 +80,7 @@ final class SimulatedCluster {
     record SimulatedTopic(Uuid id, List<List<Integer>> replicas, List<Log> logs) {
         static SimulatedTopic of(List<List<Integer>> replicas) {
             List<Log> logs = new ArrayList<>();
-            replicas.forEach(any -> logs.add(new Log(0, new ArrayList<>())));
+            replicas.forEach(_ -> logs.add(new Log(0, new ArrayList<>())));
             return new SimulatedTopic(Uuid.randomUuid(), new ArrayList<>(replicas), logs);
         }
     }
@@ -154,7 +154,7 @@ final class SimulatedCluster {
     }
 
     Map<String, String> set(ConfigScope scope, String name) {
-        return Objects.requireNonNull(configs.get(scope)).computeIfAbsent(name, any -> new TreeMap<>());
+        return Objects.requireNonNull(configs.get(scope)).computeIfAbsent(name, _ -> new TreeMap<>());
     }
 
     ClusterBackup backup() {
@@ -235,13 +235,13 @@ final class SimulatedCluster {
             }
             case RestoreStep.SetConfigs set -> set(set.scope(), set.name()).putAll(set.values());
             case RestoreStep.SetQuota set ->
-                quotas.computeIfAbsent(set.quota().entity(), any -> new TreeMap<>())
+                quotas.computeIfAbsent(set.quota().entity(), _ -> new TreeMap<>())
                         .putAll(set.quota().limits());
             case RestoreStep.CreateAcl create -> acls.add(create.acl());
             case RestoreStep.CommitOffsets commit ->
                 groups.computeIfAbsent(
                                 commit.group(),
-                                any -> new Group(GroupType.parse(commit.typeName()), GroupPhase.EMPTY, new HashMap<>()))
+                                _ -> new Group(GroupType.parse(commit.typeName()), GroupPhase.EMPTY, new HashMap<>()))
                         .commits()
                         .putAll(commit.commits());
             default -> throw new IllegalStateException("no step that writes: " + step);

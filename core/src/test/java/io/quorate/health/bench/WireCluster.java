@@ -77,7 +77,7 @@ public final class WireCluster implements AutoCloseable {
                 () -> {
                     try {
                         work.run();
-                    } catch (SocketException | EOFException e) {
+                    } catch (SocketException | EOFException _) {
                         // The client or we have closed.
                         return;
                     } catch (IOException | RuntimeException e) {

@@ -344,7 +344,7 @@ class AlertsTest {
                 scrape.lines().filter(each -> each.startsWith("kafka_")).toList()) {
             Matcher series = SERIES.matcher(line);
             if (series.find()) {
-                Set<String> known = labels.computeIfAbsent(series.group(1), any -> new TreeSet<>());
+                Set<String> known = labels.computeIfAbsent(series.group(1), _ -> new TreeSet<>());
                 MATCHER.matcher(series.group(2) == null ? "" : series.group(2))
                         .results()
                         .forEach(found -> known.add(found.group(1)));

@@ -114,7 +114,7 @@ class SlowGroupsTest {
         source.beforeGroups = () -> {
             try {
                 reads.acquire();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 interrupted.countDown();
             }
         };

@@ -61,7 +61,7 @@ record RawGroup(
                             .forEach(group::addCommit);
             }
             return Optional.of(group);
-        } catch (GroupAuthorizationException e) {
+        } catch (GroupAuthorizationException _) {
             return Optional.empty();
         }
     }
@@ -151,7 +151,7 @@ record RawGroup(
                     commit < start
                             ? new PartitionLag.BelowLogStart(start - commit, readable - start)
                             : new PartitionLag.Lag(counted.getOrDefault(partition, Math.max(0, readable - commit))));
-        } catch (TopicAuthorizationException e) {
+        } catch (TopicAuthorizationException _) {
             return Optional.empty();
         }
     }

@@ -307,7 +307,7 @@ class KafkaTrapsIT {
         try {
             socket.accept().close();
             return true;
-        } catch (SocketTimeoutException e) {
+        } catch (SocketTimeoutException _) {
             return false;
         }
     }

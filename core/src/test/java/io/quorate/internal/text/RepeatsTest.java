@@ -57,7 +57,7 @@ class RepeatsTest {
     @Test
     void sentencesWithoutANameAreMergedOnlyIfEqual() {
         assertThat(Repeats.similar(many(60, i -> "Broker " + i + " is full."))).hasSize(60);
-        assertThat(Repeats.similar(many(60, i -> "No."))).containsExactly("No. [59 more like this]");
+        assertThat(Repeats.similar(many(60, _ -> "No."))).containsExactly("No. [59 more like this]");
     }
 
     @Test
@@ -125,7 +125,7 @@ class RepeatsTest {
         assertThat(List.of(
                         report.describe(),
                         result.describe(),
-                        result.failingOn(any -> true).describe()))
+                        result.failingOn(_ -> true).describe()))
                 .allSatisfy(text -> assertThat(text)
                         .hasSizeLessThan(1000)
                         .containsSubsequence("shop", "does not exist", "other0", "1999 more"));

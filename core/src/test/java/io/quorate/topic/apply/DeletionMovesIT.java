@@ -85,7 +85,7 @@ class DeletionMovesIT {
             consumer.subscribe(List.of("running"));
             Live.until(
                     () -> consumer.poll(Duration.ofMillis(100)),
-                    any -> !consumer.assignment().isEmpty());
+                    _ -> !consumer.assignment().isEmpty());
             RecordDeletionPlan plan = deletion.plan(Map.of(partition, 5L));
             assertThat(apply(deletion, early).describe()).contains("Did not delete", "running now has members");
             assertThat(apply(deletion, plan.movingGroups()).describe()).contains("Did not delete", "GROUP_NOT_EMPTY");

@@ -251,7 +251,7 @@ class DuringReassignmentIT {
                     .flatMap(description -> description.partitions().stream())
                     .map(partition -> partition.replicas().size())
                     .toList();
-        } catch (UnknownTopicOrPartitionException e) {
+        } catch (UnknownTopicOrPartitionException _) {
             return List.of();
         }
     }

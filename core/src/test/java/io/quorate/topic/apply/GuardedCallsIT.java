@@ -89,7 +89,7 @@ class GuardedCallsIT {
             consumer.subscribe(List.of("used"));
             Live.until(
                     () -> consumer.poll(Duration.ofMillis(100)),
-                    any -> !consumer.assignment().isEmpty());
+                    _ -> !consumer.assignment().isEmpty());
             assertFails(deletion.apply(early, consent("used")), "group running has started to read it");
 
             TopicDeletionPlan plan = deletion.plan("used");

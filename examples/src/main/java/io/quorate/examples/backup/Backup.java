@@ -78,7 +78,7 @@ public final class Backup implements Callable<Integer> {
     private static boolean isCompleteBackup(Path file) {
         try {
             return Files.isRegularFile(file) && ClusterBackup.readFrom(file).isComplete();
-        } catch (BackupException e) {
+        } catch (BackupException _) {
             // If the file may be a backup, writeTo keeps it.
             return false;
         }

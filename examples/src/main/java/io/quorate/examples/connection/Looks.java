@@ -26,7 +26,7 @@ public final class Looks {
         try {
             return ClusterWatch.using(observer)
                     .await(state -> expected.test(state) ? List.of() : List.of("the expected state"), LONGEST);
-        } catch (ConditionNotMetException e) {
+        } catch (ConditionNotMetException _) {
             return observer.observe();
         }
     }

@@ -59,7 +59,7 @@ final class HealingRules {
         Instant graceStart = now.observedAt().minus(grace);
         return unclaimed.stream()
                 .filter(id ->
-                        downSince.computeIfAbsent(id, any -> now.observedAt()).isBefore(graceStart))
+                        downSince.computeIfAbsent(id, _ -> now.observedAt()).isBefore(graceStart))
                 .toList();
     }
 

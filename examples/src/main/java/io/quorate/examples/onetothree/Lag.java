@@ -30,7 +30,7 @@ final class Lag {
         while ((lag == UNKNOWN || lag > normal) && time.nanos() < deadline) {
             try {
                 time.sleep(Duration.ofMillis(500));
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 return lag;
             }

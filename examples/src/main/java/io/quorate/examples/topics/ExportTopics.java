@@ -131,7 +131,7 @@ public final class ExportTopics implements Callable<Integer> {
                             .topics()
                             .policies()
                             .isEmpty();
-        } catch (TopicPolicyFileException e) {
+        } catch (TopicPolicyFileException _) {
             return mayBeComplete(file);
         }
     }
@@ -144,7 +144,7 @@ public final class ExportTopics implements Callable<Integer> {
         try {
             String text = TextFile.read(file);
             return !text.isBlank() && !text.startsWith(PARTIAL_MARK);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return true;
         }
     }

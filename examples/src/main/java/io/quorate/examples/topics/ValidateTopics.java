@@ -198,7 +198,7 @@ public final class ValidateTopics implements Callable<Integer> {
     private Mode mode() {
         try {
             return Mode.valueOf(mode.toUpperCase(Locale.ROOT).replace('-', '_'));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw badArguments("--mode must be validate, create-missing, reconcile-safe, reconcile or reassign, not '"
                     + mode + "'");
         }

@@ -65,7 +65,7 @@ final class Hosts implements BrokerLifecycle, AutoCloseable {
 
     /** Returns a free port, below those that the system gives to clients; the same for the same arguments. */
     int port(int nodeId, String listener) {
-        return ports.computeIfAbsent(listener + nodeId, any -> freePort());
+        return ports.computeIfAbsent(listener + nodeId, _ -> freePort());
     }
 
     private int freePort() {

@@ -29,7 +29,7 @@ final class StandInKafka {
         try {
             Thread.sleep(1000);
             System.out.println("controlled shutdown");
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -87,7 +87,7 @@ final class RunThread {
             if (!isCurrent(completion)) {
                 completion.get(DETACH_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
             LoggerFactory.getLogger(RunThread.class)
@@ -99,9 +99,9 @@ final class RunThread {
     static <R> R await(CompletableFuture<R> completion, Duration timeout, String what, Supplier<String> progress) {
         try {
             return completion.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             throw new StillRunningException(timeout, progress.get());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new OperationInterruptedException(what);
         } catch (ExecutionException e) {

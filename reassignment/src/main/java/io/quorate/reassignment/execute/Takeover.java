@@ -145,7 +145,7 @@ final class Takeover {
                 pending = leftovers.restoreAfterEndedRuns(
                         leftovers.gateway().observe(Set.of(), name -> false), earlier::contains);
             }
-        } catch (KafkaException | KafkaOperationException | HaltException e) {
+        } catch (KafkaException | KafkaOperationException | HaltException _) {
             // The result reports it as still pending.
         }
         return !pending.equals(before);

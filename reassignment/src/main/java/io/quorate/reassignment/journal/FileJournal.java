@@ -83,7 +83,7 @@ public final class FileJournal implements ReassignmentJournal {
         List<Path> files = new ArrayList<>();
         try (DirectoryStream<Path> found = Files.newDirectoryStream(cluster, "*" + SUFFIX)) {
             found.forEach(files::add);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return files;
         } catch (IOException e) {
             throw new JournalException("Could not read the journal in " + cluster + ": " + e + ".", e);

@@ -13,7 +13,7 @@ record JournalKey(String clusterId, String planId, long number) {
             if (parts.length == 3) {
                 return new JournalKey(parts[0], parts[1], Long.parseLong(parts[2]));
             }
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             // The exception below reports it.
         }
         throw new JournalException(

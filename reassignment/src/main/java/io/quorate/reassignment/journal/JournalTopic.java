@@ -201,7 +201,7 @@ final class JournalTopic {
     /** From the metadata, because a read of configs holds a request handler while ZooKeeper is down. */
     private static boolean exists(AdminCalls calls, String topic) {
         Reply<Boolean> found =
-                calls.topics().describe(List.of(topic), any -> true).only();
+                calls.topics().describe(List.of(topic), _ -> true).only();
         return !found.error().map(AdminErrors::classify).equals(Optional.of(AdminErrors.Kind.NOT_FOUND)) && found.get();
     }
 

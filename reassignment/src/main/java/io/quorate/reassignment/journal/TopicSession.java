@@ -216,7 +216,7 @@ final class TopicSession implements JournalSession {
         try (pin;
                 owner) {
             producer.close(interrupted ? Duration.ZERO : timeout);
-        } catch (InterruptException e) {
+        } catch (InterruptException _) {
             interrupted = true;
         } finally {
             if (interrupted) {

@@ -154,7 +154,7 @@ public final class ReassignmentJson {
         for (LogDirMove move : plan.logDirMoves()) {
             ReplicaMap.Topic topic = topics.get(move.topic());
             if (topic != null) {
-                found.computeIfAbsent(topic.firstPartition() + move.partition(), any -> new HashMap<>())
+                found.computeIfAbsent(topic.firstPartition() + move.partition(), _ -> new HashMap<>())
                         .put(move.broker(), move.logDir());
             }
         }

@@ -45,14 +45,14 @@ final class Limitations {
     private final Map<Kind, SortedSet<String>> names = new EnumMap<>(Kind.class);
 
     void add(Kind kind, String name) {
-        names.computeIfAbsent(kind, any -> new TreeSet<>()).add(name);
+        names.computeIfAbsent(kind, _ -> new TreeSet<>()).add(name);
     }
 
     /** Adds failed reads, except those of something that was deleted during the read ({@code VANISHED}): it has no traffic to miss. */
     void add(String consequence, List<Gap> gaps) {
         for (Gap gap : gaps) {
             if (gap.kind() != Gap.Kind.VANISHED) {
-                failures.computeIfAbsent(new Failure(consequence, gap.kind()), any -> new Gaps(gap, new HashSet<>()))
+                failures.computeIfAbsent(new Failure(consequence, gap.kind()), _ -> new Gaps(gap, new HashSet<>()))
                         .subjects()
                         .add(gap.subject());
             }

@@ -106,7 +106,7 @@ public final class TrafficSampler {
                             estimator.add(poll());
                             return estimator;
                         },
-                        any -> false);
+                        _ -> false);
         return estimator.rates(cluster, duration);
     }
 

@@ -167,7 +167,7 @@ final class ClusterReading {
             Set<Integer> brokers = StoredPlan.brokers(plan);
             ClaimWarning.describeClaimObstacle(
                             state, claim -> brokers.stream().anyMatch(claim::covers), "The run is refused")
-                    .filter(any -> !brokers.isEmpty())
+                    .filter(_ -> !brokers.isEmpty())
                     .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.CLAIMED, text)));
         }
         ReassignmentPlan planWithElections = ElectionForecast.addTo(plan, state);
@@ -193,7 +193,7 @@ final class ClusterReading {
             }
             // Where the user may shorten retention to save space, point out that tiered topics need the local keys.
             DiskRemedies.adviceForTieredTopics(state, state.topics().orElse(Map.of()).keySet().stream())
-                    .filter(any -> request.goal() instanceof ReassignmentGoal.RelieveDisks
+                    .filter(_ -> request.goal() instanceof ReassignmentGoal.RelieveDisks
                             || CopyAdvice.advisesShorterRetention(plan))
                     .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.TIERED_STORAGE, text)));
             return InFlightNotes.correctWhyEmpty(planWithElections, state).withWarnings(warnings);

@@ -222,7 +222,7 @@ public final class StoredPlan {
         for (PartitionMove move : moves) {
             move.to().forEach(node -> brokers.putIfAbsent(node, PlacementBroker.offline(node, null)));
             originals
-                    .computeIfAbsent(move.partition().topic(), any -> new TreeMap<>())
+                    .computeIfAbsent(move.partition().topic(), _ -> new TreeMap<>())
                     .put(move.partition().partition(), move.from());
         }
         Map<String, ReplicaMap.Topic> topics = new TreeMap<>();

@@ -50,7 +50,7 @@ final class StoredRequest {
                 inScope.add(name);
                 IntStream.range(0, topic.partitionCount())
                         .filter(partition -> request.isPinned(name, partition))
-                        .forEach(partition -> pinned.computeIfAbsent(name, any -> new ArrayList<>())
+                        .forEach(partition -> pinned.computeIfAbsent(name, _ -> new ArrayList<>())
                                 .add(partition));
             } else if (request.goal().requiresAllTopicsVisible()) {
                 outOfScope.add(name);
@@ -67,7 +67,7 @@ final class StoredRequest {
                 .put(
                         "dataLossAllowedOn",
                         Optional.of(request.dataLossAllowedOn()).filter(all -> !all.isEmpty()))
-                .put("disk", Optional.of(DISK_STAYS).filter(any -> request.keepsDisk()))
+                .put("disk", Optional.of(DISK_STAYS).filter(_ -> request.keepsDisk()))
                 .put("maxReplicasPerBroker", request.limits().replicasPerBroker())
                 .put("maxReplicasPerTopicAndBroker", request.limits().replicasPerTopicAndBroker())
                 .put("byteTolerance", PlanFacts.formatDecimal(request.limits().byteTolerance()))

@@ -68,7 +68,7 @@ final class HeldConfigs {
         HeldConfig config = resource.type() == ConfigResource.Type.TOPIC
                 ? new HeldList(resource, key, before)
                 : new HeldRate(resource, key, before, rates);
-        held.computeIfAbsent(resource, any -> new LinkedHashMap<>()).put(key, config);
+        held.computeIfAbsent(resource, _ -> new LinkedHashMap<>()).put(key, config);
         return config;
     }
 

@@ -49,7 +49,7 @@ final class LeaseChange {
         List<ConfigChange> changes = config.changes(value, observation);
         for (int round = 0; round < changes.size(); round++) {
             rounds.get(round)
-                    .computeIfAbsent(config.resource(), any -> new LinkedHashMap<>())
+                    .computeIfAbsent(config.resource(), _ -> new LinkedHashMap<>())
                     .put(config.key(), changes.get(round));
         }
         values.put(config, value);

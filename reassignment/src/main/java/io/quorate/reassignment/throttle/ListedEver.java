@@ -32,7 +32,7 @@ final class ListedEver {
         try {
             BitSet partitions = colon < 0 ? null : partitionsByBroker.get(Integer.valueOf(entry.substring(colon + 1)));
             return partitions != null && partitions.get(Integer.parseInt(entry.substring(0, colon)));
-        } catch (NumberFormatException | IndexOutOfBoundsException e) {
+        } catch (NumberFormatException | IndexOutOfBoundsException _) {
             return false;
         }
     }

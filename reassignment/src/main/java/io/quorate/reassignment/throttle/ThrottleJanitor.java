@@ -194,7 +194,7 @@ public final class ThrottleJanitor {
         for (LeftThrottle left : agreed) {
             if (now.contains(left)) {
                 removed.add(left);
-                changes.computeIfAbsent(left.resource(), any -> new HashMap<>()).put(left.key(), change(left));
+                changes.computeIfAbsent(left.resource(), _ -> new HashMap<>()).put(left.key(), change(left));
             } else {
                 String reason = Reasons.from(
                         "it has changed since it was reported, or could not be read again" + gaps,

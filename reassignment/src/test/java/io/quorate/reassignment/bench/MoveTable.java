@@ -45,8 +45,8 @@ final class MoveTable {
                 run.cpu(),
                 run.waits(),
                 run.waited());
-        runs.computeIfAbsent(title, any -> new LinkedHashMap<>())
-                .computeIfAbsent(way, any -> new ArrayList<>())
+        runs.computeIfAbsent(title, _ -> new LinkedHashMap<>())
+                .computeIfAbsent(way, _ -> new ArrayList<>())
                 .add(run);
     }
 
@@ -55,8 +55,8 @@ final class MoveTable {
             System.out.printf(
                     "%s, %s: no acknowledgement for %d ms%n",
                     title, phase.name(), phase.longestTimeWithoutAck().toMillis());
-            gaps.computeIfAbsent(title, any -> new LinkedHashMap<>())
-                    .computeIfAbsent(phase.name().split(" ", -1)[0], any -> new ArrayList<>())
+            gaps.computeIfAbsent(title, _ -> new LinkedHashMap<>())
+                    .computeIfAbsent(phase.name().split(" ", -1)[0], _ -> new ArrayList<>())
                     .add(phase.longestTimeWithoutAck().toMillis() / 1e3);
         }
     }

@@ -71,7 +71,7 @@ record RawMoves(Admin admin) {
                             new ConfigResource(ConfigResource.Type.BROKER, node.toString()),
                             Map.of(ThrottleGateway.LEADER_RATE, bytes, ThrottleGateway.FOLLOWER_RATE, bytes));
                     values.computeIfAbsent(
-                                    new ConfigResource(ConfigResource.Type.TOPIC, name.topic()), any -> new HashMap<>())
+                                    new ConfigResource(ConfigResource.Type.TOPIC, name.topic()), _ -> new HashMap<>())
                             .merge(
                                     node == receiver
                                             ? ThrottleGateway.FOLLOWER_REPLICAS
@@ -81,7 +81,7 @@ record RawMoves(Admin admin) {
                 }));
         Map<ConfigResource, Collection<AlterConfigOp>> ops = new HashMap<>();
         values.forEach((resource, configs) ->
-                configs.forEach((key, value) -> ops.computeIfAbsent(resource, any -> new ArrayList<>())
+                configs.forEach((key, value) -> ops.computeIfAbsent(resource, _ -> new ArrayList<>())
                         .add(new AlterConfigOp(new ConfigEntry(key, value), type))));
         admin.incrementalAlterConfigs(ops).all().get();
     }

@@ -374,7 +374,7 @@ class DurabilityRunTest {
                 assertThat(dies)
                         .as("killed at call %s and went on: %s", call, result)
                         .isFalse();
-            } catch (CallFault.Killed e) {
+            } catch (CallFault.Killed _) {
                 assertThat(dies).isTrue();
             }
             finishes(cluster, "ended at call " + call);
@@ -401,7 +401,7 @@ class DurabilityRunTest {
             SimulatedCluster cluster = oneBrokerFullOfTopics().failing(call, CallFault.after(CallFault.kill()));
             try {
                 run(cluster, control());
-            } catch (CallFault.Killed e) {
+            } catch (CallFault.Killed _) {
                 if (!cluster.truth().reassignments().orElse(List.of()).isEmpty()) {
                     return call;
                 }

@@ -55,7 +55,7 @@ class EmptyLogDirTest {
         var request = ReassignmentRequest.builder(plan().request().goal());
         ReassignmentPlan plan = Plans.observed(cluster, (keepsDisk ? request.keepDisk() : request).build());
 
-        assertThat(StoredPlan.restore(plan.toJson(), cluster.observe(Set.of(Section.values()), any -> true))
+        assertThat(StoredPlan.restore(plan.toJson(), cluster.observe(Set.of(Section.values()), _ -> true))
                         .request()
                         .keepsDisk())
                 .isEqualTo(keepsDisk);

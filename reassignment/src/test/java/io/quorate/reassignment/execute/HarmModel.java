@@ -133,7 +133,7 @@ final class HarmModel {
     /** Notes a request, whether or not it arrives. The run cannot tell it from the same request of another client. */
     void recordAttempt(Map<TopicPartition, Optional<List<Integer>>> targets) {
         targets.forEach((name, target) -> target.ifPresent(
-                nodes -> attempted.computeIfAbsent(name, any -> new HashSet<>()).add(Set.copyOf(nodes))));
+                nodes -> attempted.computeIfAbsent(name, _ -> new HashSet<>()).add(Set.copyOf(nodes))));
     }
 
     void beforeReassignment(TopicPartition name, PartitionModel partition, List<Integer> target) {

@@ -57,7 +57,7 @@ final class LogDirModel {
     void disks(int node, int count) {
         for (int i = 1; i <= count; i++) {
             String path = i == 1 ? "/data" : "/data" + i;
-            placed.computeIfAbsent(node, any -> new LinkedHashMap<>()).put(path, new HashSet<>());
+            placed.computeIfAbsent(node, _ -> new LinkedHashMap<>()).put(path, new HashSet<>());
             otherFiles.put(node + path, 0L);
         }
     }
@@ -180,13 +180,13 @@ final class LogDirModel {
             byDir.put("/data", sizes);
             spare.forEach(path -> byDir.put(path, new HashMap<>()));
             placed.getOrDefault(node, Map.of()).forEach((path, names) -> {
-                var content = byDir.computeIfAbsent(path, any -> new HashMap<>());
+                var content = byDir.computeIfAbsent(path, _ -> new HashMap<>());
                 names.forEach(name -> content.put(name, Objects.requireNonNullElse(sizes.remove(name), 0L)));
             });
             moves.stream().filter(move -> move.broker() == node).forEach(move -> {
                 TopicPartition name = new TopicPartition(move.topic(), move.partition());
                 Long size = sizes.remove(name);
-                byDir.computeIfAbsent(move.logDir(), any -> new HashMap<>()).put(name, size == null ? 0 : size);
+                byDir.computeIfAbsent(move.logDir(), _ -> new HashMap<>()).put(name, size == null ? 0 : size);
             });
             List<LogDir> all = new ArrayList<>();
             byDir.forEach((path, content) -> all.add(new LogDir(

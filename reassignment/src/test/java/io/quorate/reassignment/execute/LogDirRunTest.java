@@ -76,7 +76,7 @@ class LogDirRunTest {
             hit.failing(call, CallFault.after(CallFault.kill()));
             try {
                 killed.run(hit, plan());
-            } catch (CallFault.Killed e) {
+            } catch (CallFault.Killed _) {
                 hit.unharmed();
             }
             ReassignmentResult result = killed.run(hit, plan());

@@ -270,7 +270,7 @@ class ReassignmentRunProperties {
     private static Optional<ReassignmentResult> run(Rig rig, ControllerModel cluster, ReassignmentPlan plan) {
         try {
             return Optional.of(rig.run(cluster, plan));
-        } catch (CallFault.Killed | PlanRejectedException | ClusterObservationException e) {
+        } catch (CallFault.Killed | PlanRejectedException | ClusterObservationException _) {
             return Optional.empty();
         } catch (OperationHaltedException e) {
             assertThat(e).hasMessageContaining("starting a reassignment").hasCauseInstanceOf(KafkaException.class);

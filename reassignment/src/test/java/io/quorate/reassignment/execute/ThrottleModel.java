@@ -36,7 +36,7 @@ final class ThrottleModel implements ThrottleGateway {
     }
 
     void set(ConfigResource resource, String key, String value) {
-        configs.computeIfAbsent(resource, any -> new HashMap<>()).put(key, value);
+        configs.computeIfAbsent(resource, _ -> new HashMap<>()).put(key, value);
     }
 
     /** Somebody else does it. An empty value deletes it. */

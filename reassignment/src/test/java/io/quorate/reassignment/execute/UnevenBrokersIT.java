@@ -86,7 +86,7 @@ class UnevenBrokersIT extends LiveReassignments {
         assertReplicas("heavy", expected);
         Everywhere.awaitOnce(
                 admin(),
-                any -> plan(request).moves().stream()
+                _ -> plan(request).moves().stream()
                         .map(move -> "still to move: " + move)
                         .toList());
     }
@@ -100,7 +100,7 @@ class UnevenBrokersIT extends LiveReassignments {
                 "2",
                 CORDONED,
                 cluster().node(2).dataDirectory().toString());
-        Everywhere.awaitOnce(admin(), any -> cordoned(state()).isEmpty() ? List.of("nothing is cordoned") : List.of());
+        Everywhere.awaitOnce(admin(), _ -> cordoned(state()).isEmpty() ? List.of("nothing is cordoned") : List.of());
         try {
             var request = ReassignmentRequest.builder(new ReassignmentGoal.ChangeReplicationFactor(2, Map.of()))
                     .topics("beside"::equals)

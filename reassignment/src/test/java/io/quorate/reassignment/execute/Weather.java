@@ -87,7 +87,7 @@ final class Weather {
         int call = 1;
         for (Event event : events) {
             call += event.after();
-            coming.computeIfAbsent(call, any -> new ArrayList<>()).add(event);
+            coming.computeIfAbsent(call, _ -> new ArrayList<>()).add(event);
         }
     }
 
@@ -231,14 +231,14 @@ final class Weather {
     }
 
     private void later(int pick, Runnable end) {
-        passing.computeIfAbsent(calls + 1 + pick % 400, any -> new ArrayList<>())
+        passing.computeIfAbsent(calls + 1 + pick % 400, _ -> new ArrayList<>())
                 .add(end);
     }
 
     private void laterOrMuchLater(int pick, Runnable end) {
         boolean forLong = pick % 11 == 10;
         outlastedPatience |= forLong;
-        passing.computeIfAbsent(calls + 1 + (forLong ? 2_500 : pick % 400), any -> new ArrayList<>())
+        passing.computeIfAbsent(calls + 1 + (forLong ? 2_500 : pick % 400), _ -> new ArrayList<>())
                 .add(end);
     }
 

@@ -28,12 +28,12 @@ class TrafficEstimatorTest {
     @Test
     void anIdlePartitionHasARateOfZeroAndNoFurtherLimitation() {
         log.commits.put("idle", log.end);
-        expect(log.sample(n -> {}), 0, 0);
+        expect(log.sample(_ -> {}), 0, 0);
     }
 
     @Test
     void everyGroupThatKeepsUpReadsWhatIsWritten() {
-        IntConsumer commit = n -> List.of("a", "b", "c").forEach(group -> log.commits.put(group, log.end - 30));
+        IntConsumer commit = _ -> List.of("a", "b", "c").forEach(group -> log.commits.put(group, log.end - 30));
         commit.accept(0);
         expect(steady(commit), STEADY, 3 * STEADY);
     }
@@ -71,12 +71,12 @@ class TrafficEstimatorTest {
 
     @Test
     void aLogThatIsPurgedAllTheTimeGetsARoughRate() {
-        expect(steady(n -> log.start = log.end - 1), STEADY, 0, "rough estimate.*orders-0");
+        expect(steady(_ -> log.start = log.end - 1), STEADY, 0, "rough estimate.*orders-0");
     }
 
     @Test
     void aLogThatRetentionKeepsAtOneSizeUsesItsMeanRecordSize() {
-        TrafficRates rates = steady(n -> {
+        TrafficRates rates = steady(_ -> {
             log.start += 500;
             log.size -= 50_000;
         });
@@ -119,13 +119,13 @@ class TrafficEstimatorTest {
     @Test
     void anOfflinePartitionIsNotIdle() {
         log.offsetsGap = TIMEOUT;
-        unmeasured(log.sample(n -> {}));
+        unmeasured(log.sample(_ -> {}));
     }
 
     @Test
     void aBusyPartitionWithoutSizesIsNotIdle() {
         log.sizesGap = DENIED;
-        TrafficRates rates = steady(n -> {});
+        TrafficRates rates = steady(_ -> {});
         unmeasured(rates);
         assertThat(rates.limitations()).anyMatch(text -> text.contains("log sizes") && text.contains("needs DESCRIBE"));
     }
@@ -147,7 +147,7 @@ class TrafficEstimatorTest {
         log.visibility = TopicVisibility.partial(Set.of("secret"));
         log.groupsGap = DENIED;
         log.config.put("compression.type", "zstd");
-        expect(steady(n -> {}), STEADY, 0, "may be too low.*DESCRIBE", "secret", "compression.type.*orders");
+        expect(steady(_ -> {}), STEADY, 0, "may be too low.*DESCRIBE", "secret", "compression.type.*orders");
     }
 
     @ParameterizedTest
@@ -201,13 +201,13 @@ class TrafficEstimatorTest {
     void groupsThatDoNotCommitAreNamed() {
         log.commits.put("never", -1L);
         log.commits.put("stuck", 5L);
-        expect(steady(n -> {}), STEADY, 0, "no progress.*never, stuck");
+        expect(steady(_ -> {}), STEADY, 0, "no progress.*never, stuck");
     }
 
     @Test
     void longListsAreCut() {
         IntStream.range(0, 100).forEach(group -> log.commits.put("g" + group, -1L));
-        expect(steady(n -> {}), STEADY, 0, "g12 and 95 more");
+        expect(steady(_ -> {}), STEADY, 0, "g12 and 95 more");
     }
 
     private TrafficRates steady(IntConsumer after) {

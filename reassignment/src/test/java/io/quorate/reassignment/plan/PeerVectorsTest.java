@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** The inputs on which peers test themselves, with the optimum that a min-cost flow finds for them. */
 class PeerVectorsTest {
     private static final String TOPICCTL_BIG =
-            IntStream.range(0, 3).mapToObj(i -> "1,2,3 / 4,5,6 / 7,8,9").collect(Collectors.joining(" / "));
+            IntStream.range(0, 3).mapToObj(_ -> "1,2,3 / 4,5,6 / 7,8,9").collect(Collectors.joining(" / "));
 
     private ReassignmentPlan last = plan(Clusters.of("1", 1, 1), new Rebalance());
 

@@ -119,7 +119,7 @@ class ReceiverRetentionTest {
 
         assertFinds(plan(evacuate), 1, 0);
         assertThat(plan(evacuate).describe()).contains("size of each partition could not be read");
-        assertFinds(ReassignmentPlanner.plan(state, evacuate, any -> Map.of(AUDIT, OldestRecords.EMPTY)), 0, 1);
+        assertFinds(ReassignmentPlanner.plan(state, evacuate, _ -> Map.of(AUDIT, OldestRecords.EMPTY)), 0, 1);
         assertFinds(ReassignmentPlanner.plan(state, evacuate), 0, 1);
     }
 
@@ -184,9 +184,9 @@ class ReceiverRetentionTest {
                 .allowDataLossOn(Set.of(2))
                 .build();
 
-        assertFinds(ReassignmentPlanner.plan(state, REPLACE, any -> Map.of()), 1, 0);
-        assertFinds(ReassignmentPlanner.plan(state, allowed, any -> Map.of()), 0, 1);
-        assertFinds(ReassignmentPlanner.plan(state, REPLACE, any -> Map.of(AUDIT, OldestRecords.EMPTY)), 0, 1);
+        assertFinds(ReassignmentPlanner.plan(state, REPLACE, _ -> Map.of()), 1, 0);
+        assertFinds(ReassignmentPlanner.plan(state, allowed, _ -> Map.of()), 0, 1);
+        assertFinds(ReassignmentPlanner.plan(state, REPLACE, _ -> Map.of(AUDIT, OldestRecords.EMPTY)), 0, 1);
     }
 
     @Test
@@ -197,7 +197,7 @@ class ReceiverRetentionTest {
         state = state.toBuilder().topicConfigs(Observed.present(Map.of())).build();
         assertFinds(plan(REPLACE), 1, 0);
         assertFinds(ReassignmentPlanner.plan(state, REPLACE), 0, 1);
-        assertFinds(ReassignmentPlanner.plan(state, REPLACE, any -> Map.of(AUDIT, States.NOW)), 0, 1);
+        assertFinds(ReassignmentPlanner.plan(state, REPLACE, _ -> Map.of(AUDIT, States.NOW)), 0, 1);
 
         state = state.toBuilder().brokerConfigs(Observed.present(Map.of())).build();
         assertFinds(plan(REPLACE), 0, 0);

@@ -161,7 +161,7 @@ class SurprisesTest {
                 6, 0, IntStream.range(0, 60).mapToObj(i -> new int[] {i % 6}).toArray(int[][]::new));
         TrafficRates rates = TrafficRates.of(IntStream.range(0, 60)
                 .boxed()
-                .collect(Collectors.toMap(map::name, i -> new TrafficRates.Rate(1e6, 1e6))));
+                .collect(Collectors.toMap(map::name, _ -> new TrafficRates.Rate(1e6, 1e6))));
 
         for (ReassignmentGoal goal :
                 List.of(ReassignmentGoal.changeReplicationFactor(2), ReassignmentGoal.decommission(0))) {

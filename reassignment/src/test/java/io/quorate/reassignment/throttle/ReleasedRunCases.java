@@ -82,7 +82,7 @@ public abstract class ReleasedRunCases {
                 Map.of(LEADER_REPLICAS, "0:1,0:2,1:1,1:2", FOLLOWER_REPLICAS, "0:9,0:3,1:3"));
         Map<ConfigResource, Map<String, ConfigChange>> changes = new HashMap<>();
         left.forEach((resource, configs) -> configs.forEach((key, value) ->
-                changes.computeIfAbsent(resource, any -> new HashMap<>()).put(key, ConfigChange.set(value))));
+                changes.computeIfAbsent(resource, _ -> new HashMap<>()).put(key, ConfigChange.set(value))));
         ThrottleGateway gateway = ThrottleGateway.using(cluster.admin(), Duration.ofSeconds(30));
         assertThat(gateway.alter(changes)).isEmpty();
         await(cluster, gateway, left);

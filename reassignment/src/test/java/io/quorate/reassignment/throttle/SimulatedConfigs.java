@@ -34,11 +34,11 @@ final class SimulatedConfigs implements ThrottleGateway {
     }
 
     void set(ConfigResource resource, String key, String value) {
-        values.computeIfAbsent(resource, any -> new HashMap<>()).put(key, value);
+        values.computeIfAbsent(resource, _ -> new HashMap<>()).put(key, value);
     }
 
     void delete(ConfigResource resource, String key) {
-        values.computeIfAbsent(resource, any -> new HashMap<>()).remove(key);
+        values.computeIfAbsent(resource, _ -> new HashMap<>()).remove(key);
     }
 
     Optional<String> get(ConfigResource resource, String key) {

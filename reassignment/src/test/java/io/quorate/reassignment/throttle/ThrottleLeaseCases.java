@@ -341,7 +341,7 @@ public abstract class ThrottleLeaseCases {
     private void set(Map<ConfigResource, Map<String, String>> values) {
         Map<ConfigResource, Map<String, ConfigChange>> changes = new HashMap<>();
         values.forEach((resource, configs) -> configs.forEach((key, value) ->
-                changes.computeIfAbsent(resource, any -> new HashMap<>()).put(key, ConfigChange.set(value))));
+                changes.computeIfAbsent(resource, _ -> new HashMap<>()).put(key, ConfigChange.set(value))));
         assertThat(gateway().alter(changes)).isEmpty();
     }
 

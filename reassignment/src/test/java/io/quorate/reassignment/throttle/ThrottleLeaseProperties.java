@@ -57,7 +57,7 @@ class ThrottleLeaseProperties {
                 scenario.ours();
             }
             scenario.lease.release(ALL);
-        } catch (Killed e) {
+        } catch (Killed _) {
             // The next process knows the journal and the cluster, and nothing else.
             assertThat(scenario.crash.done).isTrue();
         }
@@ -204,14 +204,14 @@ class ThrottleLeaseProperties {
         }
 
         private Set<String> theirs(String topic, String key) {
-            return theirs.computeIfAbsent(topic(topic), any -> new HashMap<>())
-                    .computeIfAbsent(key, any -> new LinkedHashSet<>());
+            return theirs.computeIfAbsent(topic(topic), _ -> new HashMap<>())
+                    .computeIfAbsent(key, _ -> new LinkedHashSet<>());
         }
 
         private void setRate(int id) {
             String rate = String.valueOf(1_000_001 + random.nextInt(100) * 2);
             configs.set(broker(id), ThrottleGateway.LEADER_RATE, rate);
-            theirRates.computeIfAbsent(broker(id), any -> new HashMap<>()).put(ThrottleGateway.LEADER_RATE, rate);
+            theirRates.computeIfAbsent(broker(id), _ -> new HashMap<>()).put(ThrottleGateway.LEADER_RATE, rate);
         }
 
         private void deleteRate(int id) {

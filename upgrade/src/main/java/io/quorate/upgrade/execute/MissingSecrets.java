@@ -51,7 +51,7 @@ record MissingSecrets(RunContext context) {
             return "Node " + nodeId + ", which the run had stopped, was started. Check that it rejoins the cluster.";
         } catch (FencedException e) {
             return "Node " + nodeId + " was not started: " + e.getMessage();
-        } catch (LifecycleException e) {
+        } catch (LifecycleException _) {
             // The message may quote a secret, which cannot be hidden without knowing it.
             return "Node " + nodeId + " is down and could not be started. Check its log.";
         }

@@ -92,10 +92,10 @@ public final class UpgradeExecution implements AutoCloseable {
     public UpgradeResult await(Duration timeout) {
         try {
             return completion.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             throw new StillRunningException(
                     timeout, control.awaitedApproval(), progress().describe());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new OperationInterruptedException("an upgrade");
         } catch (ExecutionException e) {
@@ -138,7 +138,7 @@ public final class UpgradeExecution implements AutoCloseable {
     private void awaitDetached() {
         try {
             completion.get(DETACH_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
             LOGGER.warn("The closed run may still hold the journal; await it before you start another", e);

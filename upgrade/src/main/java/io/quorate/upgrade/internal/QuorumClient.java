@@ -66,7 +66,7 @@ public final class QuorumClient implements AutoCloseable {
     public Optional<String> findClusterMismatch(String clusterId) {
         try {
             return findClusterMismatch(clusterId, PROBE_TIMEOUT);
-        } catch (KafkaException e) {
+        } catch (KafkaException _) {
             return Optional.empty();
         }
     }

@@ -120,7 +120,7 @@ final class FileSession implements JournalSession {
             if (permissions.removeAll(Set.of(PosixFilePermission.OTHERS_READ, PosixFilePermission.OTHERS_WRITE))) {
                 view.setPermissions(permissions);
             }
-        } catch (FileSystemException e) {
+        } catch (FileSystemException _) {
             // Only its owner may change the mode, and some volumes have none. The file holds no secret.
             return;
         }
@@ -129,7 +129,7 @@ final class FileSession implements JournalSession {
     private static long readToken(Path file) throws IOException {
         try {
             return Long.parseLong(Files.readString(file).strip());
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return 0;
         } catch (NumberFormatException e) {
             throw new JournalException(

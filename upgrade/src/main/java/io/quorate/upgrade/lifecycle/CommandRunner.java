@@ -129,7 +129,7 @@ final class CommandRunner {
     private static void writeInput(Process process, String input) {
         try (OutputStream stream = process.getOutputStream()) {
             stream.write(input.getBytes(UTF_8));
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The command does not read its input. That is no failure: its exit code says whether it did its work.
         }
     }

@@ -49,7 +49,7 @@ final class OldClientReader {
                     : client + " " + tags.getKeyProperty("clientSoftwareVersion");
             return who + " sent " + tags.getKeyProperty("request") + " requests of version "
                     + tags.getKeyProperty("version") + " (" + count + ")";
-        } catch (MalformedObjectNameException e) {
+        } catch (MalformedObjectNameException _) {
             return count + " requests: " + name;
         }
     }

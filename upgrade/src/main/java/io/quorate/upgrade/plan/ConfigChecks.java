@@ -292,7 +292,7 @@ final class ConfigChecks {
         String value = changed != null ? changed : configs.value(key).orElse(String.valueOf(fallback));
         try {
             return Long.parseLong(value.trim());
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return fallback;
         }
     }

@@ -20,7 +20,7 @@ final class DroppedKeys {
 
     void recordReplacement(String scope, @Nullable ConfigChange earlier, ConfigChange later) {
         if (earlier != null) {
-            Set<String> keys = keysByScope.computeIfAbsent(scope, any -> new TreeSet<>());
+            Set<String> keys = keysByScope.computeIfAbsent(scope, _ -> new TreeSet<>());
             keys.addAll(Changes.keys(earlier));
             keys.removeAll(Changes.keys(later));
         }

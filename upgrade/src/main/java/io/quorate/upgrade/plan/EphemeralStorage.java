@@ -47,7 +47,7 @@ final class EphemeralStorage {
             // The directories that the node uses at present. They come from the settings that the broker reports;
             // without these, they are taken to be those of the next start.
             NextStart runningConfig = broker.filter(
-                            any -> survey.brokerSettings().containsKey(node))
+                            _ -> survey.brokerSettings().containsKey(node))
                     .map(brokerSettings -> PendingEdits.asNextStart(
                             PendingEdits.loadedValues(brokerSettings.before(), PendingEdits.COMPARED_KEYS)))
                     .orElse(nextStart);
@@ -63,7 +63,7 @@ final class EphemeralStorage {
         discardedReplicas.forEach((node, replicas) -> replicas.stream()
                 .filter(replica -> !hasOtherCopy(node, replica))
                 .forEach(replica -> topicsByLoss
-                        .computeIfAbsent(TopicRiskFindings.onlyCopyLossCause(node), any -> new TreeSet<>())
+                        .computeIfAbsent(TopicRiskFindings.onlyCopyLossCause(node), _ -> new TreeSet<>())
                         .add(replica.topic())));
     }
 
@@ -114,8 +114,8 @@ final class EphemeralStorage {
     }
 
     private void recordDiscarded(int node, String directory, Stream<TopicPartition> replicas) {
-        discardedDirectories.computeIfAbsent(node, any -> new TreeSet<>()).add(directory);
-        replicas.forEach(discardedReplicas.computeIfAbsent(node, any -> new HashSet<>())::add);
+        discardedDirectories.computeIfAbsent(node, _ -> new TreeSet<>()).add(directory);
+        replicas.forEach(discardedReplicas.computeIfAbsent(node, _ -> new HashSet<>())::add);
     }
 
     /**

@@ -68,7 +68,7 @@ final class ListenerChecks {
         for (int node : changes.keySet()) {
             List<String> before = addressesThatMustBeUnique(key, currentValue(node, key));
             for (String address : addressesThatMustBeUnique(key, plannedValue(node, key))) {
-                nodesByAddress.computeIfAbsent(address, any -> new TreeSet<>()).add(node);
+                nodesByAddress.computeIfAbsent(address, _ -> new TreeSet<>()).add(node);
                 if (!before.contains(address)) {
                     newAddresses.add(address);
                 }
@@ -119,7 +119,7 @@ final class ListenerChecks {
                     .map(ListenerEntry::nameAsWritten)
                     .filter(name -> willLackListener(node, name))
                     .forEach(name -> brokersByLostListener
-                            .computeIfAbsent(name, any -> new TreeSet<>())
+                            .computeIfAbsent(name, _ -> new TreeSet<>())
                             .add(node));
         }
         brokersByLostListener.forEach(
@@ -137,7 +137,7 @@ final class ListenerChecks {
                         .map(String::strip)
                         .filter(name -> !name.isEmpty() && !name.contains("${") && willLackListener(node, name))
                         .ifPresent(name -> brokersByMissingListener
-                                .computeIfAbsent(name, any -> new TreeSet<>())
+                                .computeIfAbsent(name, _ -> new TreeSet<>())
                                 .add(node));
             }
         });

@@ -192,7 +192,7 @@ final class NextStartChecks {
                 .get()
                 .unreadable()
                 .forEach((key, why) -> keysByReason
-                        .computeIfAbsent(why, any -> new TreeSet<>())
+                        .computeIfAbsent(why, _ -> new TreeSet<>())
                         .add(key));
         keysByReason.forEach((why, names) -> EffectChecks.addRemark(
                 uncheckedNotes,

@@ -114,7 +114,7 @@ final class PartitionChecks {
     }
 
     private List<String> nonBlockingProblemsOf(PreflightCheck check) {
-        return nonBlockingProblems.computeIfAbsent(check, any -> new ArrayList<>());
+        return nonBlockingProblems.computeIfAbsent(check, _ -> new ArrayList<>());
     }
 
     /**

@@ -103,7 +103,7 @@ final class RestartedSettings {
         // 2. Find the pin changes, and only then add the pending edits, which must not change a pin.
         this.pinChanges = pinRules().findPinChanges(withSynonyms);
         observedNextStarts.forEach((node, next) -> next.value()
-                .filter(any -> isStoppedByRun(survey, request, node))
+                .filter(_ -> isStoppedByRun(survey, request, node))
                 .ifPresent(known -> nextStarts.put(node, known)));
         withSynonyms.forEach(this::addPendingEdits);
         // 3. Collect the changed keys whose new values can be judged, and apply the pin changes.

@@ -100,7 +100,7 @@ final class ScopeChecks {
                     .getOrDefault(key, "-1")
                     .strip();
             if (!value.equals("-1") && !value.equals(node.toString()) && !value.contains("${")) {
-                nodesByWrongId.computeIfAbsent(value, any -> new TreeSet<>()).add(node);
+                nodesByWrongId.computeIfAbsent(value, _ -> new TreeSet<>()).add(node);
             }
         });
         nodesByWrongId.forEach((value, nodes) -> problems.add(Text.named("node", nodes) + " would get " + key + "="

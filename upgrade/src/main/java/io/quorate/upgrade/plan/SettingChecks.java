@@ -119,7 +119,7 @@ final class SettingChecks {
 
     /** Records a remark. With brokers, the text continues a sentence that starts with their ids; without, it is a whole sentence. */
     private void addRemark(Kind kind, String text, Integer... brokers) {
-        remarks.computeIfAbsent(new Remark(kind, text), any -> new TreeSet<>()).addAll(List.of(brokers));
+        remarks.computeIfAbsent(new Remark(kind, text), _ -> new TreeSet<>()).addAll(List.of(brokers));
     }
 
     private ConfigChange changeFor(int nodeId) {

@@ -131,7 +131,7 @@ final class SettingRisks {
 
     private static void addAffectedTopic(Map<String, Set<String>> topicsByText, String text, InheritedChange change) {
         topicsByText
-                .computeIfAbsent(text, any -> new TreeSet<>())
+                .computeIfAbsent(text, _ -> new TreeSet<>())
                 .add(
                         change.isOfUnobservedTopics()
                                 ? HIDDEN_TOPICS
@@ -261,7 +261,7 @@ final class SettingRisks {
                                     .map(gap -> HIDDEN_TOPICS)
                                     .stream())
                     .forEach(topic -> topicsByText
-                            .computeIfAbsent(text, any -> new TreeSet<>())
+                            .computeIfAbsent(text, _ -> new TreeSet<>())
                             .add(topic));
         }
     }

@@ -53,9 +53,9 @@ final class WaveConstraints {
     private WaveConstraints(int[] nodeIds) {
         this.nodeIds = nodeIds;
         this.conflicts = new BitSet[nodeIds.length];
-        Arrays.setAll(conflicts, i -> new BitSet(nodeIds.length));
+        Arrays.setAll(conflicts, _ -> new BitSet(nodeIds.length));
         this.countedPartitionsByBroker = new int[nodeIds.length][];
-        Arrays.setAll(countedPartitionsByBroker, i -> new int[4]);
+        Arrays.setAll(countedPartitionsByBroker, _ -> new int[4]);
         this.countedPartitionCountByBroker = new int[nodeIds.length];
     }
 

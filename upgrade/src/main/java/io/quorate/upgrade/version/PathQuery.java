@@ -39,7 +39,7 @@ public record PathQuery(
             return parts.length < 2
                     ? Optional.empty()
                     : Optional.of(new ReleaseLine(Integer.parseInt(parts[0]), Integer.parseInt(parts[1])));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

@@ -74,7 +74,7 @@ final class Script {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), 500);
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -68,7 +68,7 @@ public final class UpgradeBenchmark {
         Map<String, List<Turn>> turns = new LinkedHashMap<>();
         for (int round = 0; round < Integer.parseInt(arguments[0]); round++) {
             for (String way : ways) {
-                turns.computeIfAbsent(way, any -> new ArrayList<>()).add(measure(way, from, to));
+                turns.computeIfAbsent(way, _ -> new ArrayList<>()).add(measure(way, from, to));
             }
         }
         System.out.println("| way | wall, s | longest time without an acknowledgement, s |");

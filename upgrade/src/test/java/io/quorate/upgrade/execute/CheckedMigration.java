@@ -180,7 +180,7 @@ final class CheckedMigration {
             assertThat(name.equals("TO_KAFKA_4") || operator.calls.isEmpty())
                     .as(said)
                     .isTrue();
-        } catch (KillingJournal.Killed e) {
+        } catch (KillingJournal.Killed _) {
             said = "killed";
         } catch (IllegalStateException e) {
             assertThat(e).hasCauseInstanceOf(KillingJournal.Killed.class);

@@ -121,7 +121,7 @@ class ControlledRunTest {
         Simulation simulation = Simulation.small();
         UpgradePlan plan = simulation.plan();
         CountDownLatch cooling = new CountDownLatch(1);
-        Started started = new Started(any -> cooling.countDown(), NodeStage.COOLING_DOWN);
+        Started started = new Started(_ -> cooling.countDown(), NodeStage.COOLING_DOWN);
         UpgradeExecution run = started.with(simulation
                 .coordinator()
                 .coolDown(Duration.ofDays(10_000))

@@ -31,7 +31,7 @@ class FailedLoginTest {
         final SimulatedCluster cluster = simulation.cluster();
         final UpgradePlan plan;
         final CompletableFuture<UpgradeExecution> handle = new CompletableFuture<>();
-        Consumer<UpgradeExecution> whileWaiting = any -> {};
+        Consumer<UpgradeExecution> whileWaiting = _ -> {};
         boolean canTestNewLogins = true;
         int calls;
         int failures;

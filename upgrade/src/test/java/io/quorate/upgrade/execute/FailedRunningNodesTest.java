@@ -19,7 +19,7 @@ class FailedRunningNodesTest {
     /** For each node that stays out of the ISRs until its next start, the number of its process. */
     private final Map<Integer, Integer> laggingProcesses = new HashMap<>();
 
-    private final SimulatedCluster cluster = new SimulatedCluster(any -> keepOutOfIsrs());
+    private final SimulatedCluster cluster = new SimulatedCluster(_ -> keepOutOfIsrs());
     private final Simulation simulation = Simulation.of(cluster);
 
     @Test

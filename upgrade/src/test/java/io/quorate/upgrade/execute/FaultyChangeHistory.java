@@ -64,7 +64,7 @@ final class FaultyChangeHistory implements GeneratedHistory {
     private final long seed;
     private final SplittableRandom random;
     private final List<String> lines = new ArrayList<>();
-    private final SimulatedCluster cluster = new SimulatedCluster(any -> advance());
+    private final SimulatedCluster cluster = new SimulatedCluster(_ -> advance());
     private final Simulation simulation;
     private final HistoryTroubles troubles;
     private final HistoryFaults faults;

@@ -49,7 +49,7 @@ class FollowerCheckTest {
         for (SimulatedPartition partition : ticking.partitions) {
             if (partition.leader < 0 || !isCutOff.test(partition.leader)) {
                 stalledSince.remove(partition);
-            } else if (ticking.nanos() - stalledSince.computeIfAbsent(partition, any -> ticking.nanos())
+            } else if (ticking.nanos() - stalledSince.computeIfAbsent(partition, _ -> ticking.nanos())
                     > Duration.ofSeconds(40).toNanos()) {
                 partition.replicas.stream()
                         .filter(node -> node != partition.leader)

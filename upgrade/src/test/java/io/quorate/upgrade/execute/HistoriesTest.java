@@ -89,7 +89,7 @@ class HistoriesTest {
             GeneratedHistory history = historyOfSeed.apply(firstSeed + i);
             history.play();
             history.brokenInvariant()
-                    .ifPresent(broken -> failures.computeIfAbsent(broken, any -> new ArrayList<>())
+                    .ifPresent(broken -> failures.computeIfAbsent(broken, _ -> new ArrayList<>())
                             .add(history));
             descriptions.add(history.describe());
         }

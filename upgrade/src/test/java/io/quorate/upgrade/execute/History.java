@@ -27,7 +27,7 @@ final class History implements GeneratedHistory {
     private final long seed;
     private final SplittableRandom random;
     private final List<String> lines = new ArrayList<>();
-    private final SimulatedCluster cluster = new SimulatedCluster(any -> advanceTroubles());
+    private final SimulatedCluster cluster = new SimulatedCluster(_ -> advanceTroubles());
     private final Simulation simulation;
     private final HistoryTroubles troubles;
     private final HistoryJudge judge;

@@ -140,7 +140,7 @@ class KilledCoordinatorTest {
             simulation.with(journal).run(coordinator -> act.part().apply(coordinator, plan));
         } catch (IllegalStateException e) {
             assertThat(e).hasCauseInstanceOf(KillingJournal.Killed.class);
-        } catch (KillingJournal.Killed e) {
+        } catch (KillingJournal.Killed _) {
             // It had not even begun.
             return;
         }

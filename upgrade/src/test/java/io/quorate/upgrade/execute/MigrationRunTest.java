@@ -212,7 +212,7 @@ class MigrationRunTest {
             begin(migration, plan, mode, journal);
         } catch (IllegalStateException e) {
             assertThat(e).hasCauseInstanceOf(KillingJournal.Killed.class);
-        } catch (KillingJournal.Killed e) {
+        } catch (KillingJournal.Killed _) {
             // It had not even begun.
             return;
         }

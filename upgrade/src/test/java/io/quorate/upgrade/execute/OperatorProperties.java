@@ -158,7 +158,7 @@ class OperatorProperties {
             } catch (UpgradeRefusedException | JournalException refused) {
                 history.add(name + refused.getMessage());
                 assertThat(snapshot()).as("a refusal changes nothing").isEqualTo(before);
-            } catch (KillingJournal.Killed e) {
+            } catch (KillingJournal.Killed _) {
                 history.add(name + "killed");
             } catch (IllegalStateException e) {
                 history.add(name + "killed" + snapshot());

@@ -55,7 +55,7 @@ class RollbackArrivesTest {
     void aBrokerThatCrashesDuringTheRollbackIsRestoredByTheSameCall() {
         UpgradePlan plan = finishedUpgrade(SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY);
         simulation.lifecycle().misfortune = node -> {
-            simulation.lifecycle().misfortune = any -> {};
+            simulation.lifecycle().misfortune = _ -> {};
             node(6).running = false;
         };
 

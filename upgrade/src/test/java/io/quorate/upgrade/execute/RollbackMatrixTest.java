@@ -86,8 +86,8 @@ class RollbackMatrixTest {
         boolean restoresFile = kind != Kind.RETENTION && kind != Kind.DISK;
         return switch (condition) {
             case CLOSED, SUPER_USER_REMOVED, AUTHORIZER_ADDED ->
-                Optional.of(PreflightCheck.NEXT_START).filter(any -> restoresFile);
-            case LONGER_IN_TEMPLATE -> Optional.of(PreflightCheck.DATA_LOSS).filter(any -> restoresFile);
+                Optional.of(PreflightCheck.NEXT_START).filter(_ -> restoresFile);
+            case LONGER_IN_TEMPLATE -> Optional.of(PreflightCheck.DATA_LOSS).filter(_ -> restoresFile);
             case ONLY_COPY_ON_DISK -> Optional.of(PreflightCheck.DATA_LOSS);
             case NONE, TEMPLATE, LONGER, LONGER_IN_TEMPLATE_WITH_NEW_RECORDS, REPLICA_ON_DISK -> Optional.empty();
         };

@@ -358,7 +358,7 @@ final class SimulatedCluster implements PartialGateway, Time {
         for (int id : observeBrokers().onlineBrokers()) {
             Map<String, List<ConfigValue>> values = new TreeMap<>();
             BiConsumer<String, ConfigValue> add = (key, value) ->
-                    values.computeIfAbsent(key, any -> new ArrayList<>()).add(value);
+                    values.computeIfAbsent(key, _ -> new ArrayList<>()).add(value);
             dynamic.forEach((name, value) -> {
                 boolean isOwn = name.startsWith(id + "/");
                 if (isOwn || name.startsWith("cluster/")) {

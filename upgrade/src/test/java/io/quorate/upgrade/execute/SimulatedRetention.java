@@ -66,7 +66,7 @@ final class SimulatedRetention extends RetentionScene {
     /** The configs, and the pins that an unfinished run hands on to the next. */
     List<Object> identity() {
         RunJournal run = new RunJournal(simulation.journal().read(SimulatedCluster.ID), cluster);
-        return List.of(state(), run.intent(RunJournal.Action.PINS, "").filter(any -> !run.isSettled()));
+        return List.of(state(), run.intent(RunJournal.Action.PINS, "").filter(_ -> !run.isSettled()));
     }
 
     private Map<Integer, Map<String, List<ConfigValue>>> settings() {

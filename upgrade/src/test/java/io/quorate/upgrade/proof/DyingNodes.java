@@ -42,7 +42,7 @@ final class DyingNodes implements AutoCloseable {
                 TimeUnit.SECONDS.sleep(DEAD);
                 cluster.launch(node);
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -52,7 +52,7 @@ final class DyingNodes implements AutoCloseable {
         end.countDown();
         try {
             thread.join(TimeUnit.MINUTES.toMillis(2));
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

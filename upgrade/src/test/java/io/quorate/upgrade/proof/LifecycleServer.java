@@ -80,7 +80,7 @@ final class LifecycleServer implements AutoCloseable {
             try {
                 Socket socket = server.accept();
                 start(() -> serve(socket), "lifecycle-call");
-            } catch (IOException e) {
+            } catch (IOException _) {
                 return; // closed
             }
         }
@@ -109,7 +109,7 @@ final class LifecycleServer implements AutoCloseable {
                 return;
             }
             socket.getOutputStream().write(answer.getBytes(UTF_8));
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The other side is dead: that is what it is for.
         }
     }
@@ -135,7 +135,7 @@ final class LifecycleServer implements AutoCloseable {
                 default -> throw new IllegalArgumentException(words.toString());
             }
             return "done#0";
-        } catch (FencedException e) {
+        } catch (FencedException _) {
             return "another/1#75";
         } catch (LifecycleException | IllegalArgumentException | IllegalStateException e) {
             return e.getMessage() + "#1";

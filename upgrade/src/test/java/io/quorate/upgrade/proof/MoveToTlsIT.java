@@ -181,7 +181,7 @@ class MoveToTlsIT {
 
     private String leased(int node, String listener) {
         return "127.0.0.1:"
-                + leases.computeIfAbsent(node + listener, any -> PortLease.take())
+                + leases.computeIfAbsent(node + listener, _ -> PortLease.take())
                         .port();
     }
 

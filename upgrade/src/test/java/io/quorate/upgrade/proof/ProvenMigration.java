@@ -149,7 +149,7 @@ public final class ProvenMigration {
     private static boolean isIn(MigrationProof migration, MigrationPhase phase) {
         try {
             return migration.migration().phaseByAdmin().compareTo(phase) >= 0;
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException _) {
             return false; // a node that restarts does not tell
         }
     }
@@ -163,7 +163,7 @@ public final class ProvenMigration {
                 assertThat(result.outcome()).as(result.describe()).isEqualTo(Outcome.ROLLED);
                 System.out.println("coordinators: " + (times + 1));
                 return;
-            } catch (StillRunningException e) {
+            } catch (StillRunningException _) {
                 execution.close();
                 System.out.println(
                         "let go of: " + execution.await(Duration.ofMinutes(1)).describe());

@@ -42,14 +42,14 @@ final class SettingRows {
                 now.put(of + "," + name, "false," + limits(key) + ",\"" + defaultValue(key) + "\"");
                 if (of == Of.BROKER) {
                     brokerTypes.put(name, get(key, "type").toString());
-                    brokerLines.computeIfAbsent(name, any -> new ArrayList<>()).add(line);
+                    brokerLines.computeIfAbsent(name, _ -> new ArrayList<>()).add(line);
                 } else if (of == Of.TOPIC && !(Boolean) get(key, "internalConfig")) {
                     topicTypes.put(name, configType(get(key, "type").toString()));
                 }
             }
         }
         now.forEach((setting, cells) -> {
-            NavigableMap<ReleaseLine, String> changes = history.computeIfAbsent(setting, any -> new TreeMap<>());
+            NavigableMap<ReleaseLine, String> changes = history.computeIfAbsent(setting, _ -> new TreeMap<>());
             if (changes.isEmpty() || !changes.lastEntry().getValue().equals(cells)) {
                 changes.put(line, cells);
             }

@@ -52,7 +52,7 @@ final class LogEndProbe {
             open.keySet()
                     .forEach(partition ->
                             unconfirmed.put(partition, new Gap(subject(partition), Gap.Kind.UNREACHABLE, cause)));
-        } catch (InterruptException e) {
+        } catch (InterruptException _) {
             throw new OperationInterruptedException("ends of the logs of " + open.keySet());
         } catch (KafkaException e) {
             open.keySet().forEach(partition -> unconfirmed.put(partition, AdminErrors.gap(subject(partition), e)));

@@ -55,7 +55,7 @@ final class RecordScan {
         @Nullable KafkaException failure = null;
         try {
             scan(timeout);
-        } catch (InterruptException e) {
+        } catch (InterruptException _) {
             throw new OperationInterruptedException("records of " + parts.keySet());
         } catch (KafkaException e) {
             failure = e;

@@ -288,7 +288,7 @@ public final class DiskWatch {
             return false;
         }
         return cancellations.containsKey(replica)
-                || now - shortSince.computeIfAbsent(replica, any -> now) >= PATIENCE.toNanos();
+                || now - shortSince.computeIfAbsent(replica, _ -> now) >= PATIENCE.toNanos();
     }
 
     /** Returns why a copy to one of these brokers is not tried again. */

@@ -174,7 +174,7 @@ public record StartDecision(
                         .findFirst()
                         .map(node -> name + " is waiting until the cordon of broker " + node + " can be lifted"))
                 .or(() -> StepCheck.reasonToAwaitIsr(observed, target, view))
-                .or(() -> receivers.reasonToDelay(name).filter(any -> rollbackPatience.isEmpty()));
+                .or(() -> receivers.reasonToDelay(name).filter(_ -> rollbackPatience.isEmpty()));
         if (refusal.isEmpty()) {
             Urgency urgency = urgency(partition, failed, view.minIsr().applyAsInt(name.topic()));
             found.start()

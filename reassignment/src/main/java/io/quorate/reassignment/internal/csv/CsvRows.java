@@ -140,7 +140,7 @@ public final class CsvRows {
             if (value >= 0 && value <= max) {
                 return value;
             }
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             // reported below, like a number out of range
         }
         throw invalidRow(name + " is " + quoted(field) + ", but must be an integer from 0 to " + max);

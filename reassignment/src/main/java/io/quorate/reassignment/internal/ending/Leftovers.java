@@ -206,7 +206,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
     /** Returns the copies between log dirs that a run may have in flight. */
     public static List<LogDirMove> logDirCopies(JournalState run) {
         return run.storedPlan()
-                .filter(any -> run.isInterrupted())
+                .filter(_ -> run.isInterrupted())
                 .map(StoredPlan::logDirMoves)
                 .orElse(List.of());
     }

@@ -72,7 +72,7 @@ public final class LogDirMeter {
             }
             carried += copies.containsKey(move) ? 0 : bytes;
             long grown = copies.containsKey(move) ? Math.max(0, bytes - before.bytes()) : 0;
-            Lag lag = grown > 0 ? lags.computeIfAbsent(move, any -> new Lag(nanos)) : lags.get(move);
+            Lag lag = grown > 0 ? lags.computeIfAbsent(move, _ -> new Lag(nanos)) : lags.get(move);
             if (lag != null) {
                 long written = Math.max(0, total - before.bytesTotal());
                 lag.recordAppends(written, 1, grown, nanos);
@@ -88,7 +88,7 @@ public final class LogDirMeter {
         lags.keySet().retainAll(now.keySet());
         rate.record(copied, nanos);
         gained.forEach((broker, bytes) ->
-                net.computeIfAbsent(broker, any -> new TransferRate()).record(bytes, nanos));
+                net.computeIfAbsent(broker, _ -> new TransferRate()).record(bytes, nanos));
     }
 
     /** Forgets the lag of copies that have caught up, are held back on purpose, or whose broker is offline. */
@@ -126,7 +126,7 @@ public final class LogDirMeter {
                 .reduce(Math::max)
                 .filter(seconds ->
                         seconds > 0 && behindFor(Duration.ZERO, nanos).isEmpty())
-                .filter(any -> lags.values().stream().anyMatch(lag -> lag.isKnown(nanos)))
+                .filter(_ -> lags.values().stream().anyMatch(lag -> lag.isKnown(nanos)))
                 .map(seconds -> Duration.ofMillis(Math.round(seconds * 1000)));
         long total = carried
                 + copied

@@ -117,7 +117,7 @@ public final class ProgressMeter {
             int move = observed.number();
             // Takes the move's bytes out of the totals, and adds them again below for the updated set of brokers.
             addExpectedBytes(move, observed.route(), -partitionSize(move));
-            Set<Integer> nodes = all.computeIfAbsent(move, any -> new HashSet<>());
+            Set<Integer> nodes = all.computeIfAbsent(move, _ -> new HashSet<>());
             nodes.addAll(
                     Route.without(observed.route().to(), observed.partition().replicas()));
             observed.ongoing().ifPresent(ongoing -> nodes.addAll(ongoing.adding()));
@@ -297,7 +297,7 @@ public final class ProgressMeter {
                     - 1;
             inSync.merge(flowsOf(copy.seen.partition().leader()).out, followers * copy.lag.writeRate(), Double::sum);
             throttledFlows(copy)
-                    .forEach(flow -> sharing.computeIfAbsent(flow, any -> new ArrayList<>())
+                    .forEach(flow -> sharing.computeIfAbsent(flow, _ -> new ArrayList<>())
                             .add(copy.lag.writeRate()));
         }
         Map<PartitionProgress, Double> behind = new HashMap<>();

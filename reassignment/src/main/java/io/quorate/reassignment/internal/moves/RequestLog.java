@@ -53,7 +53,7 @@ public final class RequestLog {
     }
 
     private void add(TopicPartition partition, Request request) {
-        List<Request> all = requests.computeIfAbsent(partition, any -> new ArrayList<>(1));
+        List<Request> all = requests.computeIfAbsent(partition, _ -> new ArrayList<>(1));
         // A repeated request only moves to the end, so that retries do not make the log grow.
         all.remove(request);
         all.add(request);

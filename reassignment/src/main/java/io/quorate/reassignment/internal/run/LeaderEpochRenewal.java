@@ -50,7 +50,7 @@ final class LeaderEpochRenewal {
             if (withLogDirs.logDirs().orElse(Map.of()).getOrDefault(copy.broker(), List.of()).stream()
                     .anyMatch(dir ->
                             dir.path().equals(copy.logDir()) && dir.size(name).orElse(-1) == 0)) {
-                due.computeIfAbsent(name, any -> new HashSet<>()).add(copy.broker());
+                due.computeIfAbsent(name, _ -> new HashSet<>()).add(copy.broker());
             }
         }
     }

@@ -135,7 +135,7 @@ final class LogDirAdmission {
         for (var one : ordered) {
             LogDirMove move = one.getKey();
             Copy copy = one.getValue();
-            LongSummaryStatistics queue = queues.computeIfAbsent(move.broker(), any -> new LongSummaryStatistics());
+            LongSummaryStatistics queue = queues.computeIfAbsent(move.broker(), _ -> new LongSummaryStatistics());
             int slots = Math.max(
                     COPIES_PER_BROKER,
                     dirs.getOrDefault(move.broker(), List.of()).size());
@@ -157,7 +157,7 @@ final class LogDirAdmission {
                 decision.admitted().add(move);
                 ledger.add(copy);
                 // A replica that its broker does not report, as in a failed log dir, must not hold up the others.
-                LogDirCancellation.current(state, move).ifPresent(any -> queue.accept(copy.remaining()));
+                LogDirCancellation.current(state, move).ifPresent(_ -> queue.accept(copy.remaining()));
             }
         }
         return overflowing;

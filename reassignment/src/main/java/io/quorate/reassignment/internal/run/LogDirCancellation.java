@@ -117,7 +117,7 @@ public record LogDirCancellation(ClusterGateway gateway, RunControl control, Con
         try {
             return !KafkaBugWarnings.resumesRetentionAfterCancel(
                     gateway.observe(Set.of(Section.FEATURES), name -> false));
-        } catch (ClusterObservationException | KafkaException e) {
+        } catch (ClusterObservationException | KafkaException _) {
             return true;
         }
     }

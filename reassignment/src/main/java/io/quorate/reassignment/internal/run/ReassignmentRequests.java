@@ -193,7 +193,7 @@ public final class ReassignmentRequests {
         for (PartitionMove step : steps) {
             FactorChange change =
                     step.from().size() == step.to().size() ? FactorChange.FORBIDDEN : FactorChange.ALLOWED;
-            requests.computeIfAbsent(change, any -> new LinkedHashMap<>())
+            requests.computeIfAbsent(change, _ -> new LinkedHashMap<>())
                     .put(step.partition(), Optional.of(step.to()));
             // Before the request: its answer may be lost.
             tracker.markRequested(table.find(step.partition()), step.to());
@@ -285,7 +285,7 @@ public final class ReassignmentRequests {
     private boolean mayBeUncordoned(KafkaException error) {
         long now = context.nanos();
         return Cordons.rejected(error)
-                && now - cordonedSince.computeIfAbsent(error.toString(), any -> now) < CORDON_LAG.toNanos();
+                && now - cordonedSince.computeIfAbsent(error.toString(), _ -> now) < CORDON_LAG.toNanos();
     }
 
     public static void journalIntents(

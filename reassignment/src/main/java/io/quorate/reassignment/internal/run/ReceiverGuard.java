@@ -284,7 +284,7 @@ public final class ReceiverGuard implements StepCheck.Receivers {
         missing.removeIf(known::containsKey);
         Map<K, V> answers = missing.isEmpty() ? Map.of() : call.apply(missing);
         Map<K, V> found = new HashMap<>();
-        keys.forEach(key -> known.computeIfAbsent(key, any -> Optional.ofNullable(answers.get(key)))
+        keys.forEach(key -> known.computeIfAbsent(key, _ -> Optional.ofNullable(answers.get(key)))
                 .ifPresent(value -> found.put(key, value)));
         return found;
     }

@@ -336,7 +336,7 @@ public final class RunControl {
     private boolean detachOnInterrupt(BooleanSupplier wait) {
         try {
             return wait.getAsBoolean();
-        } catch (OperationInterruptedException e) {
+        } catch (OperationInterruptedException _) {
             stop(Stop.DETACH);
             return false;
         }

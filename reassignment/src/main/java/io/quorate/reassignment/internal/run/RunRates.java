@@ -92,8 +92,8 @@ public record RunRates(
     /** Describes what the earlier process had set, and this one has not. */
     Optional<String> dropped(RunRates earlier) {
         List<String> dropped = new ArrayList<>();
-        earlier.throttle.filter(any -> throttle.isEmpty()).ifPresent(rate -> dropped.add("its throttle of " + rate));
-        earlier.window.filter(any -> window.isEmpty()).ifPresent(hours -> dropped.add("its time window " + hours));
+        earlier.throttle.filter(_ -> throttle.isEmpty()).ifPresent(rate -> dropped.add("its throttle of " + rate));
+        earlier.window.filter(_ -> window.isEmpty()).ifPresent(hours -> dropped.add("its time window " + hours));
         if (!limits.orElse(earlier.limits).limits().equals(limits.limits())) {
             dropped.add("its limits");
         }

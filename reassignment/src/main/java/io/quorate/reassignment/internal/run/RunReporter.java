@@ -81,7 +81,7 @@ public final class RunReporter {
 
     /** Reports copies that were cancelled for lack of space. The result gets one warning for each broker. */
     void cancelledForSpace(int broker, List<TopicPartition> partitions, String reason) {
-        Set<String> all = cancelledForSpace.computeIfAbsent(broker, any -> new TreeSet<>());
+        Set<String> all = cancelledForSpace.computeIfAbsent(broker, _ -> new TreeSet<>());
         partitions.forEach(name -> all.add(name.toString()));
         alert(
                 broker,
@@ -125,7 +125,7 @@ public final class RunReporter {
     /** Copies progress into the current phase. There is no ETA once every move is settled. */
     private ReassignmentProgress copy(
             ReassignmentProgress of, Map<MoveState, Integer> moves, List<PartitionProgress> inFlight) {
-        var eta = of.eta().filter(any -> !moves.keySet().stream().allMatch(MoveState::isSettled));
+        var eta = of.eta().filter(_ -> !moves.keySet().stream().allMatch(MoveState::isSettled));
         return new ReassignmentProgress(of.at(), phase, moves, of.copied(), eta, of.brokers(), inFlight);
     }
 

@@ -64,7 +64,7 @@ final class StallWatch {
         complete.values().removeIf(seen -> now - seen.last() > limit.toNanos());
         meter.fullyCopiedPartitions()
                 .forEach(name -> complete.merge(
-                        name, new Complete(now, now), (before, any) -> new Complete(before.first(), now)));
+                        name, new Complete(now, now), (before, _) -> new Complete(before.first(), now)));
         if (windowLastClosedAt.isPresent() && now - windowLastClosedAt.getAsLong() < limit.toNanos()) {
             return;
         }

@@ -183,7 +183,7 @@ public final class ThrottleKeeper {
 
     /** Selects the reassignments whose copies the run has throttled, also in an earlier process. None if it has no rate now. */
     List<InFlightMove> throttledAmong(List<OngoingReassignment> running) {
-        return rate().filter(any -> !running.isEmpty())
+        return rate().filter(_ -> !running.isEmpty())
                 .map(rate -> lease(rate)
                         .throttledAmong(running.stream().map(InFlightMove::of).toList()))
                 .orElse(List.of());
@@ -240,7 +240,7 @@ public final class ThrottleKeeper {
     private void noteKeptRate(ConfigResource resource, String key, String value) {
         if (resource.type() == ConfigResource.Type.BROKER) {
             keptRates.put("broker " + resource.name() + " keeps " + key, value);
-            keptByBroker.computeIfAbsent(resource, any -> new HashMap<>()).put(key, value);
+            keptByBroker.computeIfAbsent(resource, _ -> new HashMap<>()).put(key, value);
         }
     }
 

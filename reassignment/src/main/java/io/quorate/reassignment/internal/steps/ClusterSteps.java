@@ -197,7 +197,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
             throw HaltException.stalePlan(List.of("controller " + gone.nodeId() + " is running and voting again"));
         }
         Optional<String> needed = quorum.value()
-                .filter(any -> gone.voter().isPresent())
+                .filter(_ -> gone.voter().isPresent())
                 .flatMap(seen -> whyVoteMustStay(seen, gone.nodeId()));
         if (needed.isPresent()) {
             return new PollResult(List.of(needed.get()));

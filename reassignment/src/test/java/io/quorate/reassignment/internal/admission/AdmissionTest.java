@@ -150,7 +150,7 @@ class AdmissionTest {
     }
 
     private static List<Candidate> choose(List<Candidate> candidates, Traffic traffic, int most) {
-        return Admission.choose(candidates, traffic, most, any -> true);
+        return Admission.choose(candidates, traffic, most, _ -> true);
     }
 
     private static Slots slots(Slots.PerBroker eachWay, int partitions, int withSmall) {

@@ -262,7 +262,7 @@ record KeptRetention(RunContext context, Roll undoRoll) {
             if (!kept.isEmpty()) {
                 ConfigChange before = filterKeys(previous(node).journaledValues(), Changes.keys(kept)::contains);
                 nodesByValues
-                        .computeIfAbsent(List.of(kept, before), any -> new TreeSet<>())
+                        .computeIfAbsent(List.of(kept, before), _ -> new TreeSet<>())
                         .add(node);
             }
         }

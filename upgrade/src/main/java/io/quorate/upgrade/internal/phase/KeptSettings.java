@@ -47,7 +47,7 @@ record KeptSettings(RunContext context, int nodeId) {
         RunJournal journal = context.journal();
         boolean applies = journal.mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK))
                 && journal.positionOfIntent(Action.SETTINGS, subject()) > journal.positionOfIntent(Action.AMEND, "");
-        return journal.intent(Action.SETTINGS, subject()).filter(any -> applies).orElse(Map.of());
+        return journal.intent(Action.SETTINGS, subject()).filter(_ -> applies).orElse(Map.of());
     }
 
     private String subject() {

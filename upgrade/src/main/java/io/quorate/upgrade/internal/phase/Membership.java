@@ -151,7 +151,7 @@ record Membership(RunContext context) {
         List<String> reasons = new ArrayList<>();
         for (int node : added) {
             Optional<KafkaVersion> found =
-                    release.flatMap(any -> context.status(node).version());
+                    release.flatMap(_ -> context.status(node).version());
             if (found.isPresent() && !found.equals(release)) {
                 reasons.add("The rollback is not complete: controller " + node
                         + " joined after the plan was made, and still has " + found.get() + ". Restart it with "
@@ -161,7 +161,7 @@ record Membership(RunContext context) {
                 context.tracker()
                         .warn("Controller " + node
                                 + " joined after the plan was made, and was not rolled back. Check its settings"
-                                + release.filter(any -> found.isEmpty())
+                                + release.filter(_ -> found.isEmpty())
                                         .map(version -> ", and that it runs " + version)
                                         .orElse("")
                                 + ".");

@@ -350,7 +350,7 @@ record PinUpdates(RunContext context) {
             BiFunction<BrokerSettings, String, Optional<Long>> time) {
         Set<Long> times = new TreeSet<>();
         brokers.forEach((node, broker) -> time.apply(broker, pin.key())
-                .filter(any -> pin.appliesTo(node, broker))
+                .filter(_ -> pin.appliesTo(node, broker))
                 .ifPresent(times::add));
         return times;
     }

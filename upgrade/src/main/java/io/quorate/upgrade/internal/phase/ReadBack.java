@@ -79,7 +79,7 @@ public final class ReadBack {
             return hasSettingsToCompare(nodeId) && context.gateway().answers(nodeId, PROBE_TIMEOUT)
                     ? compareSettings(nodeId)
                     : List.of();
-        } catch (KafkaException e) {
+        } catch (KafkaException _) {
             return List.of();
         }
     }
@@ -226,7 +226,7 @@ public final class ReadBack {
                     .forEach((key, other) -> nodesByOverrideWarning
                             .computeIfAbsent(
                                     key + " has no effect, because " + other + " takes precedence",
-                                    any -> new TreeSet<>())
+                                    _ -> new TreeSet<>())
                             .add(nodeId));
         }
     }
@@ -272,7 +272,7 @@ public final class ReadBack {
                 .toList();
         if (!settings.isEmpty()) {
             nodesByRemainingSettings
-                    .computeIfAbsent(Text.and(settings), any -> new TreeSet<>())
+                    .computeIfAbsent(Text.and(settings), _ -> new TreeSet<>())
                     .add(nodeId);
         }
     }
@@ -283,7 +283,7 @@ public final class ReadBack {
             return context.plan().brokerIds().contains(nodeId)
                     ? context.gateway().staticSettings(nodeId, keys)
                     : Map.of();
-        } catch (KafkaException e) {
+        } catch (KafkaException _) {
             return Map.of();
         }
     }

@@ -457,7 +457,7 @@ public final class UpgradeRollback {
         Membership membership = new Membership(context);
         membership.awaitAllUp();
         // A broker that was still starting during the roll has not been checked yet.
-        new NodeRoller(context, undoRoll, verifier).checkStartsOfSkippedBrokers(unchanged, any -> true);
+        new NodeRoller(context, undoRoll, verifier).checkStartsOfSkippedBrokers(unchanged, _ -> true);
         membership.requireAddedBrokersRunRelease(undoRoll.version(), "Repeat the call to roll it back too.");
         new ReadBack(context, undoRoll).requireRollInEffect();
         return stoppingNodes;

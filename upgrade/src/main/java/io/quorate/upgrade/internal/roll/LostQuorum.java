@@ -115,7 +115,7 @@ record LostQuorum(RunContext context) {
                     .map(found -> found.leadership().leaderId() < 0)
                     .orElseGet(() -> quorum.gaps().stream()
                             .allMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE || gap.kind() == Gap.Kind.FAILED));
-        } catch (ClusterObservationException e) {
+        } catch (ClusterObservationException _) {
             return false;
         }
     }
@@ -140,7 +140,7 @@ record LostQuorum(RunContext context) {
                     .value()
                     .map(quorum -> quorum.leadership().leaderId() >= 0)
                     .orElseGet(() -> state.reassignments().value().isPresent());
-        } catch (ClusterObservationException e) {
+        } catch (ClusterObservationException _) {
             return false;
         }
     }

@@ -176,7 +176,7 @@ final class NodeRestart {
                     && new StorageCheck(context, nodeId)
                             .obstacleToStop(StorageCheck.Basis.GATE)
                             .isEmpty();
-        } catch (RunStoppedException e) {
+        } catch (RunStoppedException _) {
             return false;
         }
     }

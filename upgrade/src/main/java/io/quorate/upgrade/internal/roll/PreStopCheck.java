@@ -282,13 +282,13 @@ final class PreStopCheck {
         // The followers may be cut off only briefly, or for a cause that no restart removes. So wait first, and repair
         // only if this roll changes something that can affect them. The wait takes at most half of the gate's timeout,
         // so that the repair becomes due before that timeout ends the run.
-        Stopwatch sinceFollowersLost = timeWithoutFollowers.computeIfAbsent(node, any -> new Stopwatch(context.time()));
+        Stopwatch sinceFollowersLost = timeWithoutFollowers.computeIfAbsent(node, _ -> new Stopwatch(context.time()));
         ReplicationSecurity security = ReplicationSecurity.read(context, roll, node);
         boolean hasWaited = sinceFollowersLost.hasLasted(security.isrShrinkTime())
                 || sinceFollowersLost.hasLasted(context.settings().gateTimeout().dividedBy(2));
         boolean restoresOrChangesSettings = context.nodeUpdate().isUndoRoll(roll)
                 || context.nodeUpdate().appliesRequestedSettings(context, node, roll);
-        return stateForRepair.filter(any -> hasWaited && restoresOrChangesSettings && security.mayAffectFollowers());
+        return stateForRepair.filter(_ -> hasWaited && restoresOrChangesSettings && security.mayAffectFollowers());
     }
 
     /**

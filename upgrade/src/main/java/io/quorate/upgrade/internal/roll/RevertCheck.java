@@ -193,7 +193,7 @@ final class RevertCheck {
         return new StorageCheck(context, node)
                 .obstacleToStop(isFollowerRepair || isBlindStop ? basisWithoutGate : Basis.GATE, alreadyDown)
                 .or(() -> latestState
-                        .filter(any -> isFollowerRepair)
+                        .filter(_ -> isFollowerRepair)
                         .flatMap(new UnreplicatedRecords(context, node)::obstacleToStop));
     }
 

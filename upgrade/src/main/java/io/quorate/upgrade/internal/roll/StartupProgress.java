@@ -63,7 +63,7 @@ final class StartupProgress {
 
     /** Whether the broker is recovering its logs, and is not in a crash loop, in which each new process begins to recover them again. */
     private boolean pollLogRecovery(int nodeId) {
-        ProcessHistory processes = processesByNode.computeIfAbsent(nodeId, any -> new ProcessHistory());
+        ProcessHistory processes = processesByNode.computeIfAbsent(nodeId, _ -> new ProcessHistory());
         context.lifecycle().status(nodeId).startId().ifPresent(processes::recordSighting);
         return showsLogRecovery(nodeId) && !processes.isCrashLoop();
     }

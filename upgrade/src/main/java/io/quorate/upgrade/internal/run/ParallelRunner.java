@@ -54,7 +54,7 @@ public final class ParallelRunner implements RunSettings.TaskRunner {
                         ? unchecked
                         : new IllegalStateException("A node restart failed with an unexpected error", e.getCause());
                 firstFailure = firstFailure == null ? cause : firstFailure;
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 throw new RunStoppedException(
                         Outcome.DETACHED,

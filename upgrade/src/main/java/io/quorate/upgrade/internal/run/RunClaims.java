@@ -51,7 +51,7 @@ public record RunClaims(RunContext context) {
     private Optional<HeldClaim> takeNowOrWaitUntilFree(Supplier<HeldClaim> attempt) {
         try {
             return Optional.of(attempt.get());
-        } catch (ClaimException e) {
+        } catch (ClaimException _) {
             awaitClaim(attempt).close();
             return Optional.empty();
         }

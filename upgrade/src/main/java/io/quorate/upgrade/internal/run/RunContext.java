@@ -108,7 +108,7 @@ public record RunContext(
     public static <T> Optional<T> readIfLifecycleHasNode(Supplier<T> read) {
         try {
             return Optional.of(read.get());
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

@@ -183,7 +183,7 @@ public final class RunSignals {
             Poller.every(Duration.ofSeconds(1), time)
                     .timeout(duration)
                     .until("an upgrade", () -> detached, isDetached -> isDetached);
-        } catch (OperationInterruptedException e) {
+        } catch (OperationInterruptedException _) {
             // The thread belongs to the run, so an interrupt means that the process is shutting down.
             detach();
         }

@@ -161,7 +161,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         Map<NodeSet, Integer> firstOfSet = new HashMap<>();
         new TreeMap<>(changes)
                 .forEach((nodeId, change) -> findRefusal(nodeId, set -> {
-                            int first = firstOfSet.computeIfAbsent(set, any -> nodeId);
+                            int first = firstOfSet.computeIfAbsent(set, _ -> nodeId);
                             if (!change.equals(changes.get(first)) && configs.isShared(set, nodeId)) {
                                 throw StatefulSets.refusal(
                                         nodeId,

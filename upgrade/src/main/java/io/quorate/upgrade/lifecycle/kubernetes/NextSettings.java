@@ -61,7 +61,7 @@ final class NextSettings {
         KafkaImage image = new KafkaImage(template.image());
         image.defaults().forEach(this::set);
         // If the running pod leaves a variable to a custom image, that image may set it unseen, with ENV.
-        running.filter(any -> !image.isVendorsBuild())
+        running.filter(_ -> !image.isVendorsBuild())
                 .ifPresent(
                         pod -> markUnreadable(pod::leavesToImage, "a custom build of the image may set the variable"));
         if (template.mountOf(KafkaContainerSpec.MOUNTED_FILE).isPresent() && !image.isConfluent()) {
@@ -122,7 +122,7 @@ final class NextSettings {
                             file -> file.forEach(this::set),
                             () -> start.unreadable(
                                     keys, "the properties file is not mounted from a readable ConfigMap"));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             start.unreadable(keys, "the properties file is malformed");
         }
     }

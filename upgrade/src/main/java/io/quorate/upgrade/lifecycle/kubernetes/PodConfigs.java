@@ -58,7 +58,7 @@ final class PodConfigs {
         NextStart.Builder start = NextStart.builder();
         sets.release(set, template.image()).ifPresent(start::release);
         Map<String, Optional<Map<String, String>>> read = new HashMap<>();
-        new NextSettings(template, keys, start, name -> read.computeIfAbsent(name, any -> readableData(set, name)))
+        new NextSettings(template, keys, start, name -> read.computeIfAbsent(name, _ -> readableData(set, name)))
                 .addToNextStart(pod, present);
         PodStorage next = new PodStorage(template, pod, sets.claimTemplates(set, nodeId));
         present.map(now -> new PodStorage(now, pod, List.of())).orElse(next).addPersistenceOfDirectories(next, start);
@@ -72,7 +72,7 @@ final class PodConfigs {
     private Optional<Map<String, String>> readableData(NodeSet set, String name) {
         try {
             return configMap(set, name).map(ConfigMap::getData);
-        } catch (KubernetesClientException e) {
+        } catch (KubernetesClientException _) {
             return Optional.empty();
         }
     }

@@ -44,7 +44,7 @@ record PodOrder(KubernetesClient client, NodeSet set, int nodeId, String contain
 
     private Optional<String> obstacleToDeletion(String uid) {
         return obstacleToCreation()
-                .filter(any -> pod(set.pod(nodeId))
+                .filter(_ -> pod(set.pod(nodeId))
                         .filter(pod -> pod.uid().equals(uid) && pod.isRunning() && !pod.isDeleted())
                         .isPresent());
     }

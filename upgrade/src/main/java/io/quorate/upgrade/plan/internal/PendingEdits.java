@@ -91,7 +91,7 @@ public final class PendingEdits {
         loaded.forEach((key, before) -> {
             String after = next.settings().get(key);
             if (after == null) {
-                before.ifPresent(any -> unset.add(key));
+                before.ifPresent(_ -> unset.add(key));
             } else if (before.filter(value -> BrokerSettings.isSameValue(value, after))
                     .isEmpty()) {
                 set.put(key, after);

@@ -79,7 +79,7 @@ public record PinChange(String scope, String key, long from, long to) {
         try {
             return broker.effectiveValue(key)
                     .map(value -> Math.max(-1, Long.parseLong(value.value().strip())));
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return Optional.empty();
         }
     }

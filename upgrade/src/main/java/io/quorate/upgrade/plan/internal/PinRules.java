@@ -105,7 +105,7 @@ public record PinRules(Map<Integer, BrokerSettings> brokers, IntFunction<ConfigC
         brokers.forEach((node, broker) -> PinChange.KEYS.stream()
                 .flatMap(key -> describeIneffectiveTimes(node, broker, key).stream())
                 .forEach(text ->
-                        remarks.computeIfAbsent(text, any -> new TreeSet<>()).add(node)));
+                        remarks.computeIfAbsent(text, _ -> new TreeSet<>()).add(node)));
         return remarks.entrySet().stream()
                 .map(remark -> "On " + Text.named("broker", remark.getValue()) + ", " + remark.getKey())
                 .toList();

@@ -35,7 +35,7 @@ public final class TopicRiskFindings {
             // A line of another form gets an empty topic, and so stays as it is.
             int topicEnd = line.startsWith(" has ", line.indexOf(' ')) ? line.indexOf(' ') : 0;
             topicsByText
-                    .computeIfAbsent(line.substring(topicEnd), any -> new ArrayList<>())
+                    .computeIfAbsent(line.substring(topicEnd), _ -> new ArrayList<>())
                     .add(line.substring(0, topicEnd));
         }
         List<String> merged = new ArrayList<>();

@@ -125,7 +125,7 @@ public final class SettingTable {
         for (Map<String, String> row : CsvResource.readRows(SettingTable.class, "settings.csv")) {
 
             table.definitions
-                    .computeIfAbsent(setting(row), any -> new TreeMap<>())
+                    .computeIfAbsent(setting(row), _ -> new TreeMap<>())
                     .put(
                             ReleaseLine.of(row.getOrDefault("line", "")),
                             new Definition(

@@ -182,7 +182,7 @@ final class ControlPlane implements AutoCloseable {
                 if (GIVEN.add(socket.getLocalPort())) {
                     return socket.getLocalPort();
                 }
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // taken
             }
         }

@@ -555,7 +555,7 @@ class MigrationPlanTest {
         files.forEach((node, file) -> {
             Map<String, List<ConfigValue>> values = new HashMap<>();
             dynamic.forEach((key, value) -> values.put(key, new ArrayList<>(List.of(value))));
-            file.forEach((key, value) -> values.computeIfAbsent(key, any -> new ArrayList<>())
+            file.forEach((key, value) -> values.computeIfAbsent(key, _ -> new ArrayList<>())
                     .add(new ConfigValue(value, ConfigValue.Source.STATIC_BROKER)));
             bySource.put(node, values);
             brokers.add(new Broker(node, new Endpoint(reportedHost.replace("%d", node.toString()), 9092), null, false));

@@ -137,7 +137,7 @@ public final class PlacementFindings {
                 // Blocked means that RepairRacks is no remedy. Either it is the goal already, or the topic cap or disk
                 // space was hit while this plan worsened the partition's spread or tried to repair racks itself.
                 boolean blocked = goalIsRackRepair || (slots.hasHitLimit() && (gotWorse || task.repairsRacks()));
-                byRemedy.computeIfAbsent(rackRemedy(task, repairable, blocked), any -> IntStream.builder())
+                byRemedy.computeIfAbsent(rackRemedy(task, repairable, blocked), _ -> IntStream.builder())
                         .add(partition);
             }
         }

@@ -258,7 +258,7 @@ public final class ReceiverRetention {
             Loss loss = judgeLoss(suspect, isReset, oldest, state.observedAt());
             Cause cause = new Cause(
                     handover.receiver(), change.key(), change.before().map(ConfigValue::value), isReset, loss);
-            causes.computeIfAbsent(cause, any -> new ArrayList<>()).add(handover);
+            causes.computeIfAbsent(cause, _ -> new ArrayList<>()).add(handover);
         }
         return causes.entrySet().stream()
                 .map(one -> describe(one.getKey(), one.getValue()))

@@ -33,7 +33,7 @@ public final class ReceiverTiering {
                 .filter(handover -> withoutTiering.containsKey(handover.receiver())
                         && isTiered.test(handover.partition().topic()))
                 .forEach(handover -> tieredTopicsByReceiver
-                        .computeIfAbsent(handover.receiver(), any -> new TreeSet<>())
+                        .computeIfAbsent(handover.receiver(), _ -> new TreeSet<>())
                         .add(handover.partition().topic()));
         return tieredTopicsByReceiver.entrySet().stream()
                 .map(broker -> new ReceiverRetention.Difference(

@@ -223,8 +223,8 @@ public final class TargetPlacement {
             newReplicaBytes += Math.max(0, size);
             disks.addIncoming(brokerIndex, Math.max(0, size));
             incomingSizes
-                    .computeIfAbsent(brokerIndex, any -> new HashMap<>())
-                    .computeIfAbsent(dir, any -> new LongSummaryStatistics())
+                    .computeIfAbsent(brokerIndex, _ -> new HashMap<>())
+                    .computeIfAbsent(dir, _ -> new LongSummaryStatistics())
                     .accept(Math.max(0, size));
         } else if (!dir.equals(TargetReplicas.ANY_LOG_DIR) && broker.logDirs().size() > 1) {
             // The replica stays on its broker, but may change its log dir.

@@ -61,7 +61,7 @@ final class TargetSpread {
             target.stream()
                     .filter(node -> !current.contains(node))
                     .forEach(node -> receiversByTopic
-                            .computeIfAbsent(cluster.topicOf(partition), any -> new TreeSet<>())
+                            .computeIfAbsent(cluster.topicOf(partition), _ -> new TreeSet<>())
                             .add(node));
         }
     }

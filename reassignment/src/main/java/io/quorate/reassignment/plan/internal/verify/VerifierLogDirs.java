@@ -64,8 +64,8 @@ final class VerifierLogDirs {
             }
             long size = Math.max(0, before.size(partition));
             bytes += size;
-            bytesOut.computeIfAbsent(broker, any -> new long[dirs.size()])[before.logDirAt(slot)] += size;
-            bytesIn.computeIfAbsent(broker, any -> new long[dirs.size()])[targetDir] += size;
+            bytesOut.computeIfAbsent(broker, _ -> new long[dirs.size()])[before.logDirAt(slot)] += size;
+            bytesIn.computeIfAbsent(broker, _ -> new long[dirs.size()])[targetDir] += size;
         }
         bytesIn.forEach((broker, dirs) -> checkFreeSpace(before.brokers().get(broker), dirs));
         long bytesLowerBound = bytesOut.entrySet().stream()

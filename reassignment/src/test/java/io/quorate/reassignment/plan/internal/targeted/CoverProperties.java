@@ -48,7 +48,7 @@ class CoverProperties {
     void isNextToTheBoundWithManyReplicas(@ForAll long seed) {
         Random random = new Random(seed);
         long[] sizes = random.doubles(500)
-                .mapToLong(any -> 1 + (long) Math.exp(random.nextGaussian() * 1.2 + 14))
+                .mapToLong(_ -> 1 + (long) Math.exp(random.nextGaussian() * 1.2 + 14))
                 .sorted()
                 .toArray();
         long wanted = Arrays.stream(sizes).sum() / (2 + random.nextInt(10));
