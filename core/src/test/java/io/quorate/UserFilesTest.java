@@ -74,8 +74,8 @@ class UserFilesTest {
     private static String judge(Path kind, List<Path> files) throws IOException {
         return switch (kind.getName(0).toString()) {
             case "lint" -> lint(files).describe();
-            case "client" -> audit(files.get(0));
-            default -> topics(files.get(0));
+            case "client" -> audit(files.getFirst());
+            default -> topics(files.getFirst());
         };
     }
 

@@ -87,8 +87,8 @@ final class AclEdits {
                 .filter(acls -> acls.stream().noneMatch(seen::contains))
                 .map(acls -> new AccessDrift(
                         Kind.UNDECLARED_RIGHT,
-                        acls.get(0).entry().principal(),
-                        "no such ACL: " + AclText.of(acls.get(0)),
+                        acls.getFirst().entry().principal(),
+                        "no such ACL: " + AclText.of(acls.getFirst()),
                         "check its names, host and pattern type with listAcls",
                         List.of()))
                 .toList();

@@ -110,7 +110,7 @@ final class QuotaEffect {
                 defaults.contains(entity) && step.from().isEmpty() ? limits.before.keySet() : Set.of(entity);
         List<String> clientIds = affected.stream()
                 .filter(each -> each.size() == 1 && limits.willHave(each))
-                .map(each -> each.get(0))
+                .map(each -> each.getFirst())
                 .filter(part -> part.type().equals(CLIENT_ID) && !limits.willHave(List.of(part, anybody)))
                 .map(part -> part.name().orElse("<default>"))
                 .sorted()

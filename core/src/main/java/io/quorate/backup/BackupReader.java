@@ -122,10 +122,10 @@ final class BackupReader {
         }
         Observed<T> read = status.hasContent()
                 ? Observed.of(translate.apply(section.get("content")), gaps)
-                : Observed.unavailable(gaps.get(0));
+                : Observed.unavailable(gaps.getFirst());
         if (SectionStatus.of(read) != status) {
             throw new IllegalArgumentException(section.path() + " has status " + status
-                    + ", which does not match its gap: " + gaps.get(0).describe());
+                    + ", which does not match its gap: " + gaps.getFirst().describe());
         }
         return read;
     }

@@ -413,7 +413,7 @@ public final class Claims implements AutoCloseable {
             throw new UnsupportedVersionException(
                     "the cluster uses claims, which an Admin cannot read; use Quorate.connect");
         }
-        Node leader = topic.partitions().get(0).leader();
+        Node leader = topic.partitions().getFirst().leader();
         if (leader == null || leader.isEmpty()) {
             throw new LeaderNotAvailableException("topic " + Claim.TOPIC + " is offline"); // instead of a timeout
         }

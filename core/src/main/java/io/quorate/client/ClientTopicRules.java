@@ -67,7 +67,7 @@ final class ClientTopicRules {
     static void check(AuditContext context, ClusterState cluster) {
         if (cluster.topics().value().isEmpty()) {
             ServerRules.reportUnchecked(
-                    context, "topics", cluster.topics().gaps().get(0).describe());
+                    context, "topics", cluster.topics().gaps().getFirst().describe());
             return;
         }
         boolean writes = context.config().role() == ClientRole.PRODUCER

@@ -102,7 +102,7 @@ final class ServerRules {
             reportUnchecked(
                     context,
                     "finalized features",
-                    cluster.features().gaps().get(0).describe());
+                    cluster.features().gaps().getFirst().describe());
             return;
         }
         int version = cluster.features().value().get().level("group.version").orElse(0);

@@ -99,7 +99,7 @@ public final class Partition {
 
     /** {@return the node id of the first replica, or {@link #NO_LEADER} if the cluster reports no replicas} */
     public int preferredLeader() {
-        return replicas.isEmpty() ? NO_LEADER : replicas.get(0);
+        return replicas.isEmpty() ? NO_LEADER : replicas.getFirst();
     }
 
     /** {@return whether the partition has no leader, and so cannot be read or written} */

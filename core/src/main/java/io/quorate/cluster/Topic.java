@@ -283,7 +283,7 @@ public final class Topic {
             } else {
                 projected.isr(left);
                 if (nodeIds.contains(partition.leader())) {
-                    projected.leader(left.get(0));
+                    projected.leader(left.getFirst());
                 }
             }
             after.partition(projected.build());

@@ -102,7 +102,7 @@ final class ConfigReads {
                                 "the configs of any broker",
                                 gaps.isEmpty()
                                         ? Gap.Kind.UNREACHABLE
-                                        : gaps.get(0).kind(),
+                                        : gaps.getFirst().kind(),
                                 gaps.stream().map(Gap::describe).collect(Collectors.joining("; "))),
                         null);
             }

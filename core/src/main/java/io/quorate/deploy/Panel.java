@@ -61,7 +61,7 @@ record Panel(String title, String type, String unit, List<Line> lines) {
     private JsonObject options() {
         if (type.equals("stat")) {
             // If the legend is a label, such as {{status}}, the panel shows only that label and not the number.
-            boolean names = lines.get(0).legend().startsWith("{{");
+            boolean names = lines.getFirst().legend().startsWith("{{");
             return JsonObject.of("textMode", names ? "name" : "value_and_name").put("colorMode", "value");
         }
         return JsonObject.of("legend", JsonObject.of("displayMode", "list").put("placement", "bottom"));

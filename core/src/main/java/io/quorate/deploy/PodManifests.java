@@ -204,7 +204,7 @@ final class PodManifests {
                     .put("name", ServiceManifests.portName(listener))
                     .put("containerPort", topology.endpoint(first, listener).port()));
         }
-        String probed = ServiceManifests.portName(topology.listeners(first).get(0));
+        String probed = ServiceManifests.portName(topology.listeners(first).getFirst());
         YamlMap tcp = YamlMap.of("port", probed);
         String heap = settings.heapMebibytes() + "m";
         return baseContainer(KAFKA_CONTAINER)

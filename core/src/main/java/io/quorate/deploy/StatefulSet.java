@@ -23,8 +23,8 @@ record StatefulSet(String name, SortedMap<Integer, TopologyNode> pods) {
                 throw new IllegalArgumentException(
                         "Cannot retire the pod " + name + "-" + ordinal
                                 + ": a StatefulSet can lose only its first or last pods. Retire node "
-                                + nodes.get(0).nodeId() + " or node "
-                                + nodes.get(nodes.size() - 1).nodeId()
+                                + nodes.getFirst().nodeId() + " or node "
+                                + nodes.getLast().nodeId()
                                 + " instead. To replace a broken disk, keep the node, and delete its volume claim and its pod.");
             }
         }

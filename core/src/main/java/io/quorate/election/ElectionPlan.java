@@ -206,7 +206,7 @@ public final class ElectionPlan implements Plan {
         if (!choice.startFirst().isEmpty()) {
             lines.add("  First try to start or repair "
                     + (choice.startFirst().size() == 1
-                            ? "broker " + choice.startFirst().get(0)
+                            ? "broker " + choice.startFirst().getFirst()
                             : "one of the brokers " + choice.startFirst())
                     + (seen.isr().isEmpty() && seen.elr().isEmpty()
                             ? ": it was the last leader, and lacks at most what it had not flushed."

@@ -30,7 +30,7 @@ public final class ClusterReadException extends KafkaOperationException {
      * @param gaps the failed reads, each with its reason; must not be empty
      */
     public ClusterReadException(List<Gap> gaps) {
-        super(Reasons.concat(message(gaps.get(0)), Text.more(gaps.size() - 1, "; ")), null);
+        super(Reasons.concat(message(gaps.getFirst()), Text.more(gaps.size() - 1, "; ")), null);
         this.gaps = List.copyOf(gaps);
     }
 
@@ -45,6 +45,6 @@ public final class ClusterReadException extends KafkaOperationException {
 
     /** {@return the failed read and its cause} If the topic or group does not exist, {@link Gap#kind()} is {@link Gap.Kind#VANISHED}. */
     public Gap gap() {
-        return gaps.get(0);
+        return gaps.getFirst();
     }
 }

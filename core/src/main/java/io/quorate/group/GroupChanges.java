@@ -118,7 +118,7 @@ public final class GroupChanges {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ResetPlan plan(ResetRequest request) {
-        return run.plan(List.of(request)).get(0);
+        return run.plan(List.of(request)).getFirst();
     }
 
     /**
@@ -165,7 +165,7 @@ public final class GroupChanges {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ResetResult apply(ResetPlan plan) {
-        return run.apply(List.of(plan)).get(0);
+        return run.apply(List.of(plan)).getFirst();
     }
 
     /**

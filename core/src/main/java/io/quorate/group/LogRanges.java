@@ -65,7 +65,7 @@ final class LogRanges {
         return gaps.isEmpty()
                 ? Observed.present(new ResetObservation.Range(
                         start.value().orElseThrow(), end.value().orElseThrow()))
-                : Observed.unavailable(gaps.get(0));
+                : Observed.unavailable(gaps.getFirst());
     }
 
     /** Returns the leader epochs that were reported together with the ends. A partition is missing if its leader reported none. */
@@ -93,7 +93,7 @@ final class LogRanges {
             return PartitionLag.between(committed, first.content(), next.content());
         }
         return new PartitionLag.EndUnknown(
-                (end.isComplete() ? start : end).gaps().get(0));
+                (end.isComplete() ? start : end).gaps().getFirst());
     }
 
     /** False if the start is unknown, or was not asked for. */

@@ -50,7 +50,7 @@ record OffsetColumns(List<Integer> indexes) {
         for (String name : NAMES) {
             List<String> matching =
                     extra.stream().filter(cell -> isNamed(cell, name)).toList();
-            if (matching.isEmpty() && !name.equals(NAMES.get(0))) {
+            if (matching.isEmpty() && !name.equals(NAMES.getFirst())) {
                 return Optional.empty();
             }
             // Of two columns with the same meaning, only the user knows which to keep, so both are named.
@@ -88,9 +88,9 @@ record OffsetColumns(List<Integer> indexes) {
 
     static Optional<OffsetColumns> ofData(Line row) {
         List<Integer> filled = new ArrayList<>(filledColumns(row));
-        if (filled.size() == 3 && filled.get(0) > 0) {
+        if (filled.size() == 3 && filled.getFirst() > 0) {
             // Old clients can commit with an empty group id.
-            filled.add(0, filled.get(0) - 1);
+            filled.add(0, filled.getFirst() - 1);
         }
         return filled.size() == 3 || filled.size() == 4 ? Optional.of(new OffsetColumns(filled)) : Optional.empty();
     }
@@ -112,7 +112,7 @@ record OffsetColumns(List<Integer> indexes) {
         }
         return aboveHeader
                 ? cells.size() < 3
-                : cells.size() == 1 && cells.get(0).contains(" ");
+                : cells.size() == 1 && cells.getFirst().contains(" ");
     }
 
     /** Returns the row's values in the order of the layout; none if the row has a stray quote, lacks a column, or fills another one. */

@@ -155,12 +155,12 @@ public final class OffsetsCsv {
                         ? addOffset(
                                 cells,
                                 groups.computeIfAbsent(
-                                        columns == 4 ? cells.get(0) : onlyGroup.orElseThrow(), _ -> new HashMap<>()))
+                                        columns == 4 ? cells.getFirst() : onlyGroup.orElseThrow(), _ -> new HashMap<>()))
                         : Optional.of("expected " + (columns == 4 ? "group," : "") + "topic,partition,offset"
                                 + wrongSeparatorHint(String.join(",", row.fields())));
                 problem.ifPresent(text -> problems.add("line " + line + ": " + text));
                 if (cells.size() == 4) {
-                    boolean blank = isBlank(cells.get(0));
+                    boolean blank = isBlank(cells.getFirst());
                     anyGroupNamed |= !blank;
                     if (blank && firstLineWithBlankGroup == 0 && (anyGroupNamed || header.isPresent())) {
                         firstLineWithBlankGroup = line;

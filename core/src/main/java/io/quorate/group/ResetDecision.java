@@ -52,7 +52,7 @@ final class ResetDecision {
             decision.addProblem(
                     ResetProblem.Kind.UNREADABLE,
                     "committed offsets of group " + request.groupId(),
-                    observed.commits().gaps().get(0).describe());
+                    observed.commits().gaps().getFirst().describe());
         } else if (observed.logs().isEmpty()) {
             decision.addProblem(
                     ResetProblem.Kind.NOTHING_MEANT,
@@ -102,7 +102,7 @@ final class ResetDecision {
             decision.addProblem(
                     ResetProblem.Kind.UNREADABLE,
                     "committed offsets of group " + plan.request().groupId(),
-                    observed.commits().gaps().get(0).describe());
+                    observed.commits().gaps().getFirst().describe());
             return decision.problems;
         }
         for (OffsetChange change : plan.changes()) {
@@ -174,7 +174,7 @@ final class ResetDecision {
         Observed<Optional<ResetObservation.Standing>> group = observed.group();
         if (group.value().isEmpty()) {
             addProblem(
-                    ResetProblem.Kind.UNREADABLE, subject, group.gaps().get(0).describe());
+                    ResetProblem.Kind.UNREADABLE, subject, group.gaps().getFirst().describe());
             return;
         }
         Optional<ResetObservation.Standing> standing = group.value().get();
@@ -207,7 +207,7 @@ final class ResetDecision {
                     partition.toString(),
                     log == null
                             ? "its log offsets were not requested"
-                            : describeUnreadableLog(log.gaps().get(0)));
+                            : describeUnreadableLog(log.gaps().getFirst()));
             return Optional.empty();
         }
         return log.value();
@@ -341,7 +341,7 @@ final class ResetDecision {
                     partition.toString(),
                     found == null
                             ? "the offset for the timestamp was not requested"
-                            : found.gaps().get(0).describe());
+                            : found.gaps().getFirst().describe());
             return Optional.empty();
         }
         // UNSUPPORTED means that the lookup found no record with a timestamp.
@@ -350,7 +350,7 @@ final class ResetDecision {
             addProblem(
                     ResetProblem.Kind.UNREADABLE,
                     partition.toString(),
-                    found.gaps().get(0).cause() + ", so the age of its records is unknown; reset it to an offset,"
+                    found.gaps().getFirst().cause() + ", so the age of its records is unknown; reset it to an offset,"
                             + " earliest or latest, or use OutOfRange.CLAMP to reread its whole log");
             return Optional.empty();
         }

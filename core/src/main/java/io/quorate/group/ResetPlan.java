@@ -98,7 +98,7 @@ public record ResetPlan(
 
     /** Whether the only problem is that the group has members, so that the plan can be applied once they have stopped. */
     boolean needsOnlyAStop() {
-        return problems.size() == 1 && problems.get(0).kind() == ResetProblem.Kind.GROUP_NOT_EMPTY;
+        return problems.size() == 1 && problems.getFirst().kind() == ResetProblem.Kind.GROUP_NOT_EMPTY;
     }
 
     @Override

@@ -240,7 +240,7 @@ final class ResetReader {
         if (described.values().stream()
                 .anyMatch(one -> one.value()
                         .map(group -> group.phase() != GroupPhase.DEAD)
-                        .orElseGet(() -> one.gaps().get(0).kind() == Gap.Kind.UNREACHABLE))) {
+                        .orElseGet(() -> one.gaps().getFirst().kind() == Gap.Kind.UNREACHABLE))) {
             return standing(id, earlier, described, commitGaps);
         }
         Observed<Map<String, ListedGroup>> listed = new GroupListings(calls).find(id);
@@ -397,12 +397,12 @@ final class ResetReader {
                         one.type(), one.phase(), one.members().size(), group.protocol()))))
                 // The description can fail, for example on an unparsable assignment. If the listing shows an active
                 // group, that is enough to refuse the reset.
-                .orElseGet(() -> described.gaps().get(0).kind() == Gap.Kind.FAILED
+                .orElseGet(() -> described.gaps().getFirst().kind() == Gap.Kind.FAILED
                                 && group.phase() != GroupPhase.EMPTY
                                 && group.phase() != GroupPhase.DEAD
                         ? Observed.present(Optional.of(
                                 new ResetObservation.Standing(group.type(), group.phase(), -1, group.protocol())))
-                        : Observed.unavailable(described.gaps().get(0)));
+                        : Observed.unavailable(described.gaps().getFirst()));
     }
 
     /** Whether the group is a share group, and this version of kafka-clients can read and write its offsets. */

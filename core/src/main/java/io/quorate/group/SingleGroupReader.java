@@ -66,7 +66,7 @@ final class SingleGroupReader {
         Observed<?> needed =
                 observed.value().isPresent() ? observed.value().get().partitions() : observed;
         if (needed.value().isEmpty()) {
-            throw new ClusterReadException(needed.gaps().get(0), null);
+            throw new ClusterReadException(needed.gaps().getFirst(), null);
         }
         return table(observed);
     }

@@ -109,7 +109,7 @@ final class GapRules {
                     "min.insync.replicas, which needs DESCRIBE_CONFIGS on the topic and matters once a replica is out of sync"
                             + uncapped,
                     Gap.Kind.DENIED,
-                    denied.get(0).cause()));
+                    denied.getFirst().cause()));
             notVisible.addAll(denied);
             noted.addAll(denied);
         }
@@ -137,7 +137,7 @@ final class GapRules {
     /** Whether the quorum could not be read although it should be readable, so that the brokers' metadata may be stale. */
     static boolean isQuorumUnreadable(ClusterState state, HealthPolicy policy) {
         return state.quorum().value().isEmpty()
-                && !isExpectedGap(HealthSection.QUORUM, state.quorum().gaps().get(0), policy);
+                && !isExpectedGap(HealthSection.QUORUM, state.quorum().gaps().getFirst(), policy);
     }
 
     private static boolean isExpectedGap(HealthSection section, Gap gap, HealthPolicy policy) {

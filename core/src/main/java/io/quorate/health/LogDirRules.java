@@ -73,9 +73,9 @@ final class LogDirRules {
         if (!filling.isEmpty()) {
             List<LogDirFinding.Fill> fills = new ArrayList<>(filling.keySet());
             fills.sort(Comparator.comparingDouble(LogDirFinding.Fill::usable));
-            LogDir dir = Objects.requireNonNull(filling.get(fills.get(0)));
+            LogDir dir = Objects.requireNonNull(filling.get(fills.getFirst()));
             FillingDisk fullest =
-                    new FillingDisk(fills.get(0).place().nodeId(), dir, logDirsByBroker, policy.usableWarning());
+                    new FillingDisk(fills.getFirst().place().nodeId(), dir, logDirsByBroker, policy.usableWarning());
             var topics = filling.values().stream().flatMap(one -> one.topics().stream());
             findings.add(new LogDirFinding.Filling(
                     PlannedSteps.withBasis(fills, fullest.explain(DiskRemedies.adviceForTieredTopics(state, topics))),

@@ -125,7 +125,7 @@ final class ReadinessCheck {
     }
 
     private static String firstWithCount(List<String> ofPartitions) {
-        return ofPartitions.get(0)
+        return ofPartitions.getFirst()
                 + (ofPartitions.size() == 1 ? "" : " (" + ofPartitions.size() + " partitions are affected)");
     }
 }

@@ -165,7 +165,7 @@ public sealed interface SettingFinding extends HealthFinding
         public String what() {
             return claims.value()
                     .map(all -> "Tools are at work: " + Text.clauses(all, 10) + ".")
-                    .orElseGet(() -> "Could not read " + claims.gaps().get(0).describe() + ".");
+                    .orElseGet(() -> "Could not read " + claims.gaps().getFirst().describe() + ".");
         }
 
         @Override

@@ -140,7 +140,7 @@ final class ConfigReader {
         return state.brokerConfigs(
                         read.value().isPresent()
                                 ? Observed.of(effective, read.gaps())
-                                : Observed.unavailable(read.gaps().get(0)))
+                                : Observed.unavailable(read.gaps().getFirst()))
                 .staticLogDefaults(files);
     }
 

@@ -184,7 +184,7 @@ final class ConnectionProbe {
         }
         if (!failures.isEmpty()) {
             failures.stream().skip(1).forEach(other -> warnings.add(other.symptom));
-            ConnectionFailure first = failures.get(0);
+            ConnectionFailure first = failures.getFirst();
             throw new ConnectionFailure(
                     first.problem,
                     first.symptom + (alsoFailing.isEmpty() ? "" : " Also failing: " + Text.list(alsoFailing, 10) + "."),
@@ -265,7 +265,7 @@ final class ConnectionProbe {
             }
             // Kafka's clients use only the addresses of the first one's family, IPv4 or IPv6.
             found.stream()
-                    .filter(address -> address.getClass() == found.get(0).getClass())
+                    .filter(address -> address.getClass() == found.getFirst().getClass())
                     .forEach(address ->
                             targets.add(new Target(endpoint, new InetSocketAddress(address, endpoint.port()))));
         }

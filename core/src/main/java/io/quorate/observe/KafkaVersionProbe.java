@@ -158,7 +158,7 @@ public final class KafkaVersionProbe {
         Observed<SelfDescription> asked = askApiVersions(controller, endpoints);
         return asked.value()
                 .map(seen -> Observed.present(seen.migrates()))
-                .orElseGet(() -> Observed.unavailable(asked.gaps().get(0)));
+                .orElseGet(() -> Observed.unavailable(asked.gaps().getFirst()));
     }
 
     /** Without an epoch the broker does not know yet, and shows the lowest level that it supports (KAFKA-19964). */
@@ -200,7 +200,7 @@ public final class KafkaVersionProbe {
         return asked.value()
                 .map(value -> value.<Observed<InterBrokerProtocol>>map(Observed::present)
                         .orElseGet(() -> noProtocol(node)))
-                .orElseGet(() -> Observed.unavailable(asked.gaps().get(0)));
+                .orElseGet(() -> Observed.unavailable(asked.gaps().getFirst()));
     }
 
     private static Optional<InterBrokerProtocol> protocol(Config config) {
@@ -229,7 +229,7 @@ public final class KafkaVersionProbe {
                 .orElse(byAdmin.supportedFeatures());
         Observed<Map<Integer, VersionRange>> apis = asked.value()
                 .map(seen -> Observed.present(seen.apis()))
-                .orElseGet(() -> Observed.unavailable(asked.gaps().get(0)));
+                .orElseGet(() -> Observed.unavailable(asked.gaps().getFirst()));
         return new NodeSoftware(byAdmin.nodeId(), supported, byAdmin.protocol(), apis);
     }
 

@@ -112,7 +112,7 @@ public final class TieredStorage {
         List<Gap> gaps = new ArrayList<>(cluster.topics().gaps());
         gaps.addAll(cluster.topicConfigs().gaps());
         if (cluster.topics().value().isEmpty() || cluster.topicConfigs().value().isEmpty()) {
-            return Observed.unavailable(gaps.get(0));
+            return Observed.unavailable(gaps.getFirst());
         }
         List<Topic> topics = cluster.topicConfigs().orElse(Map.of()).entrySet().stream()
                 .filter(topic -> EffectiveConfigs.of(topic.getValue()).isTiered()

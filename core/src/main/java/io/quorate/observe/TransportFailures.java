@@ -142,7 +142,7 @@ record TransportFailures(ProbeSettings settings, InetSocketAddress address, Dura
                     .filter(one -> one.getNotAfter().toInstant().isBefore(now)
                             || one.getNotBefore().toInstant().isAfter(now))
                     .findFirst()
-                    .orElse(chain.get(0));
+                    .orElse(chain.getFirst());
             return new ConnectionFailure(
                     ConnectionProblem.CERTIFICATE_EXPIRED,
                     "The certificate "
@@ -161,7 +161,7 @@ record TransportFailures(ProbeSettings settings, InetSocketAddress address, Dura
                             + " this host among its subject alternative names.");
         }
         if (has(error, CertPathBuilderException.class, CertPathValidatorException.class)) {
-            String issuer = chain.get(chain.size() - 1).getIssuerX500Principal().getName();
+            String issuer = chain.getLast().getIssuerX500Principal().getName();
             return new ConnectionFailure(
                     ConnectionProblem.CERTIFICATE_UNTRUSTED,
                     "The certificate was issued by " + ProbeSettings.sanitize(issuer)

@@ -81,7 +81,7 @@ final class VisibilityCheck {
     private static TopicVisibility unknown(Gap ofAcls, Observed<?> dirs) {
         return TopicVisibility.unknown(
                 ofAcls.kind() == Gap.Kind.UNSUPPORTED && !dirs.isComplete()
-                        ? dirs.gaps().get(0)
+                        ? dirs.gaps().getFirst()
                         : ofAcls);
     }
 

@@ -47,7 +47,7 @@ public record ConfigRisk(Risk risk, String reason) {
         Map<String, String> after = key.equals("segment.bytes")
                 ? Map.of(key, declared, EffectiveConfigs.MAX_MESSAGE_BYTES, "1048576")
                 : Map.of(key, declared);
-        return between(topic, key, Map.of(key, seen), after).get(0);
+        return between(topic, key, Map.of(key, seen), after).getFirst();
     }
 
     /**

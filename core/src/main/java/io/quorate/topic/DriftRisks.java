@@ -116,7 +116,7 @@ final class DriftRisks {
         String reason = found.stream().map(ConfigRisk::reason).collect(Collectors.joining("; "))
                 + (risks.size() == 1 ? "" : "; it needs consent to " + names(risks));
         return new TopicDrift.Config(
-                config.topic(), config.key(), config.declared(), config.seen(), risks.get(0), reason);
+                config.topic(), config.key(), config.declared(), config.seen(), risks.getFirst(), reason);
     }
 
     /** What the drift's own description lacks to explain its risks; empty text, or a clause that begins with a semicolon. */

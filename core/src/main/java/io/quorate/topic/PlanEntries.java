@@ -57,7 +57,7 @@ final class PlanEntries {
         return new Entry(
                 drift.topic(),
                 risks.describe(drift) + risks.warnings(drift),
-                risks.of(drift).get(0),
+                risks.of(drift).getFirst(),
                 new Decision(status, text));
     }
 

@@ -42,7 +42,7 @@ final class SavedTopics {
         for (int index = 0; index < saved.replicas().size(); index++) {
             List<Integer> replicas = saved.replicas().get(index);
             topic.partition(Partition.builder(index)
-                    .leader(replicas.isEmpty() ? Partition.NO_LEADER : replicas.get(0))
+                    .leader(replicas.isEmpty() ? Partition.NO_LEADER : replicas.getFirst())
                     .replicas(replicas)
                     .isr(replicas)
                     .build());

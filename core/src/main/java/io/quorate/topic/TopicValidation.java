@@ -57,7 +57,7 @@ final class TopicValidation {
         });
         if (state.topics().value().isEmpty()) {
             drifts.add(new TopicDrift.NotReadable(
-                    "(all topics)", state.topics().gaps().get(0)));
+                    "(all topics)", state.topics().gaps().getFirst()));
             return new TopicReport(state, List.copyOf(drifts), 0);
         }
         Map<String, TopicPolicy> byName = policies.byName();
@@ -299,7 +299,7 @@ final class TopicValidation {
             return gap;
         }
         return state.topicConfigs().value().isEmpty()
-                ? state.topicConfigs().gaps().get(0)
+                ? state.topicConfigs().gaps().getFirst()
                 : new Gap(Gap.topicConfigsSubject(topic), Gap.Kind.VANISHED, "being created or deleted");
     }
 }

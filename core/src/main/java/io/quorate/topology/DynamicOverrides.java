@@ -60,7 +60,7 @@ record DynamicOverrides(int nodeId, FormerNode former, Map<String, String> newFi
      * </ul>
      */
     boolean mustStayUnchanged(String key) {
-        String strongestKey = InheritedConfigs.synonyms(key).get(0);
+        String strongestKey = InheritedConfigs.synonyms(key).getFirst();
         ConfigValue dynamic = former.dynamicConfigs().get(strongestKey);
         String declaredValue = newFile.get(strongestKey);
         return dynamic != null

@@ -116,7 +116,7 @@ class QuotaComparisonTest {
     }
 
     private static Kind kind(QuotaBackup declared, QuotaBackup... existing) {
-        return compare(declared, existing).drifts().get(0).kind();
+        return compare(declared, existing).drifts().getFirst().kind();
     }
 
     private static AccessReport compare(QuotaBackup declared, QuotaBackup... existing) {

@@ -75,13 +75,13 @@ class QuotaProperties {
         var existing = limits(random);
         var declared = new LinkedHashMap<>(existing);
         declared.compute(entity(random), (entity, limit) -> limit == null ? Double.valueOf(200) : null);
-        AccessDrift drift = policy(declared).validate(state(existing)).drifts().get(0);
+        AccessDrift drift = policy(declared).validate(state(existing)).drifts().getFirst();
 
         kafka.load(existing);
 
         assertThat(drift.risks().contains(Risk.AVAILABILITY))
                 .as(() -> existing + "\n" + drift)
-                .isEqualTo(tightens((ChangeLimit) drift.steps().get(0), clients()));
+                .isEqualTo(tightens((ChangeLimit) drift.steps().getFirst(), clients()));
     }
 
     private boolean tightens(ChangeLimit step, List<KafkaQuotas.Effective> before) {

@@ -135,7 +135,7 @@ class RestartSafetyIT {
             situation.accept(state);
             matching.add(state);
         });
-        return matching.get(0);
+        return matching.getFirst();
     }
 
     private static void assertSettled(ClusterState state, int caughtUpVoters) {
@@ -180,7 +180,7 @@ class RestartSafetyIT {
                         .get()
                         .values())
                 .flatMap(topic ->
-                        topic.partitions().get(0).isr().stream().map(Node::id).toList())
+                        topic.partitions().getFirst().isr().stream().map(Node::id).toList())
                 .containsExactlyInAnyOrderElementsOf(replicas));
     }
 

@@ -194,7 +194,7 @@ class NightlyBackupTest {
         assertThat(link).isSymbolicLink();
         assertThat(ClusterBackup.readFrom(file())).isEqualTo(partial);
         assertThat(Files.getPosixFilePermissions(file())).isEqualTo(mode);
-        assertThat(Files.getPosixFilePermissions(otherFiles().get(0))).isEqualTo(mode);
+        assertThat(Files.getPosixFilePermissions(otherFiles().getFirst())).isEqualTo(mode);
     }
 
     private Path file() {

@@ -119,11 +119,11 @@ class ClaimHistoryIT {
                                 .get()
                                 .get(Claim.TOPIC))
                         .partitions()
-                        .get(0)
+                        .getFirst()
                         .isr())
                 .hasSize(3));
         awaitGrants(3);
-        Child holder = running.get(0);
+        Child holder = running.getFirst();
         switch (trouble) {
             case CUT_OFF_LEADER ->
                 faults.links(Target.leaderOf(LOG))

@@ -190,9 +190,9 @@ class ClaimsIT {
         }
         try (Child frozen = Child.start(directory, ClaimsIT.class, file.toString())) {
             frozen.awaitOutput("write");
-            Instant first = two.claims().observe().orElse(List.of()).get(0).expires();
+            Instant first = two.claims().observe().orElse(List.of()).getFirst().expires();
             Await.until(() -> assertThat(
-                            two.claims().observe().orElse(List.of()).get(0).expires())
+                            two.claims().observe().orElse(List.of()).getFirst().expires())
                     .as("renewed")
                     .isAfter(first));
             frozen.freeze();

@@ -38,12 +38,12 @@ class ClientConfigFileTest {
         assertThat(audit(clients.get(0)).findings())
                 .isEqualTo(audit(ClientConfigFile.parse(shared + producer)
                                 .clients()
-                                .get(0))
+                                .getFirst())
                         .findings());
         assertThat(audit(clients.get(1)).findings())
                 .isEqualTo(audit(ClientConfigFile.parse(shared + consumer)
                                 .clients()
-                                .get(0))
+                                .getFirst())
                         .findings());
     }
 
@@ -59,7 +59,7 @@ class ClientConfigFileTest {
     void aKeyOfAnotherClientIsReportedIfTheCallerNamesTheRole() {
         ClientConfigFile file = ClientConfigFile.parse("bootstrap.servers=a:9092,b:9092\nacks=all\ngroup.id=billing");
 
-        assertThat(audit(file.clients(ClientRole.PRODUCER).get(0)).describe()).contains("group.id");
+        assertThat(audit(file.clients(ClientRole.PRODUCER).getFirst()).describe()).contains("group.id");
     }
 
     private static AuditReport audit(ConfiguredClient client) {

@@ -24,7 +24,7 @@ class ClientSecurityIT {
     void logsInWithScramOverTls(TestCluster cluster) throws Exception {
         AppConfigurationEntry user = JaasContext.loadClientContext(cluster.clientConfig())
                 .configurationEntries()
-                .get(0);
+                .getFirst();
         String name = String.valueOf(user.getOptions().get("username"));
         Password password = new Password(String.valueOf(user.getOptions().get("password")));
 
@@ -43,7 +43,7 @@ class ClientSecurityIT {
     void aClientCallbackHandlerSuppliesTheCredentials(TestCluster cluster) throws Exception {
         Map<String, ?> user = JaasContext.loadClientContext(cluster.clientConfig())
                 .configurationEntries()
-                .get(0)
+                .getFirst()
                 .getOptions();
         Password jaas = new Password("org.apache.kafka.common.security.plain.PlainLoginModule required"
                 + " username=\"nobody\" password=\"wrong\""

@@ -116,6 +116,6 @@ class ClientSecurityTest {
     private static AppConfigurationEntry login(ClientSecurity security) {
         return JaasContext.loadClientContext(security.settings())
                 .configurationEntries()
-                .get(0);
+                .getFirst();
     }
 }

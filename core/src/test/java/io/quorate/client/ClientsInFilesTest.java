@@ -53,7 +53,7 @@ class ClientsInFilesTest {
                 spring.kafka.producer.value-serializer=org.acme.JsonSerializer
                 """);
 
-        assertThat(audit(file.clients(ClientRole.PRODUCER).get(0)).describe())
+        assertThat(audit(file.clients(ClientRole.PRODUCER).getFirst()).describe())
                 .contains("value.serializer=org.acme.JsonSerializer: it cannot be loaded here")
                 .doesNotContain("ByteArraySerializer");
     }
@@ -117,7 +117,7 @@ class ClientsInFilesTest {
         assertThat(file.config(ClientRole.CONSUMER))
                 .containsEntry("group.id", "orders")
                 .containsEntry("bootstrap.servers", "k1:9092");
-        assertThat(rules(audit(file.clients().get(0)))).contains("P01");
+        assertThat(rules(audit(file.clients().getFirst()))).contains("P01");
         assertThat(ClientConfigFile.readVariables(directory.resolve("client.env")))
                 .containsEntry("SPRING_KAFKA_PRODUCER_ACKS", "0");
     }
@@ -197,7 +197,7 @@ class ClientsInFilesTest {
                 plugin.path=/opt/plugins
                 """;
         ClientConfigFile file = read("worker.properties", worker + "producer.acks=1\n");
-        AuditReport producer = audit(file.clients(ClientRole.PRODUCER).get(0));
+        AuditReport producer = audit(file.clients(ClientRole.PRODUCER).getFirst());
 
         assertThat(producer.describe())
                 .contains(
@@ -397,12 +397,12 @@ class ClientsInFilesTest {
 
     private static AuditReport only(ClientConfigFile file) {
         assertThat(file.clients()).hasSize(1);
-        return audit(file.clients().get(0));
+        return audit(file.clients().getFirst());
     }
 
     private static AuditReport only(ClientConfigFile file, ClientRole role) {
         assertThat(file.clients(role)).hasSize(1);
-        return audit(file.clients(role).get(0));
+        return audit(file.clients(role).getFirst());
     }
 
     private static AuditReport audit(ConfiguredClient client) {

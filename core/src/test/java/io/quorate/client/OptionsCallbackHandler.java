@@ -22,7 +22,7 @@ public final class OptionsCallbackHandler implements AuthenticateCallbackHandler
 
     @Override
     public void configure(Map<String, ?> configs, String mechanism, List<AppConfigurationEntry> entries) {
-        options = entries.get(0).getOptions();
+        options = entries.getFirst().getOptions();
     }
 
     @Override

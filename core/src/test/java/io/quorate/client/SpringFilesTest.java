@@ -63,7 +63,7 @@ class SpringFilesTest {
         ClientConfigFile file = ClientConfigFile.read(
                 write("application.yml", ACKS), List.of(), Map.of(name, "-Dspring.password=secret"));
 
-        assertThat(file.clients().get(0).findings())
+        assertThat(file.clients().getFirst().findings())
                 .extracting(AuditFinding::seen)
                 .containsExactly(name);
     }
@@ -83,7 +83,7 @@ class SpringFilesTest {
             ClientConfigFile file = read(name, "spring.kafka.streams.application-id: @project.artifactId@\n" + line);
 
             AuditReport report = ClientAudit.of(ClientRole.STREAMS)
-                    .audit(file.clients(ClientRole.STREAMS).get(0));
+                    .audit(file.clients(ClientRole.STREAMS).getFirst());
 
             assertThat(report.errors()).isEmpty();
             assertThat(report.describe()).contains("INFO    C08 application.id");
@@ -167,7 +167,7 @@ class SpringFilesTest {
     }
 
     private static List<String> findings(ClientConfigFile file) {
-        return file.clients(ClientRole.PRODUCER).get(0).findings().stream()
+        return file.clients(ClientRole.PRODUCER).getFirst().findings().stream()
                 .map(finding -> finding.severity() + " " + finding.rule())
                 .toList();
     }

@@ -61,7 +61,7 @@ public final class Clusters {
         return Partition.builder(index)
                 .replicas(replicas)
                 .isr(isr)
-                .leader(isr.isEmpty() ? Partition.NO_LEADER : isr.get(0))
+                .leader(isr.isEmpty() ? Partition.NO_LEADER : isr.getFirst())
                 .build();
     }
 

@@ -76,7 +76,7 @@ class ConfigsAndAccessIT {
                 // Brokers know loggers only with log4j's own context.
                 .jvmArguments("-Dlog4j2.loggerContextFactory=org.apache.logging.log4j.core.impl.Log4jContextFactory")
                 .start();
-        broker = cluster.nodes().get(0).nodeId();
+        broker = cluster.nodes().getFirst().nodeId();
         quorate = Quorate.using(cluster.admin());
         configs = quorate.configs();
 

@@ -82,7 +82,7 @@ class DeploymentSettingsTest {
         List<RenderedFile> compose = ComposeFile.of(TOPOLOGY, image);
 
         CONTAINERS.forEach(container -> assertThat(at(set, container + "image")).isEqualTo(image + addedTag));
-        assertThat(at(last(compose.get(0)), "services.kafka-3.image")).isEqualTo(image + addedTag);
+        assertThat(at(last(compose.getFirst()), "services.kafka-3.image")).isEqualTo(image + addedTag);
         assertThat(lint(manifests.build().files(), text -> text).describe()).isEqualTo(CLEAN);
         assertThat(lint(compose, text -> text).describe()).isEqualTo(CLEAN);
     }
@@ -174,16 +174,16 @@ class DeploymentSettingsTest {
     void aComposeFileWithoutPortsSaysHowToPublishThem() {
         List<RenderedFile> published = ComposeFile.of(external(id -> "localhost", id -> 19090 + id));
 
-        assertThat(ComposeFile.of(TOPOLOGY).get(0).content()).contains("# No port is published.", "inNetwork(");
-        assertThat(published.get(0).content()).doesNotContain("No port is published", "cannot all start");
-        assertThat(at(last(published.get(0)), "services.kafka-2.ports")).isEqualTo(List.of("127.0.0.1:19092:19092"));
+        assertThat(ComposeFile.of(TOPOLOGY).getFirst().content()).contains("# No port is published.", "inNetwork(");
+        assertThat(published.getFirst().content()).doesNotContain("No port is published", "cannot all start");
+        assertThat(at(last(published.getFirst()), "services.kafka-2.ports")).isEqualTo(List.of("127.0.0.1:19092:19092"));
         assertThat(lint(published, text -> text).describe()).isEqualTo(CLEAN);
     }
 
     @Test
     void nodesThatWouldPublishOneAddressGetAWarning() {
         assertThat(ComposeFile.of(external(id -> id == 3 ? "127.0.0.1" : "localhost", id -> 9094))
-                        .get(0)
+                        .getFirst()
                         .content())
                 .contains("nodes 1 and 2 both publish port 9094", "nodes 1 and 3", "port(listener, port)");
     }
@@ -192,7 +192,7 @@ class DeploymentSettingsTest {
     void nodesOfDifferentMachinesMayShareAPortWithAWarning() {
         List<RenderedFile> files = ComposeFile.of(external(id -> "k" + id + ".example.com", id -> 9094));
 
-        assertThat(files.get(0).content())
+        assertThat(files.getFirst().content())
                 .contains("# These services cannot all start on one machine: nodes 1 and 2 both publish port 9094");
         assertThat(lint(files, text -> text).describe()).contains("both publish port 9094");
     }

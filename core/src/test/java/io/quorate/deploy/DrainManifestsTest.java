@@ -91,7 +91,7 @@ class DrainManifestsTest {
     void aLogRecoveryMayTakeADay() {
         JsonObject probe = specs(
                         KubernetesManifests.builder(base().combined(1).build()).build(), "StatefulSet")
-                .get(0)
+                .getFirst()
                 .getAsJsonObject("template")
                 .getAsJsonObject("spec")
                 .getAsJsonArray("containers")

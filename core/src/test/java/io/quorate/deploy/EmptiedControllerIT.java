@@ -191,7 +191,7 @@ class EmptiedControllerIT {
                     .allTopicNames()
                     .get()
                     .get(ORDERS.topic());
-            return Objects.requireNonNull(topic).partitions().get(0).isr().size();
+            return Objects.requireNonNull(topic).partitions().getFirst().isr().size();
         }
     }
 

@@ -67,7 +67,7 @@ public record Leaders(RenderedCluster cluster, Admin admin, String topic) {
             }
             TimeUnit.MILLISECONDS.sleep(50);
         }
-        return agreeing.get(0);
+        return agreeing.getFirst();
     }
 
     private List<TopicPartitionInfo> describe() throws InterruptedException, ExecutionException {

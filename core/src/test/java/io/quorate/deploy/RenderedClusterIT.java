@@ -80,7 +80,7 @@ class RenderedClusterIT {
         nodes.forEach(node -> inContainers.node(
                 node.toBuilder().host("kafka-" + node.nodeId()).build()));
         List<String> published = Pattern.compile("\"(127\\.0\\.0\\.1:(\\d+)):\\2\"")
-                .matcher(ComposeFile.of(inContainers.build()).get(0).content())
+                .matcher(ComposeFile.of(inContainers.build()).getFirst().content())
                 .results()
                 .map(port -> port.group(1))
                 .toList();
@@ -90,7 +90,7 @@ class RenderedClusterIT {
                         RenderedCluster.start(topology, KafkaDistribution.of(CURRENT), directory, Map.of());
                 Admin inside = cluster.admin()) {
             cluster.awaitAsDeclared(inside);
-            try (Admin host = Admin.create(Map.of("bootstrap.servers", published.get(0)))) {
+            try (Admin host = Admin.create(Map.of("bootstrap.servers", published.getFirst()))) {
                 assertThat(host.describeLogDirs(List.of(1, 2, 3))
                                 .allDescriptions()
                                 .get())

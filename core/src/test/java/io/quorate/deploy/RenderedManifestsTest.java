@@ -108,13 +108,13 @@ class RenderedManifestsTest {
     @ParameterizedTest
     @MethodSource("topologies")
     void composeFilesAreValidByTheSchemaOfTheSpecification(ClusterTopology topology) throws IOException {
-        assertThat(composeProblems(ComposeFile.of(topology).get(0).content())).isEmpty();
+        assertThat(composeProblems(ComposeFile.of(topology).getFirst().content())).isEmpty();
     }
 
     @Test
     void theSchemaRefusesWhatIsNoComposeFile() throws IOException {
         String compose =
-                ComposeFile.of(topologies().findFirst().orElseThrow()).get(0).content();
+                ComposeFile.of(topologies().findFirst().orElseThrow()).getFirst().content();
 
         assertThat(composeProblems(compose.replace("hostname:", "hostnam:"))).isNotEmpty();
     }
@@ -132,7 +132,7 @@ class RenderedManifestsTest {
     @Test
     void theModelsRefuseAnUnknownField() {
         String services =
-                kubernetes(topologies().findFirst().orElseThrow()).get(0).content();
+                kubernetes(topologies().findFirst().orElseThrow()).getFirst().content();
 
         assertThatThrownBy(() -> {
                     for (JsonElement document : documents(services.replace("clusterIP:", "clusterip:"))) {
@@ -237,7 +237,7 @@ class RenderedManifestsTest {
                         .build())
                 .build();
 
-        assertThat(ComposeFile.of(topology).get(0).content())
+        assertThat(ComposeFile.of(topology).getFirst().content())
                 .contains("-data:/var/lib/kafka/data", "-data:/data/a", "-data-1:/data/b")
                 .contains("chown appuser /data/a /data/b && exec su appuser");
         assertThat(kubernetes(base("kafka").combined(1).build()))
@@ -280,7 +280,7 @@ class RenderedManifestsTest {
             String text = new String(in.readAllBytes(), UTF_8).replaceAll("\"id\": \"[^\"]*\",", "");
             Schema schema = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2019_09)
                     .getSchema(text);
-            return schema.validate(documents(unnamed).get(0).toString(), InputFormat.JSON).stream()
+            return schema.validate(documents(unnamed).getFirst().toString(), InputFormat.JSON).stream()
                     .map(Object::toString)
                     .toList();
         }

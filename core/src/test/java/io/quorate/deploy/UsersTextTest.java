@@ -75,7 +75,7 @@ class UsersTextTest {
                 .replaceFirst("\\$\\{secrets:[^}]*}", "secret"));
         assertThat(JaasContext.loadClientContext(Map.of("sasl.jaas.config", jaas))
                         .configurationEntries()
-                        .get(0)
+                        .getFirst()
                         .getOptions()
                         .get("username"))
                 .isEqualTo(text);
@@ -105,7 +105,7 @@ class UsersTextTest {
                 .node(TopologyNode.combined(1).host("k").logDir(dir).build())
                 .build();
         Object service =
-                at(yaml(ComposeFile.of(topology).get(0).content()).iterator().next(), "services", "k");
+                at(yaml(ComposeFile.of(topology).getFirst().content()).iterator().next(), "services", "k");
 
         assertThat(run(interpolated(at(service, "command", 0))))
                 .startsWith("<chown><appuser><" + dir + "><rmdir><" + dir + "/" + text + ">")
@@ -125,7 +125,7 @@ class UsersTextTest {
         PodManifests pods = new PodManifests(
                 topology,
                 new PodSettings("n", "apache/kafka", "1Gi", Optional.empty(), 1, 1, OptionalInt.empty()),
-                StatefulSet.of(topology).get(0),
+                StatefulSet.of(topology).getFirst(),
                 Optional.empty());
         Object set =
                 yaml(YamlEmitter.write(List.of(pods.statefulSet()))).iterator().next();
@@ -154,7 +154,7 @@ class UsersTextTest {
                 .build();
         ClusterTopology running = declared.changeFrom(declared).topology();
         Object compose =
-                yaml(ComposeFile.of(running).get(0).content()).iterator().next();
+                yaml(ComposeFile.of(running).getFirst().content()).iterator().next();
 
         assertThat(List.of(run(interpolated(at(compose, "services", "k", "command", 0))), formatOfPod(running)))
                 .allSatisfy(words -> assertThat(words)

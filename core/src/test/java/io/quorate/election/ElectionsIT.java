@@ -136,7 +136,7 @@ class ElectionsIT {
         await("by-script", 2, ORDER);
 
         ElectionPlan plan = plan("by-quorate");
-        assertThat(plan.choices().get(0).startFirst()).containsExactly(4);
+        assertThat(plan.choices().getFirst().startFirst()).containsExactly(4);
         assertThat(plan.describe())
                 .containsSubsequence(
                         "start or repair broker 4", "Elect broker 3", "Group ahead has committed offset 100");
@@ -287,7 +287,7 @@ class ElectionsIT {
                                 Live.get(admin().describeTopics(List.of(topic)).allTopicNames()))
                         .limit(12)
                         .flatMap(found -> found.values().stream())
-                        .map(description -> description.partitions().get(0))
+                        .map(description -> description.partitions().getFirst())
                         .toList(),
                 reads -> reads.stream()
                         .allMatch(read ->

@@ -121,7 +121,7 @@ class LostBrokerElectionIT {
 
     private static List<Integer> replicas(Admin admin, String topic) {
         return Live.get(admin.describeTopics(List.of(topic)).allTopicNames()).values().stream()
-                .flatMap(found -> found.partitions().get(0).replicas().stream())
+                .flatMap(found -> found.partitions().getFirst().replicas().stream())
                 .map(Node::id)
                 .toList();
     }

@@ -70,7 +70,7 @@ class MovedControllerIT {
                     .iterator()
                     .next()
                     .partitions()
-                    .get(0);
+                    .getFirst();
         }
     }
 }

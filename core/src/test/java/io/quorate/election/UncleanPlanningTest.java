@@ -50,7 +50,7 @@ class UncleanPlanningTest {
         UncleanPlanning planning = planning(state(OFFLINE, Map.of(2, 171L, 3, 1268L)));
         ElectionPlan plan = plan(planning, ORDERS);
 
-        assertThat(planning.order(plan.choices().get(0))).containsExactly(3, 4, 2);
+        assertThat(planning.order(plan.choices().getFirst())).containsExactly(3, 4, 2);
         assertGolden("election-plan", plan.toJson());
         assertGolden(
                 "election-result",
@@ -264,7 +264,7 @@ class UncleanPlanningTest {
     @Test
     void aPlanIsStaleOnlyIfTheChoiceWouldBeAnother() {
         UncleanPlanning before = planning(state(OFFLINE, Map.of(2, 10L, 3, 90L)));
-        Choice choice = plan(before, ORDERS).choices().get(0);
+        Choice choice = plan(before, ORDERS).choices().getFirst();
 
         assertThat(planning(state(OFFLINE, Map.of(2, 10L, 3, 80L))).changeSince(before, choice))
                 .isEmpty();
@@ -370,7 +370,7 @@ class UncleanPlanningTest {
                 state(OFFLINE, Map.of(2, 9L, 3, 9L)),
                 Map.of(),
                 Map.of(ORDERS, Observed.present(Map.of(2, onTwo, 3, onThree))));
-        return plan(planning, ORDERS).choices().get(0).leader();
+        return plan(planning, ORDERS).choices().getFirst().leader();
     }
 
     private static ElectionPlan plan(UncleanPlanning planning, TopicPartition... partitions) {
@@ -380,6 +380,6 @@ class UncleanPlanningTest {
     private static String leftOut(UncleanPlanning planning) {
         ElectionPlan plan = plan(planning, ORDERS);
         assertThat(plan.choices()).isEmpty();
-        return plan.leftOut().get(0).cause();
+        return plan.leftOut().getFirst().cause();
     }
 }

@@ -139,7 +139,7 @@ class ConsumerGroupsIT {
                 Map<String, Object> config = new HashMap<>(cluster.clientConfig());
                 config.putAll(Map.of("group.id", topic, "enable.auto.commit", false));
                 members.add(new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer()));
-                members.get(members.size() - 1).subscribe(List.of(topic));
+                members.getLast().subscribe(List.of(topic));
             }
             Live.until(
                     () -> {

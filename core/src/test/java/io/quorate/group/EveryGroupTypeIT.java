@@ -213,7 +213,7 @@ class EveryGroupTypeIT {
             changes.delete(List.of(id)).requireSuccess();
             var deletion = quorate.topicDeletion().plan(topic);
             quorate.topicDeletion()
-                    .apply(deletion, deletion.requiredConsents().get(0))
+                    .apply(deletion, deletion.requiredConsents().getFirst())
                     .requireSuccess();
             createTopic(2);
             write(900, 950);

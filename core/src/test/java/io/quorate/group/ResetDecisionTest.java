@@ -390,7 +390,7 @@ class ResetDecisionTest {
     @Test
     void aTicketNamesAPartitionThatWasAddedSince() {
         ResetPlan filed = filedWhileRunning(20);
-        TopicPartition old = filed.changes().get(0).partition();
+        TopicPartition old = filed.changes().getFirst().partition();
         ResetObservation before = seen(EMPTY, 40L, 60L);
         var commits = Observed.present(
                 Map.of(old, 40L, new TopicPartition(old.topic(), 7), 5L, new TopicPartition("other", 0), 1L));

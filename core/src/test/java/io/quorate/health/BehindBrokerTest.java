@@ -157,7 +157,7 @@ class BehindBrokerTest {
                         .finding(PartitionFinding.UnderReplicated.class)
                         .orElseThrow()
                         .behind()
-                        .get(0)
+                        .getFirst()
                         .lasting())
                 .isZero();
     }
@@ -211,6 +211,6 @@ class BehindBrokerTest {
                 .orElseThrow()
                 .behind();
         assertThat(found).hasSize(1);
-        return found.get(0);
+        return found.getFirst();
     }
 }

@@ -94,12 +94,12 @@ class FindingsDocumentedTest {
                     List.of(new Gap("certificate of broker 3", Gap.Kind.FAILED, "no TLS handshake with kafka-3:9093"))),
             new SettingFinding.UpgradeUnfinished(1, 2),
             new TieredStorageFinding.UploadsBehind(List.of(new TieredPartition(
-                    ORDERS.get(0),
+                    ORDERS.getFirst(),
                     new TieredPartition.Offsets(0, 0, 0, 90),
                     Optional.of(new TieredPartition.Backlog(900, 0, 100))))),
             new TransactionFinding.Hanging(
                     List.of(new OpenTransaction(
-                            ORDERS.get(0),
+                            ORDERS.getFirst(),
                             new OpenTransaction.Writer(8, 0, 0, Optional.empty()),
                             OpenTransaction.Standing.HANGING,
                             5,

@@ -119,7 +119,7 @@ final class Looks implements AutoCloseable {
             }
             return seen.size() == IN_A_ROW;
         });
-        return seen.get(0);
+        return seen.getFirst();
     }
 
     /**

@@ -144,7 +144,7 @@ final class Matrix implements AutoCloseable {
                 looks.untilNeverGreen();
             }
             List<Look> after = looks.settled();
-            settled = after.get(after.size() - 1);
+            settled = after.getLast();
             if (!seen.isGreen()) {
                 assertThat(after)
                         .as("once all have heard of it, never green again: " + fault)

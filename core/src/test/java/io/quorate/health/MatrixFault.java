@@ -123,7 +123,7 @@ enum MatrixFault {
             StartFirst first = health.finding(PartitionFinding.Offline.class)
                     .orElseThrow()
                     .startFirst()
-                    .get(0);
+                    .getFirst();
             assertThat(first.nodeId()).as("the broker that died last").isEqualTo(2);
             assertThat(first.recovery()).isEqualTo(StartFirst.Recovery.NOTHING_LOST);
         } else if (this == BROKER_KILLED || this == BROKER_PAUSED || this == BROKER_CUT_OFF) {

@@ -52,7 +52,7 @@ class MisleadingQuorumIT {
 
             cluster.kill(1);
             Files.move(
-                    cluster.node(1).logDirs().get(0).resolve("__cluster_metadata-0"),
+                    cluster.node(1).logDirs().getFirst().resolve("__cluster_metadata-0"),
                     cluster.directory().resolve("lost"));
             cluster.launch(1);
             Await.until(() -> assertThat(quorum(cluster).highWatermark()).isBetween(1L, 1000L));

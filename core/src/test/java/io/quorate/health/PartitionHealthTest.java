@@ -236,6 +236,6 @@ class PartitionHealthTest {
         return health.finding(PartitionFinding.UnderReplicated.class)
                 .orElseThrow()
                 .behind()
-                .get(0);
+                .getFirst();
     }
 }

@@ -55,7 +55,7 @@ class QuorumHealthTest {
         ClusterHealth health = Seen.check(Seen.healthy().toBuilder().quorum(Observed.unavailable(notAsked)));
 
         assertThat(health.status()).isEqualTo(HealthStatus.UNKNOWN);
-        assertThat(health.findings().get(0).remedy()).contains("Section.QUORUM");
+        assertThat(health.findings().getFirst().remedy()).contains("Section.QUORUM");
     }
 
     @Test

@@ -99,7 +99,7 @@ class RestartsTest {
         return health.finding(BrokerFinding.BrokersMissing.class)
                 .orElseThrow()
                 .brokers()
-                .get(0)
+                .getFirst()
                 .state();
     }
 }

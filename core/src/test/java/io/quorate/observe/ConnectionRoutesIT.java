@@ -176,7 +176,7 @@ class ConnectionRoutesIT {
 
                 first.shut();
                 second.shut();
-                clients.get(0).join(60_000);
+                clients.getFirst().join(60_000);
                 assertThat(clients).noneMatch(Thread::isAlive);
             }
             var own = quorate.admin().describeCluster().nodes();

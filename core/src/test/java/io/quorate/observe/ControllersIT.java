@@ -73,7 +73,7 @@ class ControllersIT {
                                 .isPresent()
                         ? List.of()
                         : List.of(nodeId + " does not follow with its new disk")));
-        ReplacedVoter replaced = quorum(state).replacedVoters().get(0);
+        ReplacedVoter replaced = quorum(state).replacedVoters().getFirst();
         ClusterHealth health = HealthCheck.with(HealthPolicy.defaults()).check(state);
 
         assertThat(quorum(state).isVoter(nodeId)).isFalse();

@@ -245,9 +245,9 @@ class LiveClusterIT {
             assertThat(dirs)
                     .extracting(LogDir::path)
                     .containsExactly(cluster.node(node).dataDirectory().toString());
-            LogDir.Space space = dirs.get(0).space().orElseThrow();
+            LogDir.Space space = dirs.getFirst().space().orElseThrow();
             assertThat(space.usableBytes()).isPositive().isLessThanOrEqualTo(space.totalBytes());
-            assertThat(dirs.get(0).problem()).isEmpty();
+            assertThat(dirs.getFirst().problem()).isEmpty();
         });
         assertThat(state.sizeOf(new TopicPartition("sized", 0)).orElseThrow()).isGreaterThan(50 * 100);
     }

@@ -42,9 +42,9 @@ public final class NewDisk {
 
     /** The remedy: removes the old voter and adds the new one. */
     public static void restoreVote(Admin admin, MetadataQuorum quorum) {
-        ReplacedVoter replaced = quorum.replacedVoters().get(0);
+        ReplacedVoter replaced = quorum.replacedVoters().getFirst();
         ControllerEndpoint old = Objects.requireNonNull(quorum.endpoints().get(replaced.nodeId()))
-                .get(0);
+                .getFirst();
         RaftVoterEndpoint endpoint = new RaftVoterEndpoint(
                 old.listener(), old.endpoint().host(), old.endpoint().port());
         Live.get(admin.removeRaftVoter(replaced.nodeId(), replaced.votingDirectoryId())

@@ -81,7 +81,7 @@ class ReadingInAnOutageIT {
     }
 
     private Path directory(int broker, String partition) {
-        return cluster.node(broker).logDirs().get(0).resolve(partition);
+        return cluster.node(broker).logDirs().getFirst().resolve(partition);
     }
 
     private void damage(String partition, String value) throws IOException {

@@ -290,7 +290,7 @@ class RecordsIT {
         assertThat(rest.isSuccess()).isTrue();
         ReadResult<String, String> copies = records.first(RecordQuery.text("small"), 9);
         assertThat(values(copies)).containsExactly("a", null);
-        assertThat(copies.records().get(0).headers().lastHeader("cause").value())
+        assertThat(copies.records().getFirst().headers().lastHeader("cause").value())
                 .containsExactly(7);
 
         assertThat(records.copy(dead, "dead").copied()).isEqualTo(2);

@@ -117,7 +117,7 @@ class ExistingTopicsTest {
     void theFactorOfATopicThatMovesIsThatOfItsTarget() {
         ExistingTopics existing = ExistingTopics.of(Clusters.reassigning(MOVING, "orders", 0, List.of(1, 3)));
 
-        assertThat(existing.policies().policies().iterator().next().replicationFactor())
+        assertThat(existing.policies().policies().getFirst().replicationFactor())
                 .hasValue(2);
         assertThat(existing.leftOut()).isEmpty();
     }

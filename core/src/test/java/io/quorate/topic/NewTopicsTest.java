@@ -117,7 +117,7 @@ class NewTopicsTest {
     void theKeysSurviveBeingWrittenAndAnOpenRangeFitsARule() {
         TopicPolicies written = parse(
                 "rules: {partitions: 1..100}\ntopics: {a: {partitions: 3.., replicationFactor: -1, coPartitionedWith: b}}");
-        TopicPolicy read = parse(TopicPolicyFile.format(written)).policies().get(0).toBuilder()
+        TopicPolicy read = parse(TopicPolicyFile.format(written)).policies().getFirst().toBuilder()
                 .build();
 
         assertThat(read.partitions().orElseThrow()).hasToString("at least 3");

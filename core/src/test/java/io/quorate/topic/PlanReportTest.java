@@ -106,7 +106,7 @@ class PlanReportTest {
     void whatWasDoneIsToldWithItsOutcome() {
         TopicChanges changes = report.plan(Mode.CREATE_MISSING, Set.of());
         Map<TopicStep, Decision> outcomes =
-                Map.of(changes.steps().get(0), new Decision(Status.FAILED, "the brokers refuse it"));
+                Map.of(changes.steps().getFirst(), new Decision(Status.FAILED, "the brokers refuse it"));
 
         PlanReport plan = changes.explain(report, outcomes);
 

@@ -108,7 +108,7 @@ class RiskByEffectTest {
                 new Seen().topic("a", 1, compacted).state(),
                 TopicPolicy.named("a").config("retention.ms", "1000"));
 
-        TopicStep step = report.plan(Mode.RECONCILE_SAFE, Set.of()).steps().get(0);
+        TopicStep step = report.plan(Mode.RECONCILE_SAFE, Set.of()).steps().getFirst();
 
         assertThat(((TopicStep.AlterConfigs) step).before())
                 .isEqualTo(Map.of("cleanup.policy", "compact", "retention.ms", "-1"));
@@ -146,7 +146,7 @@ class RiskByEffectTest {
         TopicReport report = TopicValidationTest.report(
                 new Seen().topic("a", 1, found).state(), TopicPolicy.named("a").config("segment.ms", "3600000"));
 
-        assertThat(((TopicStep.AlterConfigs) plan(report).steps().get(0)).before())
+        assertThat(((TopicStep.AlterConfigs) plan(report).steps().getFirst()).before())
                 .containsOnlyKeys(found.keySet());
     }
 
@@ -247,7 +247,7 @@ class RiskByEffectTest {
     void aStepThatBrokersWouldRejectFailsTheCheck() {
         TopicReport report = TopicValidationTest.report(
                 new Seen().state(), TopicPolicy.named("a").partitions(1));
-        TopicChanges.LeftOut left = new TopicChanges.LeftOut(report.drifts().get(0), Rejections.rejectionReason("no"));
+        TopicChanges.LeftOut left = new TopicChanges.LeftOut(report.drifts().getFirst(), Rejections.rejectionReason("no"));
 
         PlanReport plan = new TopicChanges("here", List.of(), List.of(left)).explain(report);
 

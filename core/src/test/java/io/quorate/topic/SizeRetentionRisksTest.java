@@ -25,7 +25,7 @@ class SizeRetentionRisksTest {
                 new Seen().topic("a", 1, found).state(),
                 TopicPolicy.named("a").config("max.compaction.lag.ms", "3600000"));
 
-        assertThat(((TopicStep.AlterConfigs) plan(report).steps().get(0)).before())
+        assertThat(((TopicStep.AlterConfigs) plan(report).steps().getFirst()).before())
                 .containsEntry("segment.ms", "60000");
     }
 
@@ -85,7 +85,7 @@ class SizeRetentionRisksTest {
         TopicReport report = TopicValidationTest.report(
                 new Seen().topic("a", 1, found).state(), TopicPolicy.named("a").config("cleanup.policy", "delete"));
 
-        assertThat(((TopicStep.AlterConfigs) plan(report).steps().get(0)).before())
+        assertThat(((TopicStep.AlterConfigs) plan(report).steps().getFirst()).before())
                 .containsEntry("retention.bytes", "-1");
     }
 

@@ -104,7 +104,7 @@ class StepReviewTest {
         assertThat(plan.steps()).as(plan.describe()).hasSize(1);
         return PlannedSteps.topicReview(plan.steps())
                 .objectionsIn(now)
-                .apply(plan.steps().get(0));
+                .apply(plan.steps().getFirst());
     }
 
     private static ClusterState withReplicas(List<Integer> replicas) {
@@ -119,7 +119,7 @@ class StepReviewTest {
         return Partition.builder(index)
                 .replicas(replicas)
                 .isr(isr)
-                .leader(isr.isEmpty() ? Partition.NO_LEADER : isr.get(0))
+                .leader(isr.isEmpty() ? Partition.NO_LEADER : isr.getFirst())
                 .build();
     }
 

@@ -379,6 +379,6 @@ class TopicValidationTest {
 
     private static TopicDrift only(TopicReport report, String topic) {
         assertThat(report.of(topic)).hasSize(1);
-        return report.of(topic).get(0);
+        return report.of(topic).getFirst();
     }
 }

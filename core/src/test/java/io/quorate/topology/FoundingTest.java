@@ -98,7 +98,7 @@ class FoundingTest {
                         dynamic.describe(),
                         change.describe(),
                         ServerProperties.file(dynamic, 1),
-                        ComposeFile.of(dynamic).get(0).content()))
+                        ComposeFile.of(dynamic).getFirst().content()))
                 .allMatch(text -> text.contains("format command"));
         assertThat(ServerProperties.file(change.topology(), 1)).doesNotContain("format command");
         assertThat(KubernetesManifests.builder(dynamic.changeFrom(dynamic).topology())

@@ -73,7 +73,7 @@ record AdminCall(Admin real, Admin unanswered, Method method, List<Object> argum
     }
 
     private AbstractOptions<?> options() {
-        return (AbstractOptions<?>) arguments.get(arguments.size() - 1);
+        return (AbstractOptions<?>) arguments.getLast();
     }
 
     boolean writes() throws Exception {

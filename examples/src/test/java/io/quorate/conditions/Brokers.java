@@ -97,7 +97,7 @@ record Brokers(TestCluster cluster, Set<Integer> failed) {
         Await.until(() -> committed.add(metric(cluster.node(1), "raft-metrics", "log-end-offset") - 1));
         onEach(node ->
                 Await.until(() -> assertThat(metric(node, "broker-metadata-metrics", "last-applied-record-offset"))
-                        .isGreaterThanOrEqualTo(committed.get(0))));
+                        .isGreaterThanOrEqualTo(committed.getFirst())));
     }
 
     private static double metric(TestNode node, String type, String attribute) {

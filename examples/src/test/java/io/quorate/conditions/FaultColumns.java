@@ -100,7 +100,7 @@ final class FaultColumns {
     /** Replaces the follower by broker 3, and returns the throttle, which lets one batch through in each quota window of 11 seconds. */
     static List<Oracle.DynamicConfig> startMove(
             Environment e, TopicPartition partition, List<Integer> replicas, int batches) throws Exception {
-        int leader = replicas.get(0);
+        int leader = replicas.getFirst();
         e.oracle.create(partition.topic(), Map.of(0, replicas));
         new Clients(e.brokers).produce(List.of(partition), batches, 16_000);
         List<Oracle.DynamicConfig> throttle = List.of(

@@ -79,7 +79,7 @@ final class GoalRows {
                                         f.oracle.describe(f.names.topic()).partitions())
                                 .allMatch(partition -> partition
                                         .leader()
-                                        .equals(partition.replicas().get(0)))));
+                                        .equals(partition.replicas().getFirst()))));
     }
 
     private static Operation.Planner ofTheTopic(Function<String, ReassignmentRequest.Builder> request) {

@@ -66,7 +66,7 @@ final class LeaderRows {
                         .staleAfter(f -> f.oracle.startMove(partition(f.names), List.of(3, 2)))
                         .whenRefused(f -> assertThat(f.oracle.reassignments()).contains(partition(f.names)))
                         .achieves(f -> {
-                            assertThat(f.oracle.replicas(f.names.newTopic()).get(0))
+                            assertThat(f.oracle.replicas(f.names.newTopic()).getFirst())
                                     .containsExactlyInAnyOrder(1, 2);
                             assertThat(f.oracle.dynamicConfigs()).containsAll(f.foreignConfigs);
                         }));
@@ -77,7 +77,7 @@ final class LeaderRows {
     }
 
     private static int leader(Fixture f, String topic) throws Exception {
-        var partition = f.oracle.describe(topic).partitions().get(0);
+        var partition = f.oracle.describe(topic).partitions().getFirst();
         return Oracle.isOffline(partition) ? -1 : partition.leader().id();
     }
 
@@ -86,7 +86,7 @@ final class LeaderRows {
         f.oracle.startMove(f.names.partition(0), List.of(2, 1));
         Await.until(() -> {
             assertThat(f.oracle.reassignments()).doesNotContain(f.names.partition(0));
-            assertThat(f.oracle.replicas(f.names.topic()).get(0)).containsExactly(2, 1);
+            assertThat(f.oracle.replicas(f.names.topic()).getFirst()).containsExactly(2, 1);
         });
         f.environment.brokers.awaitMetadata();
     }

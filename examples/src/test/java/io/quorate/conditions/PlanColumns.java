@@ -121,14 +121,14 @@ final class PlanColumns {
         cell.check(() -> {
             Result first = cell.operation().run(user);
             assertThat(second).hasSize(1);
-            for (Result result : List.of(first, second.get(0))) {
+            for (Result result : List.of(first, second.getFirst())) {
                 if (result.status() != Result.Status.OK) {
                     assertThat(result.text())
                             .containsPattern(
                                     "already (has|exists)|it exists|UnknownTopicId|GroupIdNotFound|UnknownMemberId|journal");
                 }
             }
-            return first.status() == Result.Status.OK ? first : second.get(0);
+            return first.status() == Result.Status.OK ? first : second.getFirst();
         });
     }
 }

@@ -63,7 +63,7 @@ final class PrincipalColumns {
                 column.notApplicable(row.id);
                 continue;
             }
-            String cause = "\\b" + row.acls.get(row.acls.size() - 1).operation() + " on";
+            String cause = "\\b" + row.acls.getLast().operation() + " on";
             if (Set.of("observe", "health", "monitor", "backup", "export", "sample-traffic")
                     .contains(row.id)) {
                 column.partial(cause, row.id);

@@ -62,7 +62,7 @@ final class TimeoutColumn {
 
     /** Times out the last of these calls. Calls are counted by method, because the number of polls varies. */
     private static Action<Cell> timeOut(List<Position> calls, Action<AdminCall> delivery) {
-        Position target = calls.get(calls.size() - 1);
+        Position target = calls.getLast();
         AtomicInteger left = new AtomicInteger(Collections.frequency(calls, target));
         return cell -> cell.run(AdminCall.intercept(cell.fixture().user(), call -> {
             if (!new Position(call.name(), call.writes()).equals(target) || left.decrementAndGet() != 0) {

@@ -40,7 +40,7 @@ class FirstSteps {
 
     @Test
     void nothingIsLostWhenABrokerDies(Faults faults, Workload workload) {
-        faults.kill(Target.leaderOf(workload.partitions().get(0)));
+        faults.kill(Target.leaderOf(workload.partitions().getFirst()));
         workload.awaitTraffic(Duration.ofSeconds(60));
 
         assertThat(workload.stop(Duration.ofSeconds(60))).lostNothing().isOrdered();

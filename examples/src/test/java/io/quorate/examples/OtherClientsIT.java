@@ -36,7 +36,7 @@ class OtherClientsIT {
 
     private static String with(String version) {
         String client = Artifacts.resolve("org.apache.kafka:kafka-clients:" + version)
-                .get(0)
+                .getFirst()
                 .toString();
         return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
                 .map(jar -> jar.contains("kafka-clients") ? client : jar)

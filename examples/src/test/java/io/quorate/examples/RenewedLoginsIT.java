@@ -266,7 +266,7 @@ class RenewedLoginsIT {
                         .next()
                         .get()
                         .partitions()
-                        .get(0)
+                        .getFirst()
                         .replicas())
                 .extracting(node -> node.id())
                 .containsExactly(2);

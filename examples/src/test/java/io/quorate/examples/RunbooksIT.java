@@ -159,7 +159,7 @@ class RunbooksIT {
         assertThat(replayed)
                 .extracting(ConsumerRecord::key, ConsumerRecord::value)
                 .containsExactly(tuple("1", "declined"), tuple("2", null), tuple("3", "late"));
-        assertThat(replayed.get(0).headers()).containsExactlyElementsOf(letter.headers());
+        assertThat(replayed.getFirst().headers()).containsExactlyElementsOf(letter.headers());
     }
 
     @Test

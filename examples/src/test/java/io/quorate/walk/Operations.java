@@ -150,7 +150,7 @@ final class Operations {
             List<List<Integer>> all = world.replicas(topic);
             assertThat(all)
                     .hasSize(count)
-                    .allMatch(on -> on.size() == all.get(0).size());
+                    .allMatch(on -> on.size() == all.getFirst().size());
         };
         return operation;
     }
@@ -309,7 +309,7 @@ final class Operations {
         world.partitions()
                 .forEach((name, info) -> assertThat(info.leader())
                         .as("leader of %s", name)
-                        .isEqualTo(info.replicas().get(0)));
+                        .isEqualTo(info.replicas().getFirst()));
     }
 
     /** A reassignment with any goal, or a durability run. */
@@ -359,7 +359,7 @@ final class Operations {
                 TopicPartition first = new TopicPartition(step.takeTopic(), 0);
                 step.placed.add(first.topic());
                 List<Integer> target = step.shuffled(World.BROKERS)
-                        .subList(0, world.replicas(first.topic()).get(0).size());
+                        .subList(0, world.replicas(first.topic()).getFirst().size());
                 yield placing(
                         ReassignmentGoal.explicitTarget(TargetReplicas.of(first.topic(), 0, target)),
                         (name, on) -> !name.equals(first) || on.equals(target));

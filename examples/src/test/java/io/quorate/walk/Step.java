@@ -102,7 +102,7 @@ final class Step {
     }
 
     <T> T any(Collection<T> values) {
-        return shuffled(values).get(0);
+        return shuffled(values).getFirst();
     }
 
     void tell(String text) {

@@ -127,11 +127,11 @@ public final class Walk {
             boolean moves = hasRun && next.isEmpty() && random.nextInt(7) > 0;
             Step step = new Step(world, new Random(moves ? seedOfAMove(random) : random.nextLong()), story);
             List<Attempt<?>> attempts = choose(step, hasRun, moves);
-            Events events = new Events(step, attempts.get(0).operation, hasRun, moves);
+            Events events = new Events(step, attempts.getFirst().operation, hasRun, moves);
             titles.add("Step " + (titles.size() + 1) + " at "
                     + Duration.ofNanos(System.nanoTime() - start).toSeconds() + " s: " + attempts + " "
                     + events.chosen());
-            System.out.println(titles.get(titles.size() - 1));
+            System.out.println(titles.getLast());
 
             Future<?> traffic =
                     threads.scheduleWithFixedDelay(() -> world.write(producer), 500, 1500, TimeUnit.MILLISECONDS);
@@ -214,7 +214,7 @@ public final class Walk {
     }
 
     private void act(List<Attempt<?>> attempts, Events events, ScheduledExecutorService threads) throws Exception {
-        Attempt<?> main = attempts.get(0);
+        Attempt<?> main = attempts.getFirst();
         events.happen(Moment.BEFORE_THE_PLAN, main);
         main.plan();
         events.happen(Moment.BEFORE_THE_START, main);

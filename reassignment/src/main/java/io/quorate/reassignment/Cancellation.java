@@ -120,7 +120,7 @@ final class Cancellation {
             Optional<Partition> found = Partitions.find(state, name);
             Optional<OngoingReassignment> move = ongoing.of(name);
             if (!state.reassignments().isComplete()) {
-                retryOrFail(name, state.reassignments().gaps().get(0));
+                retryOrFail(name, state.reassignments().gaps().getFirst());
             } else if (found.isEmpty()) {
                 retryOrFail(name, Partitions.explainAbsence(state, name));
             } else if (move.isEmpty()) {

@@ -83,7 +83,7 @@ class CancellationTest {
                 Partition.builder(0)
                         .replicas(move.replicas())
                         .isr(isr)
-                        .leader(isr.get(0))
+                        .leader(isr.getFirst())
                         .build());
     }
 
@@ -124,7 +124,7 @@ class CancellationTest {
                 .partition(Partition.builder(0)
                         .replicas(move.replicas())
                         .isr(isr)
-                        .leader(isr.isEmpty() ? Partition.NO_LEADER : isr.get(0))
+                        .leader(isr.isEmpty() ? Partition.NO_LEADER : isr.getFirst())
                         .build())
                 .build();
         ClusterState state = ClusterState.builder("cluster", Instant.EPOCH)

@@ -132,10 +132,10 @@ class FillingDiskIT {
                     .start()) {
                 KafkaBugsIT.create(cluster, "archive", List.of(1), 40);
                 KafkaBugsIT.create(cluster, "named", List.of(1), 1);
-                four.get(0).fillTo(0.8);
+                four.getFirst().fillTo(0.8);
                 Reassignments moves = moves(cluster).throttle(FAST);
                 var plan = moves.plan(ReassignmentGoal.moveTopics(Set.of("archive"), 2));
-                String planned = plan.logDirMoves().get(0).logDir();
+                String planned = plan.logDirMoves().getFirst().logDir();
                 var explicit = moves.plan(
                         ReassignmentGoal.explicitTarget(new TargetReplicas("named", 0, List.of(2), List.of(planned))));
                 new SmallDisks.Disk(Path.of(planned)).fail();
@@ -172,10 +172,10 @@ class FillingDiskIT {
             try (TestCluster cluster =
                     builder(KafkaDistribution.CURRENT, 2, disks).logDirs(3).start()) {
                 KafkaBugsIT.create(cluster, "archive", List.of(1), 40);
-                three.get(0).fillTo(0.8);
+                three.getFirst().fillTo(0.8);
                 Reassignments moves = moves(cluster).throttle(FAST);
                 var plan = moves.plan(ReassignmentGoal.moveTopics(Set.of("archive"), 2));
-                String planned = plan.logDirMoves().get(0).logDir();
+                String planned = plan.logDirMoves().getFirst().logDir();
                 var broker = new ConfigResource(ConfigResource.Type.BROKER, "2");
                 var cordon = new AlterConfigOp(new ConfigEntry("cordoned.log.dirs", planned), AlterConfigOp.OpType.SET);
                 cluster.admin()
@@ -225,7 +225,7 @@ class FillingDiskIT {
                 Reassignments moves = moves(cluster);
                 for (String topic : List.of("by-caller", "by-run", "untouched")) {
                     KafkaBugsIT.create(cluster, topic, List.of(1), 0);
-                    moves.start(moves.plan(into(topic, cluster.node(1).logDirs().get(0))))
+                    moves.start(moves.plan(into(topic, cluster.node(1).logDirs().getFirst())))
                             .await(PATIENCE)
                             .requireSuccess();
                     write(cluster, topic, 44);

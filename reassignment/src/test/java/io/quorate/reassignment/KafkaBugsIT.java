@@ -110,7 +110,7 @@ class KafkaBugsIT {
 
             for (TargetReplicas target : targets) {
                 assertThat(directory(cluster, 1, target.topic()).orElseThrow())
-                        .hasParent(Path.of(target.logDirs().get(0)));
+                        .hasParent(Path.of(target.logDirs().getFirst()));
                 assertThat(logs(cluster, 1, target.topic())).singleElement().matches(log -> log.size() > 10_000_000);
             }
         }

@@ -139,8 +139,8 @@ class LogDirsIT {
 
             assertThat(leaderEpoch(admin, withRecords)).isEqualTo(epoch);
             await(() -> partitions(admin).stream()
-                    .allMatch(info -> info.replicas().get(0).id() == 1 + info.partition() % 3
-                            && info.replicas().get(0).equals(info.leader())));
+                    .allMatch(info -> info.replicas().getFirst().id() == 1 + info.partition() % 3
+                            && info.replicas().getFirst().equals(info.leader())));
             cluster.pause(2);
             await(() -> admin.describeCluster(new DescribeClusterOptions().timeoutMs(1000))
                             .nodes()
@@ -169,7 +169,7 @@ class LogDirsIT {
                         broker,
                         own.stream()
                                 .map(dir -> {
-                                    long used = broker < 4 ? 400_000 : dir.equals(own.get(0)) ? 380_000 : 0;
+                                    long used = broker < 4 ? 400_000 : dir.equals(own.getFirst()) ? 380_000 : 0;
                                     var space = Optional.of(new LogDir.Space(4_000_000, 4_000_000 - used));
                                     return new LogDir(dir.path(), dir.problem(), space, dir.cordoned(), dir.sizes());
                                 })

@@ -189,8 +189,8 @@ abstract class ReassignmentsCases {
             run.await(LIMIT).throwIfFailed();
         }
 
-        await(() -> replicas("first").get(0).size() == 2
-                && replicas("second").get(0).size() == 2);
+        await(() -> replicas("first").getFirst().size() == 2
+                && replicas("second").getFirst().size() == 2);
     }
 
     @Test
@@ -292,7 +292,7 @@ abstract class ReassignmentsCases {
             run.await(LIMIT).throwIfFailed();
         }
 
-        await(() -> replicas("fragile").get(0).size() == 3);
+        await(() -> replicas("fragile").getFirst().size() == 3);
     }
 
     @Test

@@ -50,7 +50,7 @@ class ScaledJobsIT {
                 KafkaBugsIT.create(cluster, "orders", List.of(1), 45);
                 cluster.addNode(NodeSpec.combined(2));
                 cluster.addNode(NodeSpec.combined(3));
-                assertThat(all.get(0).usage()).isGreaterThan(0.75);
+                assertThat(all.getFirst().usage()).isGreaterThan(0.75);
                 Reassignments moves = Reassignments.of(quorate)
                         .throttle(DataRate.ofMegabytesPerSecond(50))
                         .journal(FileJournal.in(disks.directory().resolve("journal")));
@@ -126,7 +126,7 @@ class ScaledJobsIT {
                         .allTopicNames()
                         .get()
                         .values())
-                .allSatisfy(topic -> assertThat(topic.partitions().get(0).isr())
+                .allSatisfy(topic -> assertThat(topic.partitions().getFirst().isr())
                         .map(Node::id)
                         .containsExactlyInAnyOrder(brokers)));
     }

@@ -257,7 +257,7 @@ class TwoInstancesIT {
         create("broken", 60, 1);
         ReassignmentExecution first = slow(one).start(slow(one).plan(ReassignmentGoal.moveTopics(Set.of("broken"), 2)));
         awaitCopy();
-        Claim claim = two.claims().observe().orElse(List.of()).get(0);
+        Claim claim = two.claims().observe().orElse(List.of()).getFirst();
         assertThat(claim.nodes()).containsExactly(1, 2);
         assertThat(ThrottleJanitor.of(two).observe().describe()).contains("one holds nodes 1");
 
@@ -396,7 +396,7 @@ class TwoInstancesIT {
                         .get()
                         .get(topic))
                 .partitions()
-                .get(0)
+                .getFirst()
                 .replicas()
                 .stream()
                 .map(Node::id)

@@ -81,7 +81,7 @@ final class ClusterTopics {
             unchecked.add("Several NewTopic beans declare topic " + name + " differently.");
             return Optional.empty();
         }
-        NewTopic bean = userBeans.isEmpty() ? same.get(0) : userBeans.get(0);
+        NewTopic bean = userBeans.isEmpty() ? same.getFirst() : userBeans.getFirst();
         try {
             TopicPolicy policy = NewTopicBeans.policy(bean);
             // A topic that the properties name is merged only with that entry, which overrides the bean. Any other

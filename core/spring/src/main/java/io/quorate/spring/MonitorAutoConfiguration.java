@@ -93,7 +93,7 @@ final class MonitorAutoConfiguration {
         private static Optional<ClusterTopics> primary(
                 QuorateProperties properties, ConfigurableApplicationContext context) {
             try {
-                return Optional.of(ClusterTopics.of(properties, context).get(0));
+                return Optional.of(ClusterTopics.of(properties, context).getFirst());
             } catch (StartRefusedException _) {
                 // The start-up check reports the invalid declaration. If that check is off, the health endpoint does.
                 return Optional.empty();

@@ -262,7 +262,7 @@ final class TopicCheck {
             List<String> meant = declared.stream()
                     .filter(topic -> NearestName.normalize(topic).equals(key))
                     .toList();
-            risks.forEach(risk -> consents.add(new TopicConsent(meant.size() == 1 ? meant.get(0) : key, risk)));
+            risks.forEach(risk -> consents.add(new TopicConsent(meant.size() == 1 ? meant.getFirst() : key, risk)));
         });
         return consents.stream().distinct().toArray(TopicConsent[]::new);
     }

@@ -62,7 +62,7 @@ final class TopicEntries {
         // Spring has bound the first token of each variable as a key. Such an entry is removed below, unless its key is
         // also written elsewhere, or a variable that overrides no topic declares a new topic with it.
         Set<String> invented = variables.keySet().stream()
-                .map(variable -> tokens(variable).get(0))
+                .map(variable -> tokens(variable).getFirst())
                 .filter(key -> !written.contains(key))
                 .collect(Collectors.toCollection(HashSet::new));
         Set<String> newTopicKeys = new HashSet<>();
@@ -73,7 +73,7 @@ final class TopicEntries {
             }
             if (tokens.size() == 1
                     || propertyName(tokens.subList(1, tokens.size())).isPresent()) {
-                newTopicKeys.add(tokens.get(0));
+                newTopicKeys.add(tokens.getFirst());
             } else {
                 ineffective.add(variable);
             }
@@ -147,9 +147,9 @@ final class TopicEntries {
             if (keys.size() > 1) {
                 throw Refusals.ambiguousVariable(variable, keys);
             }
-            written.add(keys.get(0));
-            Map<String, Object> entry = entries.computeIfAbsent(keys.get(0), key -> new LinkedHashMap<>());
-            if (!aboveVariables.contains(keys.get(0) + "/" + String.join("", property))) {
+            written.add(keys.getFirst());
+            Map<String, Object> entry = entries.computeIfAbsent(keys.getFirst(), key -> new LinkedHashMap<>());
+            if (!aboveVariables.contains(keys.getFirst() + "/" + String.join("", property))) {
                 set(entry, word.get(), property, value);
             }
             return true;
@@ -188,7 +188,7 @@ final class TopicEntries {
     }
 
     private static Optional<String> propertyName(List<String> property) {
-        return property.size() > 1 && property.get(0).equals(CONFIGS)
+        return property.size() > 1 && property.getFirst().equals(CONFIGS)
                 ? Optional.of(CONFIGS)
                 : PROPERTY_NAMES.stream()
                         .filter(String.join("", property)::equalsIgnoreCase)

@@ -80,7 +80,7 @@ class BootAgreementTest {
         ClientConfigFile file = ClientConfigFile.read(
                 directory.resolve(application.mainFile), application.profiles, application.variables);
         List<AuditFinding> failures = Stream.of(ClientRole.values())
-                .flatMap(role -> file.clients(role).get(0).findings().stream())
+                .flatMap(role -> file.clients(role).getFirst().findings().stream())
                 .filter(finding -> finding.rule().equals("F02"))
                 .distinct()
                 .toList();
@@ -101,7 +101,7 @@ class BootAgreementTest {
             return;
         }
         ofBoot.forEach((role, settings) -> {
-            Map<String, String> seen = asText(file.clients(role).get(0).config());
+            Map<String, String> seen = asText(file.clients(role).getFirst().config());
             if (!seen.equals(asText(settings))) {
                 disagreements.add(role + ": Boot has " + asText(settings) + ", the audit " + seen + "\n" + application);
             }

@@ -321,7 +321,7 @@ class ClientFilesTest {
     }
 
     private static Map<String, Object> config(ClientConfigFile file, ClientRole role) {
-        return file.clients(role).get(0).config();
+        return file.clients(role).getFirst().config();
     }
 
     private static Map<String, String> text(Map<?, ?> config) {

@@ -170,7 +170,7 @@ class QuorateAutoConfigurationTest {
                         "quorate.topics.payments=")
                 .run(context -> {
                     TopicPolicies declared = declared(context);
-                    TopicPolicy orders = declared.policies().get(0);
+                    TopicPolicy orders = declared.policies().getFirst();
                     assertThat(declared.clusterId()).contains("here");
                     assertThat(declared.rules().minReplicationFactor()).hasValue(3);
                     assertThat(declared.rules().forbidsUncleanLeaderElection()).isTrue();
@@ -258,7 +258,7 @@ class QuorateAutoConfigurationTest {
 
     private static TopicPolicies declared(AssertableApplicationContext context) {
         return ClusterTopics.of(context.getBean(QuorateProperties.class), context)
-                .get(0)
+                .getFirst()
                 .policies();
     }
 

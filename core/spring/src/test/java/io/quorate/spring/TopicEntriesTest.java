@@ -59,7 +59,7 @@ class TopicEntriesTest {
     void anEmptyCleanupPolicyIsWrittenAsBrackets() {
         Map<String, Object> file = Map.of("quorate.topics.a.cleanup-policy", "[]", "quorate.topics.a.owner", "");
 
-        assertThat(policies(declared(file, Map.of(), Map.of())).get(0).configs())
+        assertThat(policies(declared(file, Map.of(), Map.of())).getFirst().configs())
                 .isEqualTo(Map.of("cleanup.policy", ""));
         assertThatThrownBy(() -> policies(declared(file, Map.of("QUORATE_TOPICS_A_CLEANUPPOLICY", ""), Map.of())))
                 .hasMessageContainingAll("has no value", "'[]'");

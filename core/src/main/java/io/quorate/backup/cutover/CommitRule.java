@@ -224,7 +224,7 @@ final class CommitRule {
             String seen = nextAtTarget
                             .map(record -> "would skip records: it resumes at " + record.describe())
                             .orElse("nothing is left to read")
-                    + " at the target, but " + skipped.get(0).describe() + " at the source is unread" + counts;
+                    + " at the target, but " + skipped.getFirst().describe() + " at the source is unread" + counts;
             String consume = "Let the group read these records at the source";
             if (targetOffset <= log.target.log().start() && skipped.stream().allMatch(log::isExpired)) {
                 findings.addUndecided(

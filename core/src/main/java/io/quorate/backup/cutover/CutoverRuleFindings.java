@@ -48,7 +48,7 @@ final class CutoverRuleFindings {
                 subject,
                 why,
                 remedy.replace("acceptUnknown", "acceptUnknown(" + rule + ", \"" + topic + "\", reason)"));
-        undecidedTopics.put(unverified.get(unverified.size() - 1), topic);
+        undecidedTopics.put(unverified.getLast(), topic);
     }
 
     /** Returns what was read of a section. Adds an unverified finding if the section is incomplete. */

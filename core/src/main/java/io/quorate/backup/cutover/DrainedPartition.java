@@ -93,7 +93,7 @@ final class DrainedPartition {
         } else if (!suspected.isEmpty()) {
             reportUndecided(
                     "the copy has probably lost unexpired records, such as "
-                            + suspected.get(0).describe() + " at the source: " + describeStarts(),
+                            + suspected.getFirst().describe() + " at the source: " + describeStarts(),
                     MirroredLog.READ_MORE);
         } else if (log.mirrorSkippedRecords()) {
             reportUndecided(
@@ -135,7 +135,7 @@ final class DrainedPartition {
             reportUndecided(
                     Text.count(values.size(), "key has", "keys have")
                             + " another latest value at the target than at the source, the first at "
-                            + values.get(0).describe() + " of the copy; compaction will keep only the target's value",
+                            + values.getFirst().describe() + " of the copy; compaction will keep only the target's value",
                     "Stop other producers at the target, and write the latest record of each such key to this partition of the source"
                             + " again while the mirror runs; if the target's values are right, use acceptUnknown");
         }
@@ -156,7 +156,7 @@ final class DrainedPartition {
             reportUndecided(
                     Text.count(values.size(), "key has", "keys have")
                             + " a value at the target but none at the source, the first at "
-                            + values.get(0).describe() + " of the copy; the mirror may have missed a tombstone",
+                            + values.getFirst().describe() + " of the copy; the mirror may have missed a tombstone",
                     "If the source has deleted such a key, write its tombstone to this partition of the source again"
                             + " while the mirror runs; if the keys belong at the target, use acceptUnknown");
         }
@@ -248,7 +248,7 @@ final class DrainedPartition {
 
     private void reportLost(List<RecordStamp> lost) {
         String seen = "the copy lacks " + (bothLogsFullyRead() ? "" : "at least ") + Text.count(lost.size(), "record")
-                + ", from " + lost.get(0).describe() + " at the source; " + describeStarts();
+                + ", from " + lost.getFirst().describe() + " at the source; " + describeStarts();
         String topic = partition.topic();
         long copiedFrom = log.target
                 .next(0)
@@ -259,7 +259,7 @@ final class DrainedPartition {
         if (cutover.sourceConfigs(topic).finiteLimit("retention.bytes").isPresent()
                 && target.start() > 0
                 && !target.isEmpty()
-                && lost.get(lost.size() - 1).offset() < copiedFrom
+                && lost.getLast().offset() < copiedFrom
                 && Stream.of("retention.bytes", "retention.ms")
                         .allMatch(key -> cutover.sourceConfigs(topic)
                                 .value(key)

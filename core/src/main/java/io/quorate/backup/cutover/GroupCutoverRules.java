@@ -128,8 +128,8 @@ final class GroupCutoverRules {
                 .ifPresent(one -> findings.addViolation(
                         "group " + id + " at the " + side,
                         Text.count(one.members().size(), "member") + ", including "
-                                + Text.printable(one.members().get(0).clientId()) + " on "
-                                + one.members().get(0).host(),
+                                + Text.printable(one.members().getFirst().clientId()) + " on "
+                                + one.members().getFirst().host(),
                         remedy)));
         return groups.size();
     }

@@ -49,7 +49,7 @@ final class LogSample {
     }
 
     private void add(long from, List<RecordStamp> run) {
-        long until = run.get(run.size() - 1).offset() + 1;
+        long until = run.getLast().offset() + 1;
         run.forEach(record -> records.put(record.offset(), record));
         ranges.merge(from, until, Math::max);
         skipsOffsets |= until - Math.max(from, log.start()) > run.size();

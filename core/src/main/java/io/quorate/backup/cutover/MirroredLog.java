@@ -221,14 +221,14 @@ final class MirroredLog {
         if (!mayBeCompacted(record)
                 || target.log().start() > index
                 || kept.isEmpty()
-                || target.next(index).filter(kept.get(0)::equals).isEmpty()
+                || target.next(index).filter(kept.getFirst()::equals).isEmpty()
                 || !kept.stream().allMatch(copy -> same(head.get((int) copy.offset()), copy))) {
             return false;
         }
         // Records that the source has since removed can make up for skipped ones too, so its holes must predate the
         // mirror.
-        int first = (int) kept.get(0).offset();
-        int last = (int) kept.get(kept.size() - 1).offset();
+        int first = (int) kept.getFirst().offset();
+        int last = (int) kept.getLast().offset();
         return !hasHoles(head, index, first) || (kept.size() >= CONVINCING_RUN && hasHoles(head, first, last));
     }
 

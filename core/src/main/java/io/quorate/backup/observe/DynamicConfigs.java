@@ -72,7 +72,7 @@ final class DynamicConfigs {
         named.value().ifPresent(all::addAll);
         // Kafka 4.0 has group configs but cannot list them, so give up only if no group id is known at all.
         if (all.isEmpty() && named.value().isEmpty()) {
-            return () -> Observed.unavailable(named.gaps().get(0));
+            return () -> Observed.unavailable(named.gaps().getFirst());
         }
         return read(ConfigScope.GROUP, all, named.gaps());
     }
@@ -81,7 +81,7 @@ final class DynamicConfigs {
         Observed<Set<String>> named = subscriptions.get();
         return named.value()
                 .map(names -> read(ConfigScope.CLIENT_METRICS, names, named.gaps()))
-                .orElse(() -> Observed.unavailable(named.gaps().get(0)));
+                .orElse(() -> Observed.unavailable(named.gaps().getFirst()));
     }
 
     private static Supplier<Observed<Set<String>>> names(AdminCalls calls, ConfigScope scope) {
@@ -110,7 +110,7 @@ final class DynamicConfigs {
             Map<String, ConfigBackup> configs = new TreeMap<>();
             List<Gap> unread = replies.forEachValueCollectingGaps(scope::subject, configs::put);
             if (configs.isEmpty() && !unread.isEmpty()) {
-                return Observed.unavailable(unread.get(0));
+                return Observed.unavailable(unread.getFirst());
             }
             configs.values().removeIf(ConfigBackup::isEmpty);
             return Observed.of(

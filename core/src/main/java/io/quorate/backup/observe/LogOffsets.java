@@ -51,7 +51,7 @@ final class LogOffsets {
         return gaps.isEmpty()
                 ? Observed.present(
                         new LogRange(start.value().orElseThrow(), end.value().orElseThrow()))
-                : Observed.unavailable(gaps.get(0));
+                : Observed.unavailable(gaps.getFirst());
     }
 
     /**

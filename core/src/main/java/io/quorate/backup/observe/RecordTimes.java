@@ -73,7 +73,7 @@ final class RecordTimes {
             if (range == null || !range.contains(position.offset())) {
                 times.put(position, Observed.present(Optional.empty()));
             } else if (newest.value().isEmpty()) {
-                times.put(position, Observed.unavailable(newest.gaps().get(0)));
+                times.put(position, Observed.unavailable(newest.gaps().getFirst()));
             } else if (newest.value().get().timestamp() < 0
                     && range.start() < range.end()
                     && isTiered.test(position.partition().topic())) {
@@ -140,7 +140,7 @@ final class RecordTimes {
             } else {
                 open.remove(question.position());
                 times.put(
-                        question.position(), Observed.unavailable(answer.gaps().get(0)));
+                        question.position(), Observed.unavailable(answer.gaps().getFirst()));
             }
         });
     }

@@ -58,7 +58,7 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
                     at,
                     answer.isComplete()
                             ? Observed.present(first.offset())
-                            : Observed.unavailable(answer.gaps().get(0)));
+                            : Observed.unavailable(answer.gaps().getFirst()));
             LogRange log =
                     Objects.requireNonNull(ranges.get(at.partition())).value().orElse(null);
             String topic = at.partition().topic();

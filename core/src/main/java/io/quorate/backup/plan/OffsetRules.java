@@ -114,7 +114,7 @@ final class OffsetRules {
         Map<TopicPartition, CommittedOffset> now = Map.of();
         if (there.isPresent()) {
             if (!there.get().offsets().isComplete()) {
-                String unseen = there.get().offsets().gaps().get(0).describe();
+                String unseen = there.get().offsets().gaps().getFirst().describe();
                 steps.refuse(
                         item(id, Optional.empty()), "its committed offsets could not be read: " + unseen, "plan again");
                 return;
@@ -245,7 +245,7 @@ final class OffsetRules {
                     : "the partition does not exist";
             return gaps.isEmpty()
                     ? new Inapplicable(reason + ", so offset " + offset + " does not apply", BY_TIME)
-                    : new Refusal("its topic could not be read: " + gaps.get(0).describe(), Steps.READ_ACCESS_REMEDY);
+                    : new Refusal("its topic could not be read: " + gaps.getFirst().describe(), Steps.READ_ACCESS_REMEDY);
         }
         boolean sameTopic = ClusterIdentityRules.isSameTopic(backup, target, topic);
         boolean unidentified = sameCluster && !sameTopic && !hasIds(topic);
@@ -264,7 +264,7 @@ final class OffsetRules {
                             "its log could not be read"
                                     + (log == null
                                             ? ""
-                                            : ": " + log.gaps().get(0).describe()),
+                                            : ": " + log.gaps().getFirst().describe()),
                             "plan again when it has a leader; if its brokers are lost, elect one (elections().planUnclean)");
         }
         LogRange range = log.value().get();
@@ -345,14 +345,14 @@ final class OffsetRules {
         if (found == null || found.value().isEmpty()) {
             return new Refusal(
                     "the offset for the timestamp could not be read"
-                            + (found == null ? "" : ": " + found.gaps().get(0).describe()),
+                            + (found == null ? "" : ": " + found.gaps().getFirst().describe()),
                     "plan again");
         }
         Observed<Long> bound = new AppendTimeBound(backup, target).find(partition, saved, range);
         if (bound.value().isEmpty()) {
             return new Refusal(
                     "the offset for the time of the backup could not be read: "
-                            + bound.gaps().get(0).describe(),
+                            + bound.gaps().getFirst().describe(),
                     "plan again");
         }
         // The lookup returns a negative offset if no record is at or after the timestamp.
@@ -396,7 +396,7 @@ final class OffsetRules {
         String doubt = "if the saved time is that of a transaction marker, offset " + offset + " may skip records: "
                 + sign.map(Gap::cause)
                         .or(() -> unchecked)
-                        .orElseGet(() -> found.gaps().get(0).cause());
+                        .orElseGet(() -> found.gaps().getFirst().cause());
         if (!forward || (sign.isEmpty() && unchecked.isEmpty())) {
             return new WithWarning(decision, doubt, List.of());
         }

@@ -91,7 +91,7 @@ public sealed interface RestoreStep {
 
         /** {@return the replication factor: the number of replicas that each partition gets} */
         public int replicationFactor() {
-            return replicas.get(0).size();
+            return replicas.getFirst().size();
         }
 
         @Override

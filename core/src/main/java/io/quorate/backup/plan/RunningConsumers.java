@@ -68,7 +68,7 @@ final class RunningConsumers {
             } else if (saved.containsKey(id) && hasMembers(saved.get(id))) {
                 List<Gap> gaps = gapsThatMayHideMembers(Optional.ofNullable(there));
                 String unseen = Phrases.group(Text.printable(id)) + " had members in the backup and could not be read"
-                        + (gaps.isEmpty() ? "" : " (" + gaps.get(0).describe() + ")");
+                        + (gaps.isEmpty() ? "" : " (" + gaps.getFirst().describe() + ")");
                 // Creating a topic needs no access to groups, so a denial must not prevent it.
                 if (!gaps.isEmpty() && gaps.stream().allMatch(gap -> gap.kind() == Gap.Kind.DENIED)) {
                     steps.warn(item, unseen + "; " + HARM);

@@ -98,7 +98,7 @@ final class Steps {
     /** Returns a section's content at the target. If none of it could be read, adds a refusal of the whole section. */
     <T> Optional<T> observedOrRefuse(RestoreSection section, Observed<T> seen) {
         if (seen.value().isEmpty()) {
-            Gap gap = seen.gaps().get(0);
+            Gap gap = seen.gaps().getFirst();
             String all = section.name().toLowerCase(Locale.ROOT);
             refuse(new RestoreItem.Other(section, all), gap.describe(), remedy(gap));
         }
@@ -126,8 +126,8 @@ final class Steps {
                 item,
                 Reasons.from(
                         "it may exist, because the target could be read only in part: "
-                                + seen.gaps().get(0).describe(),
-                        seen.gaps().get(0).cause()),
+                                + seen.gaps().getFirst().describe(),
+                        seen.gaps().getFirst().cause()),
                 READ_ACCESS_REMEDY);
         return false;
     }

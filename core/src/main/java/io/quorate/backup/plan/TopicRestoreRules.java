@@ -187,7 +187,7 @@ final class TopicRestoreRules {
                                 < topic.replicas().get(index).size())
                 .toList();
         if (!partitionsWithFewerReplicas.isEmpty()) {
-            int first = partitionsWithFewerReplicas.get(0);
+            int first = partitionsWithFewerReplicas.getFirst();
             steps.refuse(
                     new RestoreItem.Other(SECTION, item.subject() + " replicas"),
                     "fewer replicas than in the backup in " + Text.named("partition", partitionsWithFewerReplicas)

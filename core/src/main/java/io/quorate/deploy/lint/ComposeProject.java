@@ -45,13 +45,13 @@ record ComposeProject(String file, Map<String, Yaml> services) {
                         document.place(),
                         "it only overrides services of another Compose file, which is not among the files. Add"
                                 + " that file, too");
-            } else if (bases.size() > 1 || competingDocumentCount(parts, bases.get(0), file) > 1) {
+            } else if (bases.size() > 1 || competingDocumentCount(parts, bases.getFirst(), file) > 1) {
                 found.reportNotRead(
                         document.place(),
-                        "it is one of several possible overrides of " + bases.get(0)
+                        "it is one of several possible overrides of " + bases.getFirst()
                                 + ", and it is unknown which are used together. Pass only those files");
             } else {
-                parts.getOrDefault(bases.get(0), new ArrayList<>()).add(document);
+                parts.getOrDefault(bases.getFirst(), new ArrayList<>()).add(document);
             }
         });
         return parts.entrySet().stream()

@@ -183,7 +183,7 @@ final class ContradictionRules implements Rules {
                     node.isSet("listeners") ? "listeners" : CONTROLLER_LISTENERS,
                     CONTROLLER_LISTENERS + " contains " + String.join(" and ", missing) + ", but listeners "
                             + (node.isSet("listeners") ? "does not" : "is not set") + ": Kafka does not start",
-                    "Add " + missing.get(0) + "://:9093 to listeners");
+                    "Add " + missing.getFirst() + "://:9093 to listeners");
         } else if (!node.isController() && missing.size() < names.size()) {
             findings.error(
                     LintRule.K10,
@@ -244,7 +244,7 @@ final class ContradictionRules implements Rules {
                             + " has only " + String.join(", ", enabled) + ": the "
                             + (node.isBroker() ? "broker" : "node") + " does not start",
                     "Add " + used + " to " + key + ", or set " + MECHANISM + "="
-                            + (enabled.isEmpty() ? "" : enabled.get(0)));
+                            + (enabled.isEmpty() ? "" : enabled.getFirst()));
         }
     }
 

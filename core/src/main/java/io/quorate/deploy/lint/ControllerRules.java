@@ -22,13 +22,13 @@ final class ControllerRules implements Rules {
         } else if (count == 2) {
             findings.error(
                     LintRule.K08,
-                    controllers.get(0).placeOf(ROLES),
+                    controllers.getFirst().placeOf(ROLES),
                     "there are two controllers: losing either one loses the quorum, which is worse than having one",
                     LintRemedies.ofQuorum("run three or five controllers"));
         } else if (count % 2 == 0) {
             findings.warning(
                     LintRule.K08,
-                    controllers.get(0).placeOf(ROLES),
+                    controllers.getFirst().placeOf(ROLES),
                     count + " controllers tolerate no more failures than " + (count - 1),
                     LintRemedies.ofQuorum("run " + (count - 1) + " controllers, or " + (count + 1)));
         } else {
@@ -40,7 +40,7 @@ final class ControllerRules implements Rules {
         boolean alone = cluster.nodes().size() == 1;
         findings.warning(
                 LintRule.K08,
-                cluster.controllers().get(0).placeOf(ROLES),
+                cluster.controllers().getFirst().placeOf(ROLES),
                 alone
                         ? "there is one node: nothing can be read or written while it restarts, and losing its"
                                 + " disk loses all data"
@@ -59,7 +59,7 @@ final class ControllerRules implements Rules {
         if (zones.size() == 1 && !zones.contains("")) {
             findings.warning(
                     LintRule.K08,
-                    controllers.get(0).place,
+                    controllers.getFirst().place,
                     "all controllers are in zone " + zones.iterator().next() + ": a zone outage loses the quorum",
                     LintRemedies.ofQuorum("spread the controllers over three zones"));
         }

@@ -170,7 +170,7 @@ final class ImageRules implements Rules {
         }
         Set<String> names = new LinkedHashSet<>();
         variables.forEach(variable -> names.add(variable.key()));
-        LintedSetting first = variables.get(0);
+        LintedSetting first = variables.getFirst();
         findings.error(
                 LintRule.K25,
                 node,

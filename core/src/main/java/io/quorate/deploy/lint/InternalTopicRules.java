@@ -142,7 +142,7 @@ final class InternalTopicRules implements Rules {
     }
 
     private static String describeValues(KafkaNode node, List<String> keys) {
-        return node.describeValue(keys, node.number(keys.get(0)).orElse(DEFAULT_REPLICAS));
+        return node.describeValue(keys, node.number(keys.getFirst()).orElse(DEFAULT_REPLICAS));
     }
 
     private static String dependentFeatures(List<InternalTopic> topics) {
@@ -152,7 +152,7 @@ final class InternalTopicRules implements Rules {
     private static void reportTooManyReplicas(
             KafkaNode node, List<InternalTopic> topics, int brokers, LintFindingCollector findings) {
         List<String> keys = topics.stream().map(InternalTopic::replicas).toList();
-        int replicas = node.number(keys.get(0)).orElse(DEFAULT_REPLICAS);
+        int replicas = node.number(keys.getFirst()).orElse(DEFAULT_REPLICAS);
         int enough = Math.max(1, brokers - 1);
         List<String> fixes = new ArrayList<>();
         for (InternalTopic topic : topics) {
@@ -165,9 +165,9 @@ final class InternalTopicRules implements Rules {
                 + dependentFeatures(topics) + " cannot work";
         String fix = "Set " + Text.and(fixes) + ", or run " + replicas + " brokers";
         if (topics.stream().allMatch(topic -> topic.isRare() && !node.isSet(topic.replicas()))) {
-            findings.warning(LintRule.K14, node, keys.get(0), breaks, fix);
+            findings.warning(LintRule.K14, node, keys.getFirst(), breaks, fix);
         } else {
-            findings.error(LintRule.K14, node, keys.get(0), breaks, fix);
+            findings.error(LintRule.K14, node, keys.getFirst(), breaks, fix);
         }
     }
 
@@ -207,12 +207,12 @@ final class InternalTopicRules implements Rules {
         String fix = Text.and(fixes) + "; if an existing topic has fewer than " + targetReplicas
                 + " replicas, add them with a reassignment" + existingTopicsAdvice(altered);
         if (hasThreeBrokers) {
-            findings.error(LintRule.K13, node, keys.get(0), breaks, "Set " + fix);
+            findings.error(LintRule.K13, node, keys.getFirst(), breaks, "Set " + fix);
         } else {
             findings.warning(
                     LintRule.K13,
                     node,
-                    keys.get(0),
+                    keys.getFirst(),
                     breaks,
                     "If there are " + targetReplicas + " brokers or more, set " + fix);
         }

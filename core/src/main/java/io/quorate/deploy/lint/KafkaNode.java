@@ -159,7 +159,7 @@ final class KafkaNode {
 
     /** The same for several keys, which are set, or not set, like the first. */
     String describeValue(List<String> keys, int number) {
-        LintedSetting setting = settings.get(keys.get(0));
+        LintedSetting setting = settings.get(keys.getFirst());
         String subject = Text.and(keys) + Text.plural(keys.size(), " is ", " are ");
         if (setting == null) {
             return subject + number + " by default";

@@ -161,7 +161,7 @@ final class KubernetesServiceRules implements Rules {
         if (!isExposedBy(workload, service) || workload.nodes().isEmpty()) {
             return;
         }
-        KafkaNode node = workload.nodes().get(0);
+        KafkaNode node = workload.nodes().getFirst();
         for (Yaml port : spec.at("ports").items()) {
             String target = containerPort(workload, port);
             node.listeners("listeners").forEach((name, address) -> {

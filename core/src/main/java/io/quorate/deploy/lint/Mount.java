@@ -51,7 +51,7 @@ record Mount(String path, Kind kind, String source, LintFinding.Place place) {
         for (Yaml volume : service.at("volumes").items()) {
             List<String> fields = ComposeShortSyntax.fields(volume.textOr(""));
             String source =
-                    fields.size() > 1 ? fields.get(0) : volume.at("source").textOr("");
+                    fields.size() > 1 ? fields.getFirst() : volume.at("source").textOr("");
             String path = target(volume);
             mounts.add(new Mount(path, kind(volume, source, path), source, volume.place()));
         }

@@ -50,7 +50,7 @@ final class PodRules implements Rules {
             }
         }
         if (!harmless.isEmpty()) {
-            Manifests.Resource first = harmless.get(0);
+            Manifests.Resource first = harmless.getFirst();
             findings.warning(
                     LintRule.K21,
                     first.place(first.document().at("metadata", "name")),

@@ -45,6 +45,6 @@ final class RackRules implements Rules {
     }
 
     private static void warn(List<KafkaNode> withRack, String breaks, LintFindingCollector findings) {
-        findings.warning(LintRule.K24, withRack.get(0).placeOf(RACK), breaks, FIX);
+        findings.warning(LintRule.K24, withRack.getFirst().placeOf(RACK), breaks, FIX);
     }
 }

@@ -23,10 +23,10 @@ final class SecretRules implements Rules {
             List<LintedSetting> others =
                     open.stream().filter(SecretRules::isOtherSecret).toList();
             if (!passwords.isEmpty()) {
-                findings.error(LintRule.K27, node, passwords.get(0).place(), describe("password", passwords), FIX);
+                findings.error(LintRule.K27, node, passwords.getFirst().place(), describe("password", passwords), FIX);
             }
             if (!others.isEmpty()) {
-                findings.warning(LintRule.K27, node, others.get(0).place(), describe("secret", others), FIX);
+                findings.warning(LintRule.K27, node, others.getFirst().place(), describe("secret", others), FIX);
             }
         }
     }

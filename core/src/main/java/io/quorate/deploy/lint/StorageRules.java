@@ -219,7 +219,7 @@ final class StorageRules implements Rules {
                 .orElse(Yaml.MISSING);
         if (workload.nodes().size() != 1
                 || !entry.at("subPathExpr").isMissing()
-                || logDirs(workload.nodes().get(0)).stream().anyMatch(dir -> dir.contains(HOST))) {
+                || logDirs(workload.nodes().getFirst()).stream().anyMatch(dir -> dir.contains(HOST))) {
             return "";
         }
         String namespace = workload.document()
@@ -239,7 +239,7 @@ final class StorageRules implements Rules {
         boolean isRecreated = workload.spec().at("strategy", "type").is("Recreate");
         String overlap = "a new pod starts before the old one has stopped";
         if (workload.nodes().size() != 1
-                || !hasStableClaim(workload, workload.nodes().get(0))) {
+                || !hasStableClaim(workload, workload.nodes().getFirst())) {
             findings.error(
                     LintRule.K18,
                     place,

@@ -22,7 +22,7 @@ final class VoterServices implements Rules {
             KafkaNode node, VoterEntry voter, List<Resource> services, LintFindingCollector findings) {
         String port = voter.address().port();
         if (!services.isEmpty() && services.stream().allMatch(service -> lacksPort(service, port))) {
-            String service = services.get(0).name();
+            String service = services.getFirst().name();
             findings.error(
                     LintRule.K05,
                     node,

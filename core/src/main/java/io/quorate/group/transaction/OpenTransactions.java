@@ -132,7 +132,7 @@ public final class OpenTransactions {
     public Observed<List<OpenTransaction>> observe(ClusterState cluster) {
         List<Gap> gaps = new ArrayList<>(cluster.topics().gaps());
         if (cluster.topics().value().isEmpty()) {
-            return Observed.unavailable(gaps.get(0));
+            return Observed.unavailable(gaps.getFirst());
         }
         List<Topic> topics = cluster.topics().orElse(Map.of()).values().stream()
                 .filter(topic -> this.topics.test(topic.name()))

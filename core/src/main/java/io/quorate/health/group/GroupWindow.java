@@ -77,7 +77,7 @@ final class GroupWindow {
         pollsWithoutMembers = group.members().orElse(-1) == 0 ? pollsWithoutMembers + 1 : 0;
         if (group.partitions().value().isEmpty()) {
             return GroupHealth.unknown(
-                    group.groupId(), group.partitions().gaps().get(0).describe());
+                    group.groupId(), group.partitions().gaps().getFirst().describe());
         }
         Map<TopicPartition, GroupPartition> read = group.partitions().value().get();
         abandoned = abandonedTopics(group, read.keySet());
@@ -277,7 +277,7 @@ final class GroupWindow {
             if (beyondEnd != null && pollsBeyondEnd > 1) { // a new leader may briefly report an earlier end
                 return beyondEnd;
             }
-            @Nullable Gap missing = unreadableEnd != null ? unreadableEnd : gaps.isEmpty() ? null : gaps.get(0);
+            @Nullable Gap missing = unreadableEnd != null ? unreadableEnd : gaps.isEmpty() ? null : gaps.getFirst();
             PartitionVerdict seen = worst;
             if (seen != null && (missing == null || seen.badness() > 0)) {
                 PartitionVerdict known = maxLag.orElse(0) == 0 ? NOTHING_TO_READ : seen;

@@ -67,7 +67,7 @@ public final class GroupWindows {
         }
         return seen.value().isPresent()
                 ? Observed.of(Collections.unmodifiableMap(health), seen.gaps())
-                : Observed.unavailable(seen.gaps().get(0));
+                : Observed.unavailable(seen.gaps().getFirst());
     }
 
     private void forgetRecreatedTopics(Map<String, Uuid> currentIds) {

@@ -95,7 +95,7 @@ final class GroupWatch {
                     windows.add(result.groups(), result.evidence(), read.get().endedAt());
             readAt = startedAt;
             deniedBackoff =
-                    lastResult.value().isEmpty() && lastResult.gaps().get(0).kind() == Gap.Kind.DENIED
+                    lastResult.value().isEmpty() && lastResult.gaps().getFirst().kind() == Gap.Kind.DENIED
                             ? Collections.min(List.of(
                                     deniedBackoff.multipliedBy(2).plus(settings.interval()), settings.configInterval()))
                             : Duration.ZERO;

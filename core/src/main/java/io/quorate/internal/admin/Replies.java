@@ -98,7 +98,7 @@ public final class Replies<K, V> {
 
     /** The reply to a call with one key. */
     public Reply<V> only() {
-        return slots.get(0);
+        return slots.getFirst();
     }
 
     /** Waits for all values, and throws the first error. */

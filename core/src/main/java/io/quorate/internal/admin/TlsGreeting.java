@@ -102,7 +102,7 @@ public final class TlsGreeting implements X509TrustManager, X509KeyManager {
      * not be empty.
      */
     public List<String> names() {
-        X509Certificate certificate = chain.get(0);
+        X509Certificate certificate = chain.getFirst();
         List<String> subject = List.of(certificate.getSubjectX500Principal().getName());
         try {
             Collection<List<?>> names = certificate.getSubjectAlternativeNames();

@@ -122,7 +122,7 @@ public final class ClaimLog implements AutoCloseable {
             forgetRecords();
             closeConsumer();
         }
-        TopicPartitionInfo info = topic.partitions().get(0);
+        TopicPartitionInfo info = topic.partitions().getFirst();
         preferBrokers(info.isr());
         switchToLeader(info.leader());
     }

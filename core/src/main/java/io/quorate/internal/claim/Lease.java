@@ -242,7 +242,7 @@ public final class Lease implements AutoCloseable {
             // has ended. The first reason for a loss is kept.
             if (checkForLoss().isEmpty() && !(hasOwnRecords && rivals.isEmpty())) {
                 lossReason = hasOwnRecords
-                        ? "an earlier claim is live: " + rivals.get(0).describe()
+                        ? "an earlier claim is live: " + rivals.getFirst().describe()
                         : "its record is gone; the topic was recreated or truncated, or another tool found it expired";
             }
             if (!hasOwnRecords || termStart.isOlderThan(term)) {

@@ -60,7 +60,7 @@ public final class CsvReader implements Closeable {
         /** Whether every field is blank. A first line such as {@code sep=;} only tells Excel the separator, and counts as blank too. */
         private boolean isBlank() {
             return fields.stream()
-                    .skip(number == 1 && fields.get(0).matches("sep=.?") ? 1 : 0)
+                    .skip(number == 1 && fields.getFirst().matches("sep=.?") ? 1 : 0)
                     .allMatch(field -> field.replace('\u00A0', ' ').isBlank());
         }
     }
@@ -150,7 +150,7 @@ public final class CsvReader implements Closeable {
 
     public boolean isComment(Line record) {
         return allowsComments
-                && record.fields().get(0).replace('\u00A0', ' ').strip().startsWith("#");
+                && record.fields().getFirst().replace('\u00A0', ' ').strip().startsWith("#");
     }
 
     /** Returns the next record that is not blank, which may be a comment; null at the end of the file. */

@@ -23,7 +23,7 @@ public final class Observations {
     public static <A, B> Observed<B> flatMap(Observed<A> section, Function<A, Observed<B>> derive) {
         return section.value()
                 .map(derive)
-                .orElseGet(() -> Observed.unavailable(section.gaps().get(0)));
+                .orElseGet(() -> Observed.unavailable(section.gaps().getFirst()));
     }
 
     public static <T> Observed<T> withoutGaps(Observed<T> section, Predicate<Gap> irrelevant) {
@@ -45,7 +45,7 @@ public final class Observations {
             return listing;
         }
         return listing.value().get().isEmpty()
-                ? Observed.unavailable(hiddenGaps.get(0))
+                ? Observed.unavailable(hiddenGaps.getFirst())
                 : Observed.of(
                         listing.value().get(),
                         Stream.concat(hiddenGaps.stream(), listing.gaps().stream())

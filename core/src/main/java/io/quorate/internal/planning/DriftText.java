@@ -30,7 +30,7 @@ public final class DriftText {
      * consent needs; there must be at least one.
      */
     public static String violationLines(String text, List<? extends Enum<?>> risks, String remedy) {
-        String label = risks.get(0).name().equals("IMPOSSIBLE")
+        String label = risks.getFirst().name().equals("IMPOSSIBLE")
                 ? "no automatic fix"
                 : Text.plural(risks.size(), "risk", "risks") + " of the fix: " + Text.and(risks);
         return "\n  " + text + " (" + label + ")\n    -> " + remedy;

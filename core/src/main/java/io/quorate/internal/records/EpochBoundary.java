@@ -49,7 +49,7 @@ public final class EpochBoundary {
         answer.value()
                 .ifPresentOrElse(
                         start -> oldBefore = Math.max(0, start.offset()),
-                        () -> failure = answer.gaps().get(0));
+                        () -> failure = answer.gaps().getFirst());
     }
 
     /**
@@ -88,7 +88,7 @@ public final class EpochBoundary {
     void acceptLookup(Observed<ListOffsetsResultInfo> answer) {
         ListOffsetsResultInfo found = answer.value().orElse(null);
         if (found == null) {
-            failure = answer.gaps().get(0);
+            failure = answer.gaps().getFirst();
         } else if (found.offset() < 0 && knowsHighestTimestamp) {
             followsHiddenRecords = true;
             low = nextTime() + 1;

@@ -35,7 +35,7 @@ final class PropertiesDocuments {
                 documents.add(new StringBuilder());
                 isAfterSeparator = false;
             }
-            documents.get(documents.size() - 1).append(line).append('\n');
+            documents.getLast().append(line).append('\n');
             continuesValue = endsWithUnescapedBackslash(line);
             markerBefore = "";
         }

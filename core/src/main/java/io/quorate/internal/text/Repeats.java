@@ -150,7 +150,7 @@ public final class Repeats {
                 shown.add(result.apply(name.apply(one).toString(), text.apply(one)));
             } else if (names != null) {
                 kinds.remove(kind.apply(one));
-                shown.add(result.apply(names.get(0), withOthers(text.apply(one), names)));
+                shown.add(result.apply(names.getFirst(), withOthers(text.apply(one), names)));
             }
         }
         return shown;

@@ -79,7 +79,7 @@ public final class ReplicationFactorEvidence {
             return Optional.empty();
         }
         // Reassignments may be missing from the list, so object if the ISRs do not rule one out.
-        Gap gap = reassignments.gaps().get(0);
+        Gap gap = reassignments.gaps().getFirst();
         return suspectPartitions(topic).stream()
                 .findFirst()
                 .map(index -> describeDoubt(topic, index, reassignments)

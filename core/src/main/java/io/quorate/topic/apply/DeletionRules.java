@@ -117,7 +117,7 @@ final class DeletionRules {
     static Observed<List<AffectedGroup>> affected(
             List<Cut> cuts, Observed<Map<String, ConsumerGroup>> groups, Map<TopicPartition, Long> writtenSincePlan) {
         if (groups.value().isEmpty()) {
-            return Observed.unavailable(groups.gaps().get(0));
+            return Observed.unavailable(groups.gaps().getFirst());
         }
         List<AffectedGroup> affected = new ArrayList<>();
         for (ConsumerGroup group : groups.value().get().values()) {

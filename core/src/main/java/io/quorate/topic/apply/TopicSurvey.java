@@ -69,7 +69,7 @@ final class TopicSurvey {
         Map<Integer, List<LogDir>> byBroker = state.logDirs().orElse(Map.of());
         List<Gap> gaps = new ArrayList<>(state.logDirs().gaps());
         if (byBroker.isEmpty() && !gaps.isEmpty()) {
-            return Observed.unavailable(gaps.get(0));
+            return Observed.unavailable(gaps.getFirst());
         }
         Map<String, Long> sizes = new TreeMap<>();
         byBroker.forEach((broker, dirs) -> dirs.forEach(dir -> {
@@ -99,7 +99,7 @@ final class TopicSurvey {
 
     static Observed<List<TopicPartition>> partitions(ClusterState state, PartitionCondition condition) {
         if (state.topics().value().isEmpty()) {
-            return Observed.unavailable(state.topics().gaps().get(0));
+            return Observed.unavailable(state.topics().gaps().getFirst());
         }
         Set<Gap> gaps = new LinkedHashSet<>(state.topics().gaps());
         state.topicVisibility().gap().ifPresent(gaps::add);

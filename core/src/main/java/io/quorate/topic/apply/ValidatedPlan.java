@@ -92,7 +92,7 @@ final class ValidatedPlan {
                         LinkedHashMap::new,
                         Collectors.toList()))
                 .forEach((shape, alike) ->
-                        bySample.put(new Create(alike.get(0).topic(), 1, shape.getKey(), shape.getValue()), alike));
+                        bySample.put(new Create(alike.getFirst().topic(), 1, shape.getKey(), shape.getValue()), alike));
         Map<TopicStep, KafkaException> errors = creation.create(List.copyOf(bySample.keySet()));
         List<Create> withRejectedSample = new ArrayList<>();
         bySample.forEach((sample, alike) -> {

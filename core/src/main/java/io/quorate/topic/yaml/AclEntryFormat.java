@@ -65,7 +65,7 @@ final class AclEntryFormat {
             values.addProblem(item, "an ACL needs either 'allow' or 'deny', and one of " + RESOURCES.keySet());
             return List.of();
         }
-        String type = types.get(0);
+        String type = types.getFirst();
         Declared named = entries.getOrDefault(type, item);
         Set<String> effectiveHosts = Optional.ofNullable(entries.get("host"))
                 .flatMap(host -> values.text(host, "host", AclHosts::likelyMistake))

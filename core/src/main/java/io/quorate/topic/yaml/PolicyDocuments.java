@@ -130,7 +130,7 @@ final class PolicyDocuments {
         }
         if (!manifests.isEmpty()) {
             manifests.forEach(manifest -> collectTopics(manifest, ""));
-            documents.add(translatedDocument(manifests.get(0).place()));
+            documents.add(translatedDocument(manifests.getFirst().place()));
         }
         return documents;
     }

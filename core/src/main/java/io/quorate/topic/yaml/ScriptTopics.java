@@ -135,7 +135,7 @@ final class ScriptTopics {
                 && !topics.isEmpty()) {
             // This line has no mention by which to find it, so the problem is reported at the last topic.
             values.addProblem(
-                    topics.get(topics.size() - 1),
+                    topics.getLast(),
                     "a later line begins with " + texts.get(0) + "; end the line before it with a backslash");
             return;
         }
@@ -162,7 +162,7 @@ final class ScriptTopics {
         if (!rest.isEmpty()) {
             reportIndirectTopicChange(new Word(
                     rest.stream().map(Word::text).collect(Collectors.joining(" ")),
-                    rest.get(0).mentions()));
+                    rest.getFirst().mentions()));
         }
     }
 

@@ -24,7 +24,7 @@ final class SharedTopicValues {
         if (topics.size() < 2) {
             return common;
         }
-        for (String word : List.copyOf(topics.get(0).keySet())) {
+        for (String word : List.copyOf(topics.getFirst().keySet())) {
             if (word.equals(CONFIGS)) {
                 Map<String, Object> configs = extractDefaults(
                         topics.stream().map(SharedTopicValues::configs).toList());

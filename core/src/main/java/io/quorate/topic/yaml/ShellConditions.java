@@ -142,7 +142,7 @@ final class ShellConditions {
                                 .dropWhile(KEYWORDS::contains)
                                 .toList())
                         .anyMatch(words -> words.stream().anyMatch(word -> word.matches(".*\\$\\{?[@*].*"))
-                                && RUNNERS.matcher(words.get(0)).matches()))
+                                && RUNNERS.matcher(words.getFirst()).matches()))
                 .orElseGet(() -> RUNNERS.matcher(program).matches());
     }
 
@@ -176,8 +176,8 @@ final class ShellConditions {
         if (texts.isEmpty()) {
             return;
         }
-        String program = texts.get(0);
-        if (OPENERS.containsKey(words.get(0).syntax())) {
+        String program = texts.getFirst();
+        if (OPENERS.containsKey(words.getFirst().syntax())) {
             close(program);
         } else if (program.equals("case")) {
             push(program).guard = Guard.TEST;
@@ -309,7 +309,7 @@ final class ShellConditions {
             }
             return Guard.PROBE;
         }
-        String program = texts.get(0);
+        String program = texts.getFirst();
         return TESTS.matcher(program).matches() || (texts.size() == 1 && program.startsWith("$"))
                 ? Guard.TEST
                 : Guard.NONE;

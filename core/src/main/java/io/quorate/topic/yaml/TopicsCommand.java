@@ -97,7 +97,7 @@ record TopicsCommand(Map<String, List<String>> options, List<String> others) {
     /** Why a literal {@code --create} cannot be declared. */
     Optional<String> problem() {
         if (!others.isEmpty()) {
-            return Optional.of("cannot read the argument '" + others.get(0) + "' of kafka-topics --create");
+            return Optional.of("cannot read the argument '" + others.getFirst() + "' of kafka-topics --create");
         }
         if (has("replica-assignment")) {
             return Optional.of(
@@ -118,7 +118,7 @@ record TopicsCommand(Map<String, List<String>> options, List<String> others) {
     /** The topic that a {@code --create} without {@link #problem} declares. */
     Declared topic(String place) {
         List<Declared.Member> words = new ArrayList<>();
-        words.add(member(place, "name", values("topic").get(0)));
+        words.add(member(place, "name", values("topic").getFirst()));
         values("partitions").forEach(count -> words.add(member(place, "partitions", count)));
         // Kafka leaves an omitted factor to the brokers.
         words.add(member(

@@ -49,7 +49,7 @@ class CompactedCopyProperties {
                 compact(append(random.nextBoolean() ? read : restart(read, random)), random.nextInt(2 * LENGTH));
 
         // If duplicates make up for the missed records exactly, the offsets are those of a sound copy.
-        long end = copy.get(copy.size() - 1).offset() + 1;
+        long end = copy.getLast().offset() + 1;
         if (end != LENGTH && end != source.size() && !table(source).equals(table(copy))) {
             assertThat(drained(compact(source, random.nextInt(LENGTH)), copy).describe())
                     .doesNotStartWith("PASS");
@@ -102,7 +102,7 @@ class CompactedCopyProperties {
     }
 
     private static SeenCluster.Builder sample(SeenCluster.Builder side, List<RecordStamp> log) {
-        RecordStamp last = log.get(log.size() - 1);
+        RecordStamp last = log.getLast();
         long end = last.offset() + 1;
         return side.logs(Move.logs(ORDERS, new SeenLog(0, end, end, Observed.present(Optional.of(last)))))
                 .groups(Observed.present(Map.of()))

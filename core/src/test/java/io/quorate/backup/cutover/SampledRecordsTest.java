@@ -255,7 +255,7 @@ class SampledRecordsTest {
     }
 
     private static SeenCluster.Builder read(SeenCluster.Builder side, List<RecordStamp> log, long commit, int run) {
-        long start = log.isEmpty() ? 600 : log.get(0).offset();
+        long start = log.isEmpty() ? 600 : log.getFirst().offset();
         long end = start + log.size();
         Map<RecordPosition, List<RecordStamp>> runs = new HashMap<>();
         LongStream.of(start, (start + end) / 2, commit - run / 2, end - run)

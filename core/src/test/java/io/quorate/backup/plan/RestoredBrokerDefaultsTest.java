@@ -111,6 +111,6 @@ class RestoredBrokerDefaultsTest {
 
     private static Map<String, String> written(RestorePlan plan) {
         assertThat(plan.writes()).as(plan.describe()).hasSize(1);
-        return ((RestoreStep.SetConfigs) plan.writes().get(0)).values();
+        return ((RestoreStep.SetConfigs) plan.writes().getFirst()).values();
     }
 }

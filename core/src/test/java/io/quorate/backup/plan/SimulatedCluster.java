@@ -229,7 +229,7 @@ final class SimulatedCluster {
             case RestoreStep.AddPartitions add -> {
                 SimulatedTopic topic = Objects.requireNonNull(topics.get(add.topic()));
                 while (topic.replicas().size() < add.to()) {
-                    topic.replicas().add(topic.replicas().get(0));
+                    topic.replicas().add(topic.replicas().getFirst());
                     topic.logs().add(new Log(0, new ArrayList<>()));
                 }
             }

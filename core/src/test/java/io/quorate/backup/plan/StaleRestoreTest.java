@@ -101,7 +101,7 @@ class StaleRestoreTest {
         cluster.billed(6);
         ClusterBackup backup = cluster.backup();
         SimulatedTopic orders = Objects.requireNonNull(cluster.topics.get("orders"));
-        SimulatedCluster.Log log = orders.logs().get(0);
+        SimulatedCluster.Log log = orders.logs().getFirst();
         cluster.topics.put(
                 "orders", new SimulatedTopic(orders.id(), List.of(List.of(1), List.of(1)), List.of(log, log)));
 
@@ -122,7 +122,7 @@ class StaleRestoreTest {
         cluster.groups.remove("billing");
         RestorePlan before = plan(backup);
         SimulatedTopic orders = Objects.requireNonNull(cluster.topics.get("orders"));
-        SimulatedCluster.Log log = orders.logs().get(0);
+        SimulatedCluster.Log log = orders.logs().getFirst();
         cluster.topics.put(
                 "orders", new SimulatedTopic(orders.id(), List.of(List.of(1), List.of(1)), List.of(log, log)));
         RestorePlan after = plan(backup);

@@ -44,7 +44,7 @@ class LintRemediesIT {
             write(cluster, 1);
             String[] offer = EditedFile.properties("process.roles=broker", "node.id=1", "log.retention.days=30")
                     .fixedBy(LintRule.K29)
-                    .get(0)
+                    .getFirst()
                     .replace("Did you mean ", "")
                     .split("[=?]", -1);
 

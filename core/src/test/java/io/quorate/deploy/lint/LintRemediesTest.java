@@ -54,6 +54,6 @@ class LintRemediesTest {
 
     private static String fix(EditedFile file, LintRule rule) {
         assertThat(file.fixedBy(rule)).hasSize(1);
-        return file.fixedBy(rule).get(0);
+        return file.fixedBy(rule).getFirst();
     }
 }

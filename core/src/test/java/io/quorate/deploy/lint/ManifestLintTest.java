@@ -145,7 +145,7 @@ class ManifestLintTest {
 
         assertThat(report.hasErrors()).isTrue();
         assertThat(report.unreadable()).hasSize(1);
-        assertThat(report.unreadable().get(0).describe())
+        assertThat(report.unreadable().getFirst().describe())
                 .startsWith("broken.yaml:")
                 .contains("invalid YAML");
     }
@@ -202,7 +202,7 @@ class ManifestLintTest {
         assertThat(report.findings())
                 .extracting(LintFinding::rule)
                 .containsExactly(LintRule.K17, LintRule.K11, LintRule.K29);
-        assertThat(report.findings().get(0).place().line()).isEqualTo(3);
+        assertThat(report.findings().getFirst().place().line()).isEqualTo(3);
     }
 
     @Test

@@ -19,8 +19,8 @@ class OtherImagesTest {
                 .singleElement()
                 .asString()
                 .contains("id 4, broker,controller");
-        assertThat(compose("debezium/kafka:3.2", "").report().nodes().get(0)).contains("id 1, broker,controller");
-        assertThat(compose("debezium/kafka:2.7", "").report().nodes().get(0)).contains("id 1, broker with ZooKeeper");
+        assertThat(compose("debezium/kafka:3.2", "").report().nodes().getFirst()).contains("id 1, broker,controller");
+        assertThat(compose("debezium/kafka:2.7", "").report().nodes().getFirst()).contains("id 1, broker with ZooKeeper");
     }
 
     @Test
@@ -40,7 +40,7 @@ class OtherImagesTest {
                 "quay.io/strimzi/kafka:0.39.0-kafka-3.6.1",
                 "    command: [sh, -c, exec bin/kafka-server-start.sh config/kraft/server.properties]\n");
 
-        assertThat(sample.report().nodes().get(0)).contains("broker,controller");
+        assertThat(sample.report().nodes().getFirst()).contains("broker,controller");
         assertThat(sample.verdicts())
                 .as("all that it does not set is known")
                 .contains("WARNING K15")
@@ -54,7 +54,7 @@ class OtherImagesTest {
         assertThat(compose("apache/kafka:3.9.0", "    command: bin/kafka-server-start.sh config/server.properties\n")
                         .report()
                         .nodes()
-                        .get(0))
+                        .getFirst())
                 .as("other images have other files there")
                 .contains("roles unknown");
     }

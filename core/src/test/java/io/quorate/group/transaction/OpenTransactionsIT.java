@@ -115,6 +115,6 @@ class OpenTransactionsIT {
                                 .toList()
                                 .equals(List.of(standing)))
                 .orElse(List.of())
-                .get(0);
+                .getFirst();
     }
 }

@@ -57,7 +57,7 @@ public final class HealthBenchmark {
         for (int round = 1; round <= 2; round++) {
             List<Cost> ours = ours(servers, looks, between);
             List<Cost> raw = raw(servers, looks, between);
-            System.out.printf("round %d: first look %s%n", round, ours.get(0));
+            System.out.printf("round %d: first look %s%n", round, ours.getFirst());
             Cost oneOfOurs = Cost.median(ours.subList(ours.size() / 2, ours.size()));
             Cost oneRaw = Cost.median(raw.subList(raw.size() / 2, raw.size()));
             System.out.printf("round %d: later looks, median %s%n", round, oneOfOurs);

@@ -57,7 +57,7 @@ final class LargeCluster {
                 topic.partitions()
                         .add(new MetadataResponseData.MetadataResponsePartition()
                                 .setPartitionIndex(index)
-                                .setLeaderId(replicas(index).get(0))
+                                .setLeaderId(replicas(index).getFirst())
                                 .setLeaderEpoch(1)
                                 .setReplicaNodes(replicas(index))
                                 .setIsrNodes(replicas(index)));
@@ -86,7 +86,7 @@ final class LargeCluster {
                 topic.partitions()
                         .add(new DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponsePartition()
                                 .setPartitionIndex(index)
-                                .setLeaderId(replicas(index).get(0))
+                                .setLeaderId(replicas(index).getFirst())
                                 .setLeaderEpoch(1)
                                 .setReplicaNodes(replicas(index))
                                 .setIsrNodes(replicas(index))

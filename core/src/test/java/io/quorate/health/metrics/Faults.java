@@ -211,7 +211,7 @@ final class Faults {
             topic.partition(Partition.builder(index)
                     .replicas(replicas)
                     .isr(alive.isEmpty() ? replicas.subList(0, 1) : alive)
-                    .leader(alive.isEmpty() ? Partition.NO_LEADER : alive.get(0))
+                    .leader(alive.isEmpty() ? Partition.NO_LEADER : alive.getFirst())
                     .build());
         }
         return topic.build();

@@ -67,7 +67,7 @@ class GroupSamplesTest {
         Samples samples = new Samples();
         groups.put(all, Faults.NOW.plus(Duration.ofHours(hour)), 1, samples);
         return samples.of(Family.GROUP_STATUS).keySet().stream()
-                .map(tags -> tags.get(0))
+                .map(tags -> tags.getFirst())
                 .toList();
     }
 }

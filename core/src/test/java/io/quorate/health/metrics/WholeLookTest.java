@@ -68,7 +68,7 @@ class WholeLookTest {
                 .toList());
         List<Double> before = gauges.stream().map(Gauge::value).toList();
 
-        gauges.get(0).value();
+        gauges.getFirst().value();
         Thread monitor = new Thread(() -> metrics.see(broken));
         monitor.start();
         while (monitor.getState() != Thread.State.TIMED_WAITING && monitor.isAlive()) {

@@ -172,10 +172,10 @@ class EncodedUserNamesTest {
         } else if (request instanceof AlterUserScramCredentialsRequestData asked) {
             String user;
             if (asked.deletions().isEmpty()) {
-                user = asked.upsertions().get(0).name();
+                user = asked.upsertions().getFirst().name();
                 users.add(user);
             } else {
-                user = asked.deletions().get(0).name();
+                user = asked.deletions().getFirst().name();
                 users.remove(user);
             }
             changedUsers.add(user);

@@ -57,7 +57,7 @@ class LateTopicConfigsTest {
 
         assertThat(RestartSafety.check(state, Set.of(2)).reasons())
                 .contains(new UnsafeReason.PartitionOffline(new TopicPartition(TOPIC, 0), List.of(2)));
-        assertThat(state.topic(TOPIC).orElseThrow().partitions().get(0).isr()).containsExactly(2);
+        assertThat(state.topic(TOPIC).orElseThrow().partitions().getFirst().isr()).containsExactly(2);
     }
 
     @Test
@@ -77,7 +77,7 @@ class LateTopicConfigsTest {
             return Optional.of(describeTopic());
         }
         if (request instanceof DescribeConfigsRequestData asked
-                && asked.resources().get(0).resourceType() == ConfigResource.Type.TOPIC.id()) {
+                && asked.resources().getFirst().resourceType() == ConfigResource.Type.TOPIC.id()) {
             // The slow broker answers after 4 s, within the call timeout, and the ISR has shrunk by then.
             CompletableFuture.runAsync(() -> isr = List.of(2), CompletableFuture.delayedExecutor(4, TimeUnit.SECONDS))
                     .join();

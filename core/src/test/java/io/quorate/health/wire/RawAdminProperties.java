@@ -169,7 +169,7 @@ class RawAdminProperties implements AutoCloseable {
                     .findFirst();
             newDisk.ifPresent(disk -> replaced.add(
                     new ReplacedVoter(voter.replicaId(), voter.replicaDirectoryId(), disk.replicaDirectoryId())));
-            if (newDisk.isPresent() || fetched(raw.voters().get(0)) - fetched(voter) > 5_000) {
+            if (newDisk.isPresent() || fetched(raw.voters().getFirst()) - fetched(voter) > 5_000) {
                 behind.add(voter.replicaId());
             }
             assertThat(state.quorum().value().orElseThrow().isVoter(voter.replicaId()))

@@ -103,11 +103,11 @@ record RawGroup(
         Map<String, String> sources = new HashMap<>();
         group.subtopologies()
                 .forEach(part ->
-                        sources.put(part.subtopologyId(), part.sourceTopics().get(0)));
+                        sources.put(part.subtopologyId(), part.sourceTopics().getFirst()));
         return group.members().stream()
-                .map(member -> member.assignment().activeTasks().get(0))
+                .map(member -> member.assignment().activeTasks().getFirst())
                 .map(task -> Set.of(new TopicPartition(
-                        sources.get(task.subtopologyId()), task.partitions().get(0))))
+                        sources.get(task.subtopologyId()), task.partitions().getFirst())))
                 .toList();
     }
 

@@ -66,7 +66,7 @@ class RepeatedDeletionTest {
 
     private Optional<ApiMessage> answer(ApiMessage request) {
         if (request instanceof ListOffsetsRequestData asked) {
-            long timestamp = asked.topics().get(0).partitions().get(0).timestamp();
+            long timestamp = asked.topics().getFirst().partitions().getFirst().timestamp();
             return Optional.of(new ListOffsetsResponseData()
                     .setTopics(List.of(new ListOffsetsResponseData.ListOffsetsTopicResponse()
                             .setName(PARTITION.topic())

@@ -235,7 +235,7 @@ class ResetAfterFailoverTest {
     private Optional<ApiMessage> answer(ApiMessage request) {
         return switch (request) {
             case DescribeTopicPartitionsRequestData asked
-            when asked.topics().get(0).name().equals(PARTITION.topic()) -> {
+            when asked.topics().getFirst().name().equals(PARTITION.topic()) -> {
                 var response = new DescribeTopicPartitionsResponseData();
                 response.topics()
                         .add(new DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic()
@@ -254,10 +254,10 @@ class ResetAfterFailoverTest {
             case ConsumerGroupDescribeRequestData asked ->
                 Optional.of(new ConsumerGroupDescribeResponseData()
                         .setGroups(List.of(new ConsumerGroupDescribeResponseData.DescribedGroup()
-                                .setGroupId(asked.groupIds().get(0))
+                                .setGroupId(asked.groupIds().getFirst())
                                 .setGroupState("Empty"))));
             case ListOffsetsRequestData asked -> {
-                long timestamp = asked.topics().get(0).partitions().get(0).timestamp();
+                long timestamp = asked.topics().getFirst().partitions().getFirst().timestamp();
                 yield Optional.of(new ListOffsetsResponseData()
                         .setTopics(List.of(new ListOffsetsResponseData.ListOffsetsTopicResponse()
                                 .setName(PARTITION.topic())
@@ -271,7 +271,7 @@ class ResetAfterFailoverTest {
                                         .setName(PARTITION.topic())
                                         .setPartitions(List.of(commit)))))));
             case OffsetCommitRequestData asked -> {
-                var commit = asked.topics().get(0).partitions().get(0);
+                var commit = asked.topics().getFirst().partitions().getFirst();
                 commits.add(commit.committedOffset());
                 epochsAndMetadata.add(Map.entry(commit.committedLeaderEpoch(), commit.committedMetadata()));
                 yield Optional.of(new OffsetCommitResponseData()

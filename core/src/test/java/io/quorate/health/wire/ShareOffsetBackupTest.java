@@ -165,7 +165,7 @@ class ShareOffsetBackupTest {
 
     private ApiMessage describeOffsets(
             DescribeShareGroupOffsetsRequestData request, DescribeShareGroupOffsetsResponsePartition second) {
-        boolean isRecheck = request.groups().get(0).topics() != null;
+        boolean isRecheck = request.groups().getFirst().topics() != null;
         if (isRecheck) {
             rechecks.incrementAndGet();
         }

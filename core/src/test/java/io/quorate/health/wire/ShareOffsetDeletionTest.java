@@ -139,10 +139,10 @@ class ShareOffsetDeletionTest {
                 Optional.of(new OffsetFetchResponseData()
                         .setGroups(List.of(new OffsetFetchResponseData.OffsetFetchResponseGroup().setGroupId(GROUP))));
             case DescribeShareGroupOffsetsRequestData asked -> {
-                var topics = asked.groups().get(0).topics();
+                var topics = asked.groups().getFirst().topics();
                 List<Integer> withOffsets = hasOffsets ? List.of(PARTITION.partition()) : List.of();
                 yield Optional.of(startOffsets(
-                        topics == null ? withOffsets : topics.get(0).partitions()));
+                        topics == null ? withOffsets : topics.getFirst().partitions()));
             }
             case DeleteShareGroupOffsetsRequestData _ -> {
                 isListed = false;

@@ -88,7 +88,7 @@ class TransactionRacesTest {
     @Test
     void oneThatBeganToHangAfterThePlanIsNotReportedAsEnded() {
         OpenTransaction planned = new OpenTransaction(
-                PARTITION, found().get(0).writer(), Standing.ONGOING, firstOffset, Instant.EPOCH, Set.of());
+                PARTITION, found().getFirst().writer(), Standing.ONGOING, firstOffset, Instant.EPOCH, Set.of());
         TransactionChanges changes = Quorate.using(admin).transactionChanges();
 
         TransactionResult result = changes.apply(changes.plan(List.of(planned)));
@@ -107,7 +107,7 @@ class TransactionRacesTest {
             }
             Optional<ApiMessage> response = answer(nodeId, request);
             if (response.orElse(null) instanceof DescribeTransactionsResponseData described) {
-                var state = described.transactionStates().get(0).setTransactionState("Ongoing");
+                var state = described.transactionStates().getFirst().setTransactionState("Ongoing");
                 state.topics()
                         .add(new DescribeTransactionsResponseData.TopicData()
                                 .setTopic(PARTITION.topic())
@@ -149,7 +149,7 @@ class TransactionRacesTest {
         AtomicInteger aborts = new AtomicInteger();
         AtomicInteger checks = new AtomicInteger();
         OpenTransaction unknown = new OpenTransaction(
-                PARTITION, found().get(0).writer(), Standing.UNKNOWN, firstOffset, Instant.EPOCH, Set.of());
+                PARTITION, found().getFirst().writer(), Standing.UNKNOWN, firstOffset, Instant.EPOCH, Set.of());
         wire.answerWith((nodeId, request) -> {
             if (request instanceof DescribeProducersRequestData && checks.incrementAndGet() == 2 && !staysOpen) {
                 firstOffset = 9;
@@ -193,7 +193,7 @@ class TransactionRacesTest {
         return switch (request) {
             case ListTransactionsRequestData _ -> Optional.of(new ListTransactionsResponseData());
             case DescribeTopicPartitionsRequestData asked
-            when asked.topics().get(0).name().equals("__transaction_state") -> {
+            when asked.topics().getFirst().name().equals("__transaction_state") -> {
                 var response = new DescribeTopicPartitionsResponseData();
                 response.topics()
                         .add(new DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic()

@@ -184,7 +184,7 @@ class KafkaClientsTest {
         public void configure(Map<String, ?> configs, String mechanism, List<AppConfigurationEntry> entries) {
             throw new IllegalStateException(
                     configs.get("group.of.vault") + " refused " + configs.get("vault.token") + " and "
-                            + entries.get(0).getOptions().get("password"),
+                            + entries.getFirst().getOptions().get("password"),
                     new ArithmeticException("harmless"));
         }
 

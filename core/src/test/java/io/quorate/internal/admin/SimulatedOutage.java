@@ -70,7 +70,7 @@ final class SimulatedOutage implements ZooKeeperProbe.Cluster, Time {
             throw new IllegalStateException("The client is locked out.");
         }
         if (probes.size() > dropped) {
-            Probe last = probes.get(probes.size() - 1);
+            Probe last = probes.getLast();
             if (isPast(end)) {
                 last.response().complete(true);
             } else if (!last.response().isDone() && isPast(last.at().plus(idle))) {

@@ -116,7 +116,7 @@ class ZooKeeperGuardTest {
         var call = Call.withoutKeys("CreateTopics", this::respond)
                 .writesZooKeeper(key -> true, (client, keys) -> KafkaFuture.completedFuture(""));
         Throwable error =
-                catchThrowable(guard.send(call, List.of("orders"), ofMinutes(1)).get(0)::get);
+                catchThrowable(guard.send(call, List.of("orders"), ofMinutes(1)).getFirst()::get);
         return error == null ? Map.of() : Map.of("orders", (KafkaException) Objects.requireNonNull(error.getCause()));
     }
 

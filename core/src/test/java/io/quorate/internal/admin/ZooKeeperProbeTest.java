@@ -98,7 +98,7 @@ class ZooKeeperProbeTest {
         ZooKeeperProbe.Request read = client -> KafkaFuture.allOf();
         probe.preferAsProbe(read);
         outage.meanwhile =
-                () -> outage.probes.get(0).response().completeExceptionally(new UnknownTopicOrPartitionException());
+                () -> outage.probes.getFirst().response().completeExceptionally(new UnknownTopicOrPartitionException());
         probe.holdBackRequests("CreateTopics", counterpart);
         assertThat(probe.allowRequestOrStartProbe()).isFalse();
         assertThat(probe.allowRequestOrStartProbe()).isFalse();

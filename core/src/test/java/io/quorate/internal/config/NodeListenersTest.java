@@ -41,7 +41,7 @@ class NodeListenersTest {
             Endpoint expected;
             try {
                 expected = SocketServerConfigs.listenerListToEndPoints(List.of(text), name -> SecurityProtocol.SSL)
-                        .get(0);
+                        .getFirst();
             } catch (KafkaException | NumberFormatException refused) {
                 assertThat(entry.refusal()).as(text).isPresent();
                 continue;

@@ -30,7 +30,7 @@ class YamlLoaderTest {
         Object expected =
                 new Load(LoadSettings.builder().setSchema(new CoreSchema()).build()).loadFromString(text);
 
-        assertThat(plain(load(text).get(0))).isEqualTo(expected);
+        assertThat(plain(load(text).getFirst())).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -75,7 +75,7 @@ class YamlLoaderTest {
     void aSurrogatePairMayLieOnTheEdgeOfTheParsersBuffer(String shift) {
         String text = shift + "😀".repeat(YamlInput.CHUNK);
 
-        assertThat(plain(load(text).get(0))).isEqualTo(text);
+        assertThat(plain(load(text).getFirst())).isEqualTo(text);
     }
 
     private static String nested(int depth, String inside) {

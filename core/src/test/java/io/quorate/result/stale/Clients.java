@@ -216,7 +216,7 @@ final class Clients implements AutoCloseable {
     }
 
     private TopicPartitionInfo firstPartition(Cell cell) {
-        return describe(cell).orElseThrow().partitions().get(0);
+        return describe(cell).orElseThrow().partitions().getFirst();
     }
 
     Optional<TopicDescription> describe(Cell cell) {

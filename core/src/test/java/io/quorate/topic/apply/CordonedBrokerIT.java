@@ -63,7 +63,7 @@ class CordonedBrokerIT {
                             .values())
                     .filteredOn(topic -> !topic.name().equals("quorate-probe"))
                     .hasSize(3)
-                    .allSatisfy(topic -> assertThat(topic.partitions().get(0).replicas())
+                    .allSatisfy(topic -> assertThat(topic.partitions().getFirst().replicas())
                             .as(topic.name())
                             .hasSize(2));
         }

@@ -50,7 +50,7 @@ class ReplicaChoiceTest {
         Create step = new Create("orders", 1, Create.CHOSEN, Map.of("min.insync.replicas", "3"));
 
         NewTopic topic = ReplicaChoice.inOrder(step, new Defaults(known(1), known(1), 6))
-                .get(0)
+                .getFirst()
                 .newTopic(step);
 
         assertThat(topic.replicationFactor()).isEqualTo((short) 4);

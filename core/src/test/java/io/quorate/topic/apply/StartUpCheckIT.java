@@ -199,7 +199,7 @@ class StartUpCheckIT {
         List<Node> nodes = Live.get(cluster.admin().describeCluster().nodes()).stream()
                 .sorted(Comparator.comparingInt(Node::id))
                 .toList();
-        var partition = new TopicPartitionInfo(0, nodes.get(0), nodes, nodes.subList(0, 2));
+        var partition = new TopicPartitionInfo(0, nodes.getFirst(), nodes, nodes.subList(0, 2));
         var topic = KafkaFuture.completedFuture(new TopicDescription("moved", false, List.of(partition)));
         AtomicInteger left = new AtomicInteger(responses);
         return (Admin) Proxy.newProxyInstance(
@@ -297,7 +297,7 @@ class StartUpCheckIT {
                 .handle((topics, error) -> error == null
                         ? requireNonNull(topics.get(topic))
                                 .partitions()
-                                .get(0)
+                                .getFirst()
                                 .replicas()
                                 .size()
                         : 0));

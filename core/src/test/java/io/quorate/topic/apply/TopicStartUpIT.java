@@ -115,9 +115,9 @@ class TopicStartUpIT {
 
                 assertThat(result.results()).as("nothing is created blindly").isEmpty();
                 assertThat(result.after().of("secret")).hasSize(1);
-                assertThat(result.after().of("secret").get(0).describe()).contains("topic secret: DENIED");
+                assertThat(result.after().of("secret").getFirst().describe()).contains("topic secret: DENIED");
                 assertThat(result.after().of("readable")).hasSize(1);
-                assertThat(result.after().of("readable").get(0).describe())
+                assertThat(result.after().of("readable").getFirst().describe())
                         .contains("configs of topic readable: DENIED");
                 assertThatThrownBy(() -> TopicOperations.using(admin).observe("secret"))
                         .isInstanceOf(TopicOperationException.class)

@@ -120,7 +120,7 @@ class TopicStartUpTest {
                 .topicConfigs(Observed.present(Map.of()))
                 .build());
         TopicChanges changes = report.plan(Mode.CREATE_MISSING, Set.of());
-        StepResult result = new StepResult(changes.steps().get(0), outcomes.remove(), "");
+        StepResult result = new StepResult(changes.steps().getFirst(), outcomes.remove(), "");
         return new ReconcileResult(report, changes, List.of(result), report);
     }
 }

@@ -83,7 +83,7 @@ class BlankValuesTest {
         String exported = PolicyWriter.write(read);
 
         assertThat(exported).contains("cleanupPolicy: ''");
-        assertThat(TopicPolicyFile.parse(exported, "f").policies().get(0).configs())
+        assertThat(TopicPolicyFile.parse(exported, "f").policies().getFirst().configs())
                 .isEqualTo(Map.of("cleanup.policy", ""));
     }
 }

@@ -219,7 +219,7 @@ class SlipsTest {
                             tuple("User:User:shop", "localhost", "*.orders"),
                             tuple("User:User:shop", "localhost", "orders, payments"),
                             tuple("User:User:shop", "localhost", "a*b"));
-            assertThat(access.quotas().get(0).entity()).containsEntry("user", Optional.of("User:shop"));
+            assertThat(access.quotas().getFirst().entity()).containsEntry("user", Optional.of("User:shop"));
             assertThat(access.users()).containsOnlyKeys("a,b");
         }
     }

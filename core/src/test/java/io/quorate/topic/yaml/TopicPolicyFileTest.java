@@ -102,7 +102,7 @@ class TopicPolicyFileTest {
         assertThat(policies.policies())
                 .extracting(TopicPolicy::subject)
                 .containsExactly("orders.v1", "audit-log", "/tmp-.*/", "nothing-but-a-name");
-        assertThat(policies.policies().get(0).partitions()).contains(new PartitionRange(12, 12));
+        assertThat(policies.policies().getFirst().partitions()).contains(new PartitionRange(12, 12));
     }
 
     @Test
@@ -205,7 +205,7 @@ class TopicPolicyFileTest {
         String text = "topics:\r\n  - name: \"orders\" # Zähler\r\n    partitions: '12'\r\n    keyed: TRUE\r\n";
         for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
             Path file = Files.writeString(dir.resolve("topics.yaml"), "\uFEFF" + text, charset);
-            TopicPolicy orders = TopicPolicyFile.read(file).policies().get(0);
+            TopicPolicy orders = TopicPolicyFile.read(file).policies().getFirst();
             assertThat(orders.partitions()).contains(new PartitionRange(12, 12));
             assertThat(orders.isKeyed()).isTrue();
         }
@@ -340,6 +340,6 @@ class TopicPolicyFileTest {
     }
 
     private static TopicPolicy only(String text) {
-        return TopicPolicyFile.parse(text, "f").policies().get(0);
+        return TopicPolicyFile.parse(text, "f").policies().getFirst();
     }
 }

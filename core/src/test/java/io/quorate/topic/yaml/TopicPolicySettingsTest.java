@@ -31,7 +31,7 @@ class TopicPolicySettingsTest {
                                 "configs",
                                 Map.of("segment.bytes", 104857600)))));
 
-        TopicPolicy orders = policies.policies().get(0);
+        TopicPolicy orders = policies.policies().getFirst();
         assertThat(orders.topic()).contains("orders");
         assertThat(orders.isKeyed()).isTrue();
         assertThat(orders.configs()).containsEntry("segment.bytes", "104857600");

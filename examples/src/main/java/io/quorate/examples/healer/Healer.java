@@ -67,7 +67,7 @@ public final class Healer {
             if (reasonToWait.isPresent()) {
                 System.out.println("Doing nothing, because " + reasonToWait.get());
             } else if (!dead.isEmpty()) {
-                empty(dead.get(0), now);
+                empty(dead.getFirst(), now);
             } else if (!now.onlineBrokers().equals(onlineAtLastResume)) {
                 // An earlier leader may have left a run, and a broker that is back may still be throttled.
                 moves.resume().ifPresent(Healer::finish);

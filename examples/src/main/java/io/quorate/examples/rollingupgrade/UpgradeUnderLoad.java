@@ -110,8 +110,8 @@ final class UpgradeUnderLoad {
                 RUN_TIMEOUT));
         results.forEach(result -> out.println(result.describe()));
         boolean met = !results.isEmpty()
-                && check(cluster, load, target, results.get(results.size() - 1).outcome());
-        writeReport(upgrades.get(upgrades.size() - 1));
+                && check(cluster, load, target, results.getLast().outcome());
+        writeReport(upgrades.getLast());
         return met;
     }
 

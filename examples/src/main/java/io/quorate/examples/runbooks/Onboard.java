@@ -116,10 +116,10 @@ final class Onboard implements Callable<Integer> {
     private String password(Path file) {
         try {
             List<String> lines = Files.readAllLines(file);
-            if (lines.size() != 1 || lines.get(0).isBlank()) {
+            if (lines.size() != 1 || lines.getFirst().isBlank()) {
                 throw Runbooks.bad(spec, "--password-file must have exactly one line, with the password");
             }
-            return lines.get(0);
+            return lines.getFirst();
         } catch (IOException e) {
             throw Runbooks.bad(
                     spec, "--password-file could not be read: " + e.getClass().getSimpleName());

@@ -190,7 +190,7 @@ final class FourthBroker {
         for (Workload workload : workloads) {
             WorkloadReport load = workload.stop(PATIENCE);
             list.add(
-                    workload.partitions().get(0).topic() + ": acknowledged / lost / duplicated / reordered",
+                    workload.partitions().getFirst().topic() + ": acknowledged / lost / duplicated / reordered",
                     load.isClean(),
                     "%d / %d / %d / %d%s"
                             .formatted(

@@ -152,8 +152,8 @@ class CommonQuestionsIT {
         assertThat(run("Change the replication factor of a topic", "orders", ClusterInUse.SCRATCH))
                 .isNotEmpty();
         Await.until(
-                () -> assertThat(partitions(ClusterInUse.SCRATCH).get(0).isr()).hasSize(3));
-        assertThat(partitions(ClusterInUse.COMPACTED).get(0).replicas()).hasSize(2);
+                () -> assertThat(partitions(ClusterInUse.SCRATCH).getFirst().isr()).hasSize(3));
+        assertThat(partitions(ClusterInUse.COMPACTED).getFirst().replicas()).hasSize(2);
     }
 
     @Test
@@ -296,7 +296,7 @@ class CommonQuestionsIT {
         int start = page.indexOf("### " + question + "\n");
         assertThat(start).as(question).isPositive();
         String answer = page.substring(start, page.indexOf("\n#", start));
-        String code = new Guide(answer).blocks("java").get(0).replace(literal, replacement);
+        String code = new Guide(answer).blocks("java").getFirst().replace(literal, replacement);
         if (!question.matches("(Rename|Reduce) .*")) {
             assertThat(code.chars().filter(character -> character == ';'))
                     .as("statements")

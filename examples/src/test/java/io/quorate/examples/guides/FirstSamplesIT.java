@@ -220,7 +220,7 @@ class FirstSamplesIT {
     private void grantAccessAsPrinted() throws Exception {
         Files.writeString(
                 directory.resolve("shop.yaml"),
-                Guide.of("access").blocks("yaml").get(0));
+                Guide.of("access").blocks("yaml").getFirst());
 
         run("access");
 
@@ -268,7 +268,7 @@ class FirstSamplesIT {
         run("elections");
 
         Await.until(() ->
-                assertThat(firstPartition(ClusterInUse.CLICKS).leader().id()).isEqualTo(replicas.get(0)));
+                assertThat(firstPartition(ClusterInUse.CLICKS).leader().id()).isEqualTo(replicas.getFirst()));
     }
 
     @Test
@@ -292,7 +292,7 @@ class FirstSamplesIT {
         try (TestCluster target = withAuthorizer().nodes(1).start()) {
             Guide guide = Guide.of("migration");
             String sample = guide.blocks("java")
-                    .get(0)
+                    .getFirst()
                     .replace("old:9092", cluster.bootstrapServers())
                     .replaceAll(ADDRESSES, '"' + target.bootstrapServers() + '"');
 
@@ -455,7 +455,7 @@ class FirstSamplesIT {
     }
 
     private TopicPartitionInfo firstPartition(String name) throws Exception {
-        return topic(name).partitions().get(0);
+        return topic(name).partitions().getFirst();
     }
 
     private TopicDescription topic(String name) throws Exception {

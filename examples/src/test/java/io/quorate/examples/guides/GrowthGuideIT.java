@@ -53,7 +53,7 @@ class GrowthGuideIT extends GrowthFixture {
         loseNodeOne();
         changeAgainFromATopology(growth);
 
-        String shown = guide.blocks("text").get(0);
+        String shown = guide.blocks("text").getFirst();
         assertThat(printed).contains(shown.substring(0, shown.indexOf("..."))).doesNotContain("Warning:");
     }
 

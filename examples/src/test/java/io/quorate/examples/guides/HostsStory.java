@@ -177,7 +177,7 @@ final class HostsStory {
         awaitBrokers(admin, 3);
         runSample(guide, guide.block("java", "DurabilityPlan plan"), Map.of("Reassignments moves", moves));
         assertThat(admin.describeMetadataQuorum().quorumInfo().get().voters()).hasSize(3);
-        return (TopologyChange) results.get(0);
+        return (TopologyChange) results.getFirst();
     }
 
     private void restartTheFirstNode(TopologyChange growth) throws Exception {

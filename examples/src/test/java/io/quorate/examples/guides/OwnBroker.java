@@ -107,7 +107,7 @@ record OwnBroker(Kind kind, Hosts hosts, Links router, Path directory) {
         }
         issueAnyCertificate(1);
         forwardAnyPort(1);
-        hosts.logInWith(clients().get(0).login());
+        hosts.logInWith(clients().getFirst().login());
     }
 
     /** Whether a client without a login can create an ACL through the PLAINTEXT port of a node's controller. */

@@ -296,7 +296,7 @@ class OwnBrokerGrowthIT extends GrowthFixture {
     }
 
     private OwnClient application() {
-        return broker.clients().get(broker.clients().size() - 1);
+        return broker.clients().getLast();
     }
 
     private DurabilityPlan plan() {

@@ -84,7 +84,7 @@ class SecuredGrowthIT extends GrowthFixture {
                         "try {" + declaration()
                                 + "results.add(\"accepted\"); } catch (IllegalArgumentException e) { results.add(e.getMessage()); }",
                         Map.of())
-                .get(0);
+                .getFirst();
         assertThat(refusal).contains("ssl.client.auth", "ssl.principal.mapping.rules");
         alsoDeclared += Pattern.compile("property\\(\"[^\"]+\", \"[^\"]*\"\\)")
                 .matcher(refusal)

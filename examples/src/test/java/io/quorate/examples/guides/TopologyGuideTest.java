@@ -41,7 +41,7 @@ class TopologyGuideTest {
     @Test
     void theManifestsOfTheFirstTopologyLintClean() throws Exception {
         Guide guide = Guide.of("topology");
-        String first = guide.blocks("java").get(0);
+        String first = guide.blocks("java").getFirst();
 
         guide.run(
                 first.substring(0, first.indexOf(';') + 1) + "\n" + sample(guide, "KubernetesManifests.builder("),

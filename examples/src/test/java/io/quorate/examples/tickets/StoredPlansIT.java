@@ -265,7 +265,7 @@ class StoredPlansIT {
         create(outdated, 3, 2);
         cluster.stop(2);
         everywhere(
-                () -> assertThat(describe(outdated).partitions().get(0).isr()).hasSize(1));
+                () -> assertThat(describe(outdated).partitions().getFirst().isr()).hasSize(1));
         send(valid, 1);
         send(outdated, 1);
         cluster.stop(3);
@@ -276,11 +276,11 @@ class StoredPlansIT {
         send(Ticket.TOPICS.topic("valid"), 5);
 
         Ticket.ELECTION.apply(quorate, valid, directory);
-        Await.until(() -> assertThat(describe(valid).partitions().get(0).leader())
+        Await.until(() -> assertThat(describe(valid).partitions().getFirst().leader())
                 .extracting(Node::id)
                 .isEqualTo(2));
         cluster.start(3);
-        everywhere(() -> assertThat(describe(outdated).partitions().get(0).leader())
+        everywhere(() -> assertThat(describe(outdated).partitions().getFirst().leader())
                 .extracting(Node::id)
                 .isEqualTo(3));
 
@@ -409,7 +409,7 @@ class StoredPlansIT {
     }
 
     private List<Integer> replicas(String topic) throws Exception {
-        return describe(topic).partitions().get(0).replicas().stream()
+        return describe(topic).partitions().getFirst().replicas().stream()
                 .map(Node::id)
                 .toList();
     }

@@ -125,7 +125,7 @@ public record DurabilityChecklist(List<Line> lines) {
                 state.topics(),
                 bad.isEmpty(),
                 all - bad.size() + " of " + Text.count(all, "partition")
-                        + (bad.isEmpty() ? "" : ", first mismatch: " + bad.get(0)));
+                        + (bad.isEmpty() ? "" : ", first mismatch: " + bad.getFirst()));
     }
 
     private static Line minIsr(DurabilityPolicy policy, ClusterState state) {
@@ -140,7 +140,7 @@ public record DurabilityChecklist(List<Line> lines) {
                 .min();
         Optional<String> deferred = ConfigAdvice.whyDefaultMinIsrMustWait(policy, state);
         String seen = topics.size() - bad.size() + " of " + Text.count(topics.size(), "topic")
-                + (bad.isEmpty() ? "" : ", first mismatch: " + bad.get(0)) + "; broker default "
+                + (bad.isEmpty() ? "" : ", first mismatch: " + bad.getFirst()) + "; broker default "
                 + (lowest.isPresent() ? lowest.getAsInt() : "unknown")
                 + deferred.map(why -> ". " + why).orElse("");
         boolean met = bad.isEmpty() && (lowest.orElse(0) >= wanted || deferred.isPresent());

@@ -275,7 +275,7 @@ public final class DurabilityPlanner {
         reorders.forEach(move -> after.put(move.partition(), move.to()));
         Set<TopicPartition> elections = new HashSet<>();
         after.forEach((partition, replicas) -> {
-            if (!replicas.get(0).equals(leaders.get(partition))) {
+            if (!replicas.getFirst().equals(leaders.get(partition))) {
                 elections.add(partition);
             }
         });

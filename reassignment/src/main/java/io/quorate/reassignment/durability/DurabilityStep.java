@@ -145,7 +145,7 @@ public sealed interface DurabilityStep
 
         @Override
         public String describe() {
-            return "Add controller " + nodeId + " (" + endpoints.get(0).endpoint()
+            return "Add controller " + nodeId + " (" + endpoints.getFirst().endpoint()
                     + ") to the quorum once it has caught up";
         }
 

@@ -52,9 +52,9 @@ record StoredDurability(
         policy.controllerEndpoints()
                 .forEach((node, all) -> endpoints.put(
                         node,
-                        JsonObject.of("listener", all.get(0).listener())
-                                .put("host", all.get(0).endpoint().host())
-                                .put("port", all.get(0).endpoint().port())));
+                        JsonObject.of("listener", all.getFirst().listener())
+                                .put("host", all.getFirst().endpoint().host())
+                                .put("port", all.getFirst().endpoint().port())));
         return json.put("format", StoredPlanJson.FORMAT)
                 .put(
                         "policy",

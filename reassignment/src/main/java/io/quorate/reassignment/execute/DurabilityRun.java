@@ -253,7 +253,7 @@ final class DurabilityRun {
             if (i == 0 || !belongTogether(plan.steps().get(i - 1), step)) {
                 all.add(new ArrayList<>());
             }
-            all.get(all.size() - 1).add(new Position(i + 1, plan.steps().size(), step));
+            all.getLast().add(new Position(i + 1, plan.steps().size(), step));
         }
         return all;
     }
@@ -265,17 +265,17 @@ final class DurabilityRun {
 
     /** Returns false if the run was asked to stop. */
     private boolean runGroup(List<Position> group) {
-        current = Optional.of(group.get(0));
-        DurabilityStep step = group.get(0).step();
+        current = Optional.of(group.getFirst());
+        DurabilityStep step = group.getFirst().step();
         mayBeResumed = wasResumed || step instanceof ReplicaChange || step instanceof DurabilityStep.SpreadLeaders;
         control.reportStallsTo(this::reportWaiting);
-        awaitWindowAndClaim(group.get(0));
+        awaitWindowAndClaim(group.getFirst());
         if (control.requested() != null) {
             return false;
         }
         long began = control.time().nanos();
         group.forEach(position -> report(new DurabilityEvent.StepStarted(position)));
-        Position first = group.get(0);
+        Position first = group.getFirst();
         boolean done;
         try {
             done = carryOut(group, first);

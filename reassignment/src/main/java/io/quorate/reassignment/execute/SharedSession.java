@@ -67,7 +67,7 @@ final class SharedSession implements JournalSession {
 
     private static boolean enters(List<? extends JournalRecord> records, String phase) {
         return records.size() == 1
-                && records.get(0) instanceof PhaseEntered entered
+                && records.getFirst() instanceof PhaseEntered entered
                 && entered.phase().equals(phase);
     }
 

@@ -66,7 +66,7 @@ record DurableTopics(AdminCalls calls, DurabilityPolicy policy, List<Integer> on
                         "min.insync.replicas",
                         String.valueOf(replacement.get().minInSync()),
                         "segment.bytes",
-                        String.valueOf(number(brokers.get(0), "segment.bytes"))));
+                        String.valueOf(number(brokers.getFirst(), "segment.bytes"))));
         for (KafkaException error :
                 calls.topics().create(List.of(topic), WriteMode.APPLY).values()) {
             if (AdminErrors.classify(error) != AdminErrors.Kind.ALREADY_DONE) {

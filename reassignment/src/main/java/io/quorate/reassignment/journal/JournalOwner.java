@@ -36,10 +36,10 @@ record JournalOwner(ClaimLog log, Lease lease) implements AutoCloseable {
             Lease lease = attempt.lease()
                     .orElseThrow(() -> new JournalOwnershipException(
                             "Could not open the journal of cluster " + clusterId + " for plan " + planId + ": "
-                                    + attempt.rivals().get(0).holder() + " is running "
-                                    + attempt.rivals().get(0).purpose()
+                                    + attempt.rivals().getFirst().holder() + " is running "
+                                    + attempt.rivals().getFirst().purpose()
                                     + ". Wait for it to finish, or stop it; its lease then ends at "
-                                    + attempt.rivals().get(0).expires() + ".",
+                                    + attempt.rivals().getFirst().expires() + ".",
                             null));
             lease.keepRenewingAfterLoss();
             return new JournalOwner(log, lease);

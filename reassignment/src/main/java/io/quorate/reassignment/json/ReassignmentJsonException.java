@@ -32,7 +32,7 @@ public final class ReassignmentJsonException extends IllegalArgumentException {
     private static String message(List<String> problems, int count) {
         StringBuilder text = new StringBuilder("Invalid partition assignment: ");
         if (count == 1) {
-            return text.append(problems.get(0)).toString();
+            return text.append(problems.getFirst()).toString();
         }
         text.append(count).append(" problems");
         String prefix = System.lineSeparator() + "  ";

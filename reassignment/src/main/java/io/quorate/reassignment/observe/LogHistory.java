@@ -51,7 +51,7 @@ final class LogHistory {
 
     /** Adds a commit that was read in the same poll as the last reading. */
     void addCommit(String group, long offset) {
-        commits.computeIfAbsent(group, _ -> new CommitHistory()).add(offset, readings.get(readings.size() - 1));
+        commits.computeIfAbsent(group, _ -> new CommitHistory()).add(offset, readings.getLast());
     }
 
     Map<String, CommitHistory> commits() {

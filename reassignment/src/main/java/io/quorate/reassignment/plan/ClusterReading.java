@@ -338,6 +338,6 @@ final class ClusterReading {
 
     private static IllegalArgumentException notObservedException(String section, Observed<?> observed) {
         return new IllegalArgumentException("Cannot build a replica map: the " + section + " were not observed ("
-                + observed.gaps().get(0).describe() + "). Observe the cluster again, including this section.");
+                + observed.gaps().getFirst().describe() + "). Observe the cluster again, including this section.");
     }
 }

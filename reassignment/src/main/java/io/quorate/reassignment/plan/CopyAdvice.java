@@ -40,9 +40,9 @@ final class CopyAdvice {
                     .filter(node -> !oldReplicas.contains(node))
                     .toList();
             long size = Math.max(0, before.size(partition));
-            adding.forEach(node -> throttle.addCopy(oldReplicas.get(0), node, size, bytesIn));
+            adding.forEach(node -> throttle.addCopy(oldReplicas.getFirst(), node, size, bytesIn));
             if (!adding.isEmpty()) {
-                throttle.addReplication(oldReplicas.get(0), (oldReplicas.size() - 1) * bytesIn);
+                throttle.addReplication(oldReplicas.getFirst(), (oldReplicas.size() - 1) * bytesIn);
             }
             copiedBytesByTopic[before.topicOf(partition)] += size * adding.size();
         }

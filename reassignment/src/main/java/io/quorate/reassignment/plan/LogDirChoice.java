@@ -177,7 +177,7 @@ final class LogDirChoice {
         incomingByBroker.get(broker).sort(Comparator.comparingDouble(size).reversed());
         for (int partition : incomingByBroker.get(broker)) {
             if (size(partition) > 0) {
-                long largest = before.size(incomingByBroker.get(broker).get(0));
+                long largest = before.size(incomingByBroker.get(broker).getFirst());
                 Dir best = Collections.min(
                         uncordonedDirs,
                         Comparator.comparingDouble(

@@ -208,7 +208,7 @@ final class MoveFacts {
         if (goal instanceof ReassignmentGoal.ChangeReplicationFactor change) {
             return change.factorOf(name.topic()) > 0 && change.factorOf(name.topic()) != replicas.size();
         } else if (goal instanceof ReassignmentGoal.EvacuateLeadership evacuate) {
-            return evacuate.brokers().contains(replicas.get(0));
+            return evacuate.brokers().contains(replicas.getFirst());
         }
         return goal instanceof ReassignmentGoal.MoveTopics move
                 && !move.brokers().containsAll(replicas);

@@ -159,7 +159,7 @@ public final class ReassignmentPlan implements Plan {
     public Map<TopicPartition, Integer> elections() {
         Map<TopicPartition, Integer> leaders = new LinkedHashMap<>();
         for (int partition : elections) {
-            leaders.put(after.name(partition), after.replicas(partition).get(0));
+            leaders.put(after.name(partition), after.replicas(partition).getFirst());
         }
         return Collections.unmodifiableMap(leaders);
     }

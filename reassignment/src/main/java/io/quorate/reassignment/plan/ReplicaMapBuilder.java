@@ -49,9 +49,9 @@ public final class ReplicaMapBuilder {
      * @throws IllegalArgumentException if the name does not follow the previous topic's name
      */
     public ReplicaMapBuilder topic(String name, Uuid id, int minInSyncReplicas) {
-        if (!topics.isEmpty() && topics.get(topics.size() - 1).name().compareTo(name) >= 0) {
+        if (!topics.isEmpty() && topics.getLast().name().compareTo(name) >= 0) {
             throw new IllegalArgumentException("Topic " + name + " was added after "
-                    + topics.get(topics.size() - 1).name() + ". Add each topic once, in alphabetical order.");
+                    + topics.getLast().name() + ". Add each topic once, in alphabetical order.");
         }
         topics.add(new ReplicaMap.Topic(name, id, partitions, 0, minInSyncReplicas));
         return this;

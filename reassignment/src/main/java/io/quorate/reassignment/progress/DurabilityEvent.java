@@ -77,7 +77,7 @@ public sealed interface DurabilityEvent {
 
         @Override
         public String describe() {
-            return position.label() + ": waiting: " + missing.get(0)
+            return position.label() + ": waiting: " + missing.getFirst()
                     + (missing.size() > 1 ? Text.more(missing.size() - 1, " (") + ")" : "");
         }
     }

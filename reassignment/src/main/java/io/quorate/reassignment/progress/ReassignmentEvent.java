@@ -64,7 +64,7 @@ public sealed interface ReassignmentEvent {
 
         @Override
         public String describe() {
-            return "Started " + Text.count(moves.size(), "move") + ", first: " + moves.get(0);
+            return "Started " + Text.count(moves.size(), "move") + ", first: " + moves.getFirst();
         }
     }
 

@@ -98,8 +98,8 @@ public record ReassignmentProgress(
                 + Math.round(copied.bytesPerSecond() / 1024 / 102.4) / 10.0 + " MiB/s"
                 + eta.map(left -> ", about " + Text.elapsed(left) + " left").orElse("")
                 + (phase == ReassignmentPhase.MOVING_LOG_DIRS && !inFlight.isEmpty()
-                        ? "; waiting for " + inFlight.get(0).partition() + " on "
-                                + inFlight.get(0).adding() + Text.more(inFlight.size() - 1, " ") + ", "
+                        ? "; waiting for " + inFlight.getFirst().partition() + " on "
+                                + inFlight.getFirst().adding() + Text.more(inFlight.size() - 1, " ") + ", "
                                 + Text.bytes(copied.bytesTotal() - copied.bytes()) + " to copy"
                         : "");
     }

@@ -53,7 +53,7 @@ final class BrokerChart {
                 rack = row.rack();
                 found.add(new ArrayList<>());
             }
-            found.get(found.size() - 1).add(row);
+            found.getLast().add(row);
         }
         if (!bars) {
             found.forEach(all -> all.sort(Comparator.comparingLong(row -> -measure.of(row.before()))));
@@ -78,12 +78,12 @@ final class BrokerChart {
             }
             double width = rack.size() * step;
             svg.with(Svg.line("axis", x, BOTTOM, x + width, BOTTOM));
-            if (racks.size() > 1 || !rack.get(0).rack().equals("no rack")) {
+            if (racks.size() > 1 || !rack.getFirst().rack().equals("no rack")) {
                 svg.with(Svg.text(
                         "rack mid",
                         x + width / 2,
                         BOTTOM + (bars ? 36 : 20),
-                        rack.get(0).rack()));
+                        rack.getFirst().rack()));
             }
             x += width + GAP;
         }

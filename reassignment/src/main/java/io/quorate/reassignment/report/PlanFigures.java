@@ -59,7 +59,7 @@ final class PlanFigures {
         this.sizesKnown = sizesKnown(plan.before());
         plan.reasons().forEach(reason -> reasons.merge(reason, 1, Integer::sum));
         for (PartitionMove move : plan.moves()) {
-            leadersChanged += Objects.equals(move.from().get(0), move.to().get(0)) ? 0 : 1;
+            leadersChanged += Objects.equals(move.from().getFirst(), move.to().getFirst()) ? 0 : 1;
             dropped += move.removing().size();
         }
     }
@@ -174,7 +174,7 @@ final class PlanFigures {
             // leader.
             for (int i = 0; i < added.size(); i++) {
                 int from = placeOf.getOrDefault(
-                        i < removed.size() ? removed.get(i) : move.from().get(0), 0);
+                        i < removed.size() ? removed.get(i) : move.from().getFirst(), 0);
                 int to = placeOf.getOrDefault(added.get(i), 0);
                 flow.add(from, to, Math.max(0, plan.before().size(partition)));
             }

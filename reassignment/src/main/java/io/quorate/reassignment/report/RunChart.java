@@ -31,7 +31,7 @@ final class RunChart {
 
     RunChart(List<ReassignmentProgress> timeline) {
         this.timeline = timeline;
-        this.seconds = Math.max(0.001, secondsSinceStart(timeline.get(timeline.size() - 1)));
+        this.seconds = Math.max(0.001, secondsSinceStart(timeline.getLast()));
     }
 
     /** A line needs at least two samples. */
@@ -40,7 +40,7 @@ final class RunChart {
     }
 
     private double secondsSinceStart(ReassignmentProgress sample) {
-        return Duration.between(timeline.get(0).at(), sample.at()).toMillis() / 1e3;
+        return Duration.between(timeline.getFirst().at(), sample.at()).toMillis() / 1e3;
     }
 
     private double x(double second) {

@@ -77,7 +77,7 @@ final class PlanTable {
         long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 20;
         String bound = plan.problems().isEmpty()
                 ? moved(one, plan)
-                : "no plan: " + plan.problems().get(0).describe() + " | ";
+                : "no plan: " + plan.problems().getFirst().describe() + " | ";
         return String.format(
                 Locale.ROOT,
                 "%s | %.0f | %.0f | %d | %s",

@@ -54,7 +54,7 @@ final class StateMemory {
                 topic.partition(Partition.builder(i)
                         .replicas(nodes)
                         .isr(nodes)
-                        .leader(nodes.get(0))
+                        .leader(nodes.getFirst())
                         .build());
             }
             topics.put(name(first), topic.build());

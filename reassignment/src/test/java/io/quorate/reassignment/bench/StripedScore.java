@@ -88,7 +88,7 @@ record StripedScore(
         double[] traffic = new double[cluster.brokers];
         for (int i = 0; i < layout.size(); i++) {
             double rate = cluster.partitions.get(i).rate();
-            traffic[layout.get(i).get(0)] += rate * (layout.get(i).size() + 1);
+            traffic[layout.get(i).getFirst()] += rate * (layout.get(i).size() + 1);
             layout.get(i).forEach(broker -> traffic[broker] += rate);
         }
         return traffic;

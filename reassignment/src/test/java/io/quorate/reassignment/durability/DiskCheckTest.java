@@ -51,8 +51,8 @@ class DiskCheckTest {
         List<DurabilityProblem> problems = problems(withLogDirs(orders(1000), 2, silent));
 
         assertThat(problems).containsExactly(new NotEnoughDisk(2, "/data", 2000, -1));
-        assertThat(problems.get(0).describe()).contains("1.95 KiB in /data, where the free space is unknown");
-        assertThat(problems.get(0).remedy()).contains("retention.bytes");
+        assertThat(problems.getFirst().describe()).contains("1.95 KiB in /data, where the free space is unknown");
+        assertThat(problems.getFirst().remedy()).contains("retention.bytes");
     }
 
     @Test

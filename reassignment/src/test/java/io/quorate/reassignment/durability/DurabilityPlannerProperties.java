@@ -72,7 +72,7 @@ class DurabilityPlannerProperties {
                     assertThat(move.to()).hasSize(POLICY.replicationFactor());
                     assertThat(new HashSet<>(move.to())).hasSameSizeAs(move.to());
                     assertThat(move.to().subList(0, move.from().size())).isEqualTo(move.from());
-                    assertThat(move.to().get(0)).isEqualTo(before.preferredLeader());
+                    assertThat(move.to().getFirst()).isEqualTo(before.preferredLeader());
                     assertThat(state.onlineBrokers()).containsAll(move.adding());
                 });
             }

@@ -158,7 +158,7 @@ class DurabilityPlannerTest {
     void waitsForNoBrokerThatReceivesNothing() {
         ClusterState state = withTopic(cluster(1, 2, 3, 4), "orders", List.of(1, 2));
 
-        assertThat(plan(state).steps().get(0)).isEqualTo(new AwaitBrokers(Set.of(3)));
+        assertThat(plan(state).steps().getFirst()).isEqualTo(new AwaitBrokers(Set.of(3)));
     }
 
     @Test
@@ -198,7 +198,7 @@ class DurabilityPlannerTest {
                         new StaticBrokerConfig("transaction.state.log.replication.factor", 1, 3),
                         new StaticBrokerConfig("share.coordinator.state.topic.replication.factor", 1, 3),
                         new StaticBrokerConfig("share.coordinator.state.topic.min.isr", 1, 2));
-        assertThat(plan(state).advice().get(0).describe())
+        assertThat(plan(state).advice().getFirst().describe())
                 .contains("default.replication.factor=1 on at least one broker", "Set default.replication.factor=3");
         assertThat(plan(withTopic(state, "__consumer_offsets", List.of(1))).advice())
                 .as("a topic that is there is grown, whatever the config says")

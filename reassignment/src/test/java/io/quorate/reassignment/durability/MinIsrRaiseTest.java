@@ -195,7 +195,7 @@ class MinIsrRaiseTest {
 
         assertThat(raise.steps()).containsExactly(new RaiseMinIsr("a", idOf("a"), 1, 2));
         assertThat(raise.advice()).containsExactly(new DurabilityAdvice.OwnMinIsr(1, 1, 2));
-        assertThat(raise.advice().get(0).describe()).contains("Configs.broker(1)).remove(");
+        assertThat(raise.advice().getFirst().describe()).contains("Configs.broker(1)).remove(");
     }
 
     @Test
@@ -206,7 +206,7 @@ class MinIsrRaiseTest {
 
         assertThat(raise.steps()).isEmpty();
         assertThat(raise.advice()).containsExactly(new DefaultMinIsrKept(1, 2, List.of("other")));
-        assertThat(raise.advice().get(0).describe())
+        assertThat(raise.advice().getFirst().describe())
                 .contains("default min.insync.replicas=1 is kept", "at most 2 replicas: [other]");
     }
 

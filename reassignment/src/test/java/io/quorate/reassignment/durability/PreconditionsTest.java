@@ -42,8 +42,8 @@ class PreconditionsTest {
                 check(ClusterState.builder("cluster", NOW).build());
 
         assertThat(problems).filteredOn(NotObserved.class::isInstance).hasSize(9);
-        assertThat(problems.get(0).describe()).isEqualTo("Could not read brokers: NOT_ASKED (it was not requested).");
-        assertThat(problems.get(0).remedy()).contains("cannot be checked without this information");
+        assertThat(problems.getFirst().describe()).isEqualTo("Could not read brokers: NOT_ASKED (it was not requested).");
+        assertThat(problems.getFirst().remedy()).contains("cannot be checked without this information");
     }
 
     @Test
@@ -67,8 +67,8 @@ class PreconditionsTest {
         List<DurabilityProblem> problems = check(cluster(1, 2));
 
         assertThat(problems).containsExactly(new NotEnoughBrokers(3, Set.of(1, 2)));
-        assertThat(problems.get(0).describe()).contains("needs 3 brokers, found 2 online: [1, 2]");
-        assertThat(problems.get(0).remedy()).contains("Start 1 more");
+        assertThat(problems.getFirst().describe()).contains("needs 3 brokers, found 2 online: [1, 2]");
+        assertThat(problems.getFirst().remedy()).contains("Start 1 more");
     }
 
     @Test
@@ -83,8 +83,8 @@ class PreconditionsTest {
         List<DurabilityProblem> problems = check(state);
 
         assertThat(problems).containsExactly(new DeadBroker(9, 2));
-        assertThat(problems.get(0).describe()).contains("Broker 9 is offline and hosts 2 replicas");
-        assertThat(problems.get(0).remedy()).contains("ReassignmentGoal.decommission");
+        assertThat(problems.getFirst().describe()).contains("Broker 9 is offline and hosts 2 replicas");
+        assertThat(problems.getFirst().remedy()).contains("ReassignmentGoal.decommission");
     }
 
     @Test
@@ -110,8 +110,8 @@ class PreconditionsTest {
                         .elr(List.of(1))
                         .lastKnownElr(List.of(2))));
         assertThat(problems).containsExactly(new OfflinePartition(ORDERS_0, List.of(1)));
-        assertThat(problems.get(0).describe()).isEqualTo("orders-0 has no leader.");
-        assertThat(problems.get(0).remedy()).contains("[1]");
+        assertThat(problems.getFirst().describe()).isEqualTo("orders-0 has no leader.");
+        assertThat(problems.getFirst().remedy()).contains("[1]");
     }
 
     @Test
@@ -121,8 +121,8 @@ class PreconditionsTest {
         List<DurabilityProblem> problems = check(withLogDirs(cluster(1, 2, 3), 2, dir("/good", 1), failed));
 
         assertThat(problems).containsExactly(new FailedLogDir(2, "/bad", "KafkaStorageException"));
-        assertThat(problems.get(0).describe()).contains("/bad of broker 2 has failed: KafkaStorageException");
-        assertThat(problems.get(0).remedy()).contains("kafka-storage format");
+        assertThat(problems.getFirst().describe()).contains("/bad of broker 2 has failed: KafkaStorageException");
+        assertThat(problems.getFirst().remedy()).contains("kafka-storage format");
     }
 
     private static ClusterState brokersWithGap(Gap.Kind kind) {

@@ -43,7 +43,7 @@ class QuorumGrowthTest {
         assertThat(growth.steps())
                 .containsExactly(new AddVoter(2, new Uuid(9, 2), at(2)), new AddVoter(3, new Uuid(9, 3), at(3)));
         assertThat(growth.advice()).isEmpty();
-        assertThat(growth.steps().get(0).describe())
+        assertThat(growth.steps().getFirst().describe())
                 .isEqualTo("Add controller 2 (host2:9093) to the quorum once it has caught up");
     }
 
@@ -87,7 +87,7 @@ class QuorumGrowthTest {
 
         assertThat(growth.steps()).isEmpty();
         assertThat(growth.advice()).containsExactly(new TooFewControllers(Set.of(1), Set.of(2), 3));
-        assertThat(growth.advice().get(0).describe())
+        assertThat(growth.advice().getFirst().describe())
                 .contains("voters [1], but the policy requires 3", "could be added: [2]", "--no-initial-controllers");
     }
 
@@ -115,7 +115,7 @@ class QuorumGrowthTest {
 
         assertThat(growth.steps()).isEmpty();
         assertThat(growth.advice()).containsExactly(new StaticQuorum(Set.of(1), 3));
-        assertThat(growth.advice().get(0).describe())
+        assertThat(growth.advice().getFirst().describe())
                 .contains(
                         "static (kraft.version 0) with voters [1]; the policy requires 3",
                         "alsoFinalize(\"kraft.version\")")
@@ -141,11 +141,11 @@ class QuorumGrowthTest {
                         new UnknownControllerEndpoint(102),
                         new UnknownControllerEndpoint(103),
                         new TooFewControllers(Set.of(101), Set.of(102, 103), 3));
-        assertThat(plan(state).advice().get(0).describe()).contains("controllerEndpoint(102");
+        assertThat(plan(state).advice().getFirst().describe()).contains("controllerEndpoint(102");
 
         DurabilityPolicy named = DurabilityPolicy.builder()
-                .controllerEndpoint(102, at(102).get(0))
-                .controllerEndpoint(103, at(103).get(0))
+                .controllerEndpoint(102, at(102).getFirst())
+                .controllerEndpoint(103, at(103).getFirst())
                 .build();
         assertThat(QuorumGrowth.plan(named, state, node -> false))
                 .isEqualTo(new QuorumGrowth(
@@ -192,7 +192,7 @@ class QuorumGrowthTest {
                         List.of(new ReplaceVoter(new AddVoter(3, new Uuid(9, 3), at(3)), OLD_DISK)),
                         List.of(),
                         List.of()));
-        assertThat(plan(state).steps().get(0).describe())
+        assertThat(plan(state).steps().getFirst().describe())
                 .isEqualTo(
                         "Replace the voter entry of controller 3 once its new disk has caught up: metadata log directory "
                                 + new Uuid(9, 3) + " instead of " + OLD_DISK);
@@ -244,12 +244,12 @@ class QuorumGrowthTest {
     void addsNoVoterAtTheAddressOfAnother() {
         ClusterState copied = advertising(cluster(1, 2, 3), 2, "HOST1");
         DurabilityPolicy named =
-                DurabilityPolicy.builder().controllerEndpoint(2, at(2).get(0)).build();
+                DurabilityPolicy.builder().controllerEndpoint(2, at(2).getFirst()).build();
         String ticket =
                 DurabilityPlanner.targeting(POLICY).plan(cluster(1, 2, 3)).toJson();
 
         assertThat(plan(copied).steps()).isEmpty();
-        assertThat(plan(copied).advice().get(0).describe()).contains("Controller 2", "advertised.listeners");
+        assertThat(plan(copied).advice().getFirst().describe()).contains("Controller 2", "advertised.listeners");
         assertThat(QuorumGrowth.plan(named, copied, node -> false).steps()).isEmpty();
         assertThat(DurabilityPlanner.following(ticket).plan(copied).steps()).noneMatch(AddVoter.class::isInstance);
         assertThat(nodes(plan(advertising(cluster(1, 2, 3, 4, 5), 2, "host3")))).containsExactly(4, 5);

@@ -41,7 +41,7 @@ class ReplicaGrowthTest {
                                 new PartitionMove(ORDERS_0, List.of(1), List.of(1, 3, 4)),
                                 new PartitionMove(new TopicPartition("orders", 2), List.of(2, 1), List.of(2, 1, 3))),
                         2 * 2048 + 1024));
-        assertThat(growth.steps().get(0).describe())
+        assertThat(growth.steps().getFirst().describe())
                 .isEqualTo("Raise the replication factor of orders from 1 to 3: 2 partitions, copying 5.00 KiB");
     }
 
@@ -72,9 +72,9 @@ class ReplicaGrowthTest {
         ReplicaGrowth growth = plan(reassigning(state, ORDERS_0, List.of(4, 3), List.of()));
 
         assertThat(growth.problems()).isEmpty();
-        assertThat(growth.steps().get(0).moves().get(0))
+        assertThat(growth.steps().getFirst().moves().getFirst())
                 .isEqualTo(new PartitionMove(ORDERS_0, List.of(1), List.of(1, 4, 3)));
-        assertThat(growth.steps().get(0).moves()).hasSize(2);
+        assertThat(growth.steps().getFirst().moves()).hasSize(2);
     }
 
     @Test
@@ -82,7 +82,7 @@ class ReplicaGrowthTest {
         ClusterState state = withSize(withTopic(cluster(1, 2, 3), "orders", List.of(1)), ORDERS_0, 1, 1000);
         state = withSize(reassigning(state, ORDERS_0, List.of(2, 3), List.of()), ORDERS_0, 2, 400);
 
-        assertThat(plan(state).steps().get(0).bytes()).isEqualTo(1600);
+        assertThat(plan(state).steps().getFirst().bytes()).isEqualTo(1600);
     }
 
     @Test
@@ -92,10 +92,10 @@ class ReplicaGrowthTest {
         ReplicaGrowth growth = plan(reassigning(state, ORDERS_0, List.of(4), List.of(1)));
 
         assertThat(growth.problems()).containsExactly(new ForeignReassignment(ORDERS_0, List.of(2, 3, 4)));
-        assertThat(growth.problems().get(0).describe())
+        assertThat(growth.problems().getFirst().describe())
                 .isEqualTo("orders-0 is being reassigned to [2, 3, 4] by another client.");
-        assertThat(growth.problems().get(0).remedy()).contains("Reassignments.cancel");
-        assertThat(growth.steps().get(0).moves())
+        assertThat(growth.problems().getFirst().remedy()).contains("Reassignments.cancel");
+        assertThat(growth.steps().getFirst().moves())
                 .extracting(PartitionMove::partition)
                 .containsExactly(ORDERS_1);
     }

@@ -184,7 +184,7 @@ final class BusyJob {
                 Copy copy = new Copy(partition, node);
                 left.add(copy);
                 used.merge(
-                        copy.quotas().get(0),
+                        copy.quotas().getFirst(),
                         (partition.isr.size() - 1) * writeRate(partition) / partition.adding.size(),
                         Double::sum);
             }
@@ -233,7 +233,7 @@ final class BusyJob {
         List<ReassignmentProgress> all = progress();
         return all.stream()
                 .filter(seen -> seen.count(MoveState.DONE) >= fraction * seen.total())
-                .map(seen -> Duration.between(all.get(0).at(), seen.at()))
+                .map(seen -> Duration.between(all.getFirst().at(), seen.at()))
                 .findFirst()
                 .orElse(LIMIT);
     }
@@ -249,8 +249,8 @@ final class BusyJob {
     /** The ETA at each poll, as a multiple of the true remaining time, by the fraction of the run that had passed; NaN where there was none. */
     NavigableMap<Double, Double> estimates() {
         List<ReassignmentProgress> all = progress();
-        Instant end = all.get(all.size() - 1).at();
-        long whole = Duration.between(all.get(0).at(), end).toSeconds();
+        Instant end = all.getLast().at();
+        long whole = Duration.between(all.getFirst().at(), end).toSeconds();
         NavigableMap<Double, Double> ratios = new TreeMap<>();
         for (ReassignmentProgress progress : all) {
             double left = (double) Duration.between(progress.at(), end).toSeconds();

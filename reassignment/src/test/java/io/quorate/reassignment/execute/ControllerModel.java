@@ -400,9 +400,9 @@ final class ControllerModel implements ModelGateway {
             }
             for (TopicPartition name : elections) {
                 PartitionModel partition = partitions.get(name);
-                if (partition != null && partition.isr.contains(partition.replicas.get(0))) {
+                if (partition != null && partition.isr.contains(partition.replicas.getFirst())) {
                     harms.beforeElection(name, partition);
-                    partition.leader = partition.replicas.get(0);
+                    partition.leader = partition.replicas.getFirst();
                 }
             }
             return Map.of();

@@ -117,7 +117,7 @@ class DurabilityRefusalTest {
                             new MetadataQuorum(
                                     quorum.leadership(),
                                     quorum.voters(),
-                                    List.of(again, quorum.observers().get(0)),
+                                    List.of(again, quorum.observers().getFirst()),
                                     Map.of()));
                 },
                 "controller 2 has a different metadata log");
@@ -155,7 +155,7 @@ class DurabilityRefusalTest {
         three.spreading(true);
         assertThat(executor.start(planner.plan(three.truth())).completion()).failsWithin(Duration.ofMinutes(1));
         int receiver =
-                three.truth().reassignments().orElse(List.of()).get(0).adding().get(0);
+                three.truth().reassignments().orElse(List.of()).getFirst().adding().getFirst();
         ClusterState dead = fence(three.truth(), receiver);
 
         three.change(withTopic(dead, "later", List.of(1)));

@@ -49,7 +49,7 @@ class DurabilityRunTest {
         assertThat(result.throwIfFailed().outcome()).isEqualTo(Outcome.COMPLETED);
         assertThat(result.took()).isPositive();
         assertThat(plan(cluster).isEmpty()).isTrue();
-        assertThat(events.get(0).describe()).isEqualTo("step 1 of 12: Wait for brokers 2 and 3 to be online");
+        assertThat(events.getFirst().describe()).isEqualTo("step 1 of 12: Wait for brokers 2 and 3 to be online");
         assertThat(events).doesNotHaveDuplicates();
         assertThat(events).extracting(DurabilityEvent::describe).anyMatch(line -> line.contains("still has"));
         assertThat(events).extracting(DurabilityEvent::describe).anyMatch(line -> line.contains("of 3 done"));
@@ -360,7 +360,7 @@ class DurabilityRunTest {
     void saysInItsLastEventWhyAStepFailed() {
         run(oneBrokerFullOfTopics().failing(1, CallFault.before(CallFault.denial())), control());
 
-        assertThat(events.get(events.size() - 1).describe())
+        assertThat(events.getLast().describe())
                 .contains("Stopped while running the step \"Wait for brokers 2 and 3", "not allowed");
     }
 

@@ -45,7 +45,7 @@ class FailedLoginTest {
                 .contains("FAILED", "The login failed for 5 min", "Resume the run");
 
         assertThat(attempts).hasSize(7);
-        assertThat(Duration.between(attempts.get(0), rig.time.now())).hasMinutes(5);
+        assertThat(Duration.between(attempts.getFirst(), rig.time.now())).hasMinutes(5);
         assertThat(cluster.throttles.set()).isNotEmpty();
         cluster.unharmed();
         rig.resume(cluster).orElseThrow().requireSuccess();

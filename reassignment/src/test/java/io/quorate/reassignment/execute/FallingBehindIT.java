@@ -81,7 +81,7 @@ class FallingBehindIT extends LiveReassignments {
         assertThat(result.isSuccess()).as(result.describe()).isTrue();
         assertThat(advised).isNotEmpty().allMatch(rate -> rate.compareTo(DataRate.ofMegabytesPerSecond(3)) > 0);
         assertThat(result.timeline())
-                .filteredOn(progress -> !progress.at().isBefore(behind.get(0)))
+                .filteredOn(progress -> !progress.at().isBefore(behind.getFirst()))
                 .first()
                 .matches(progress -> progress.eta().isEmpty(), "has no estimated end");
         assertReplicas("clicks", move.to());

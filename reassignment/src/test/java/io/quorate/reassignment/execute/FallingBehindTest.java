@@ -88,7 +88,7 @@ class FallingBehindTest {
                 .hasSizeBetween(18, 22)
                 .allSatisfy(rate -> assertThat(rate.bytesPerSecond()).isBetween(4 * INFLOW, 5 * INFLOW));
         assertThat(rig.events).hasAtLeastOneElementOfType(ReassignmentEvent.Stalled.class);
-        var start = result.timeline().get(0).at();
+        var start = result.timeline().getFirst().at();
         assertThat(result.timeline())
                 .filteredOn(progress -> progress.at().isAfter(start.plusSeconds(120)))
                 .isNotEmpty()
@@ -144,7 +144,7 @@ class FallingBehindTest {
                 .allSatisfy(rate -> assertThat(rate.bytesPerSecond()).isBetween(95_000_000L, 103_000_000L));
 
         FallingBehindTest advised = new FallingBehindTest();
-        assertThat(advised.adviceAmongTwentyCopies(reported().get(0))).isEmpty();
+        assertThat(advised.adviceAmongTwentyCopies(reported().getFirst())).isEmpty();
         assertThat(advised.rig.events).noneMatch(ReassignmentEvent.Stalled.class::isInstance);
     }
 

@@ -59,7 +59,7 @@ class FinalCheckTest {
     @MethodSource("goalsThatCopy")
     void isIncompleteIfThoseCopiesWereCancelled(ReassignmentGoal goal) {
         ReassignmentPlan plan = planAfterAKill(goal);
-        TopicPartition dropped = cluster.ongoing().get(0).partition();
+        TopicPartition dropped = cluster.ongoing().getFirst().partition();
         cluster.meddleByCancelling(dropped.topic(), dropped.partition());
         cluster.copying(40);
 

@@ -178,7 +178,7 @@ final class HarmModel {
     }
 
     void beforeElection(TopicPartition name, PartitionModel partition) {
-        if (isAnswerableFor(name) && losesRecords(partition, partition.replicas.get(0))) {
+        if (isAnswerableFor(name) && losesRecords(partition, partition.replicas.getFirst())) {
             found.add(new Harm(Kind.LOSS_BY_ELECTION, name, describe(partition) + " elected its preferred leader"));
         }
     }

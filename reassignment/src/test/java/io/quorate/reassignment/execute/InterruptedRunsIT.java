@@ -270,7 +270,7 @@ class InterruptedRunsIT extends LiveReassignments {
 
     private Set<Integer> hosts() {
         return join(admin().describeTopics(List.of(topic)).allTopicNames()).values().stream()
-                .flatMap(found -> found.partitions().get(0).replicas().stream())
+                .flatMap(found -> found.partitions().getFirst().replicas().stream())
                 .map(Node::id)
                 .collect(Collectors.toSet());
     }

@@ -40,7 +40,7 @@ class LeaderEpochRenewalTest {
 
         void noteLeaders() {
             before.forEach((name, replicas) -> {
-                if (cluster.partition("t", name.partition()).leader != replicas.get(0)) {
+                if (cluster.partition("t", name.partition()).leader != replicas.getFirst()) {
                     handedOver.add(name.partition());
                 }
             });
@@ -80,7 +80,7 @@ class LeaderEpochRenewalTest {
         AtomicBoolean failed = new AtomicBoolean();
         disturbed.cluster.under(() -> CallFault.before(() -> {
             PartitionModel partition = disturbed.cluster.partition("t", 0);
-            boolean fails = partition.leader == 2 && partition.replicas.get(0) == 1 && !failed.getAndSet(true);
+            boolean fails = partition.leader == 2 && partition.replicas.getFirst() == 1 && !failed.getAndSet(true);
             disturbed.cluster.restrictions.elections =
                     fails ? Optional.of(new TimeoutException("late")) : Optional.empty();
         }));

@@ -32,7 +32,7 @@ record LivePlan(String topic, List<List<Integer>> from, List<List<Integer>> to) 
             from.add(nodes(sides[0]));
             to.add(nodes(sides[1]));
         }
-        return new LivePlan(words.get(0), from, to);
+        return new LivePlan(words.getFirst(), from, to);
     }
 
     /** The same move for a number of partitions. */

@@ -115,9 +115,9 @@ class LogDirProgressTest {
         assertThat(progress())
                 .isNotEmpty()
                 .allSatisfy(seen -> assertThat(seen.eta()).isEmpty());
-        assertThat(progress().get(0).describe()).contains("0 of 2 moves done", "waiting for hot-0", "572 MiB to copy");
+        assertThat(progress().getFirst().describe()).contains("0 of 2 moves done", "waiting for hot-0", "572 MiB to copy");
         assertThat(holding()).hasSizeBetween(8, 10).allMatch(text -> text.contains("copy of hot-0 cannot keep up"));
-        DataRate advised = FallingBehindTest.rateIn(holding().get(0)).orElseThrow();
+        DataRate advised = FallingBehindTest.rateIn(holding().getFirst()).orElseThrow();
         assertThat(advised.bytesPerSecond()).isBetween(INFLOW * 5 / 4, INFLOW * 2);
 
         afterTenMinutes = () -> {};
@@ -150,7 +150,7 @@ class LogDirProgressTest {
 
         assertThat(run(DataRate.ofBytesPerSecond(2_500_000)).isSuccess()).isTrue();
 
-        assertThat(progress().get(0).copied().bytes()).isPositive().isGreaterThanOrEqualTo(inFlight);
+        assertThat(progress().getFirst().copied().bytes()).isPositive().isGreaterThanOrEqualTo(inFlight);
     }
 
     @Test
@@ -162,7 +162,7 @@ class LogDirProgressTest {
             cluster.logDirs.caughtUp.addAll(cluster.logDirs.futures.keySet());
         }));
 
-        assertThat(progress().get(progress().size() - 1).copied().bytesTotal()).isEqualTo(20_000);
+        assertThat(progress().getLast().copied().bytesTotal()).isEqualTo(20_000);
     }
 
     @Test

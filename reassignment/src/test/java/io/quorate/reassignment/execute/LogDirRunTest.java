@@ -122,7 +122,7 @@ class LogDirRunTest {
 
         assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
         assertThat(result.facts()).hasSize(2).endsWith("0 of 1 log dir move confirmed as done");
-        assertThat(result.facts().get(0)).contains("orders-0 on 1 to /other was refused");
+        assertThat(result.facts().getFirst()).contains("orders-0 on 1 to /other was refused");
         assertThat(result.describe().contains("empty -future directory")).isEqualTo(mayLeaveDirectory);
         assertThat(cluster.throttles.set()).isEmpty();
     }

@@ -104,7 +104,7 @@ class LongCopyTest {
                     && cluster.partition("large", 0).copied.getOrDefault(2, 0L) > 15_000 * ControllerModel.MB) {
                 back.add(rig.time.now().plus(away));
                 cluster.kill(2);
-            } else if (!back.isEmpty() && rig.time.now().isAfter(back.get(0))) {
+            } else if (!back.isEmpty() && rig.time.now().isAfter(back.getFirst())) {
                 cluster.start(2);
             }
             return CallFault.none();

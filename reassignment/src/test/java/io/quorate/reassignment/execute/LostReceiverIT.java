@@ -87,7 +87,7 @@ class LostReceiverIT extends LiveReassignments {
             Fault disk = Faults.on(cluster()).failLogDir(Target.node(2));
             try (disk) {
                 Await.until(
-                        () -> assertThat(partitions("scratch").get(0).leader()).isNull());
+                        () -> assertThat(partitions("scratch").getFirst().leader()).isNull());
                 run.throttle(FAST);
                 run.await(LONGEST).requireSuccess();
                 assertInSync("copied", 1, 3);
@@ -125,7 +125,7 @@ class LostReceiverIT extends LiveReassignments {
         try (first) {
             Await.until(() -> assertThat(receivers()).isNotEmpty());
         }
-        int dead = receivers().get(0);
+        int dead = receivers().getFirst();
         int other = dead == 2 ? 3 : 2;
         cluster().stop(dead);
         try {

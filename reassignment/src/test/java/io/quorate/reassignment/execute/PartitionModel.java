@@ -55,7 +55,7 @@ final class PartitionModel {
         this.replicas = new ArrayList<>(replicas);
         this.isr = new ArrayList<>(replicas);
         this.size = size;
-        this.leader = replicas.get(0);
+        this.leader = replicas.getFirst();
         replicas.forEach(node -> copied.put(node, size));
     }
 

@@ -47,7 +47,7 @@ class ProgressTest {
         ReassignmentResult result = run(cluster, 40);
 
         assertThat(result.isSuccess()).as(result.describe()).isTrue();
-        Instant end = told.get(told.size() - 1).at();
+        Instant end = told.getLast().at();
         List<ReassignmentProgress> known =
                 told.stream().filter(progress -> progress.eta().isPresent()).toList();
         assertThat(known).hasSizeGreaterThan(told.size() / 2);

@@ -336,7 +336,7 @@ class ReassignmentRunProperties {
                 // Most real moves keep the replicas that they can.
                 nodes.sort(Comparator.comparing(node -> !partition.replicas.contains(node)));
             }
-            if (!name.topic().equals("untouched") && !cluster.retentionHours.containsKey(nodes.get(0))) {
+            if (!name.topic().equals("untouched") && !cluster.retentionHours.containsKey(nodes.getFirst())) {
                 int factor = Math.min(nodes.size(), 2 + random.nextInt(2));
                 targets.add(TargetReplicas.of(name.topic(), name.partition(), nodes.subList(0, factor)));
             }

@@ -333,6 +333,6 @@ class ReassignmentRunTest {
         assertThat(cluster.partition("payments", 0).replicas).containsExactly(4);
         assertThat(cluster.partition("payments", 1).replicas).containsExactly(2, 1, 3, 6);
         cluster.partitions.forEach((name, partition) ->
-                assertThat(partition.leader).as("leader of %s", name).isEqualTo(partition.replicas.get(0)));
+                assertThat(partition.leader).as("leader of %s", name).isEqualTo(partition.replicas.getFirst()));
     }
 }

@@ -157,7 +157,7 @@ class ReceiverRetentionIT {
             CompletableFuture<ReassignmentExecution> running = new CompletableFuture<>();
             Reassignments moves = Reassignments.of(quorate).listener(event -> {
                 if (event instanceof ReassignmentEvent.MovesStarted started) {
-                    started.moves().forEach(step -> firstReplicas.add(step.to().get(0)));
+                    started.moves().forEach(step -> firstReplicas.add(step.to().getFirst()));
                 } else if (event instanceof ReassignmentEvent.MoveSettled) {
                     running.join().cancel();
                 }
@@ -199,7 +199,7 @@ class ReceiverRetentionIT {
                         .allTopicNames()
                         .get()
                         .values())
-                .flatMap(topic -> topic.partitions().get(0).isr())
+                .flatMap(topic -> topic.partitions().getFirst().isr())
                 .map(Node::id)
                 .containsExactlyInAnyOrderElementsOf(replicas));
     }

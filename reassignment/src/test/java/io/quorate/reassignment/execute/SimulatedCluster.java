@@ -357,7 +357,7 @@ final class SimulatedCluster implements ModelGateway {
             behind.retainAll(truth.onlineBrokers());
             if (!behind.isEmpty()) {
                 List<Integer> isr = new ArrayList<>(partition.isr());
-                isr.add(behind.get(0));
+                isr.add(behind.getFirst());
                 truth = States.edit(truth, name, found -> found.isr(isr));
                 if (isr.containsAll(partition.replicas())) {
                     forget(name);

@@ -249,7 +249,7 @@ class StepCheckTest {
         return rig.events.stream()
                 .filter(ReassignmentEvent.MovesStarted.class::isInstance)
                 .map(event ->
-                        ((ReassignmentEvent.MovesStarted) event).moves().get(0).to())
+                        ((ReassignmentEvent.MovesStarted) event).moves().getFirst().to())
                 .toList();
     }
 }

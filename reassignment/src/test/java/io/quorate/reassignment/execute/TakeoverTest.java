@@ -74,7 +74,7 @@ class TakeoverTest {
         assertThat(result.isSuccess()).isTrue();
         assertThat(result.facts()).singleElement().asString().contains("reassigning orders-0.", "were cancelled");
         assertThat(rig.events)
-                .anyMatch(event -> event.describe().contains(result.facts().get(0)));
+                .anyMatch(event -> event.describe().contains(result.facts().getFirst()));
     }
 
     @Test

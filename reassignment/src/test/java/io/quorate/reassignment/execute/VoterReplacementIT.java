@@ -223,7 +223,7 @@ class VoterReplacementIT {
         assertThat(quorum(cluster).nodes())
                 .hasEntrySatisfying(
                         nodeId,
-                        node -> assertThat(node.endpoints().get(0).port()).isEqualTo(port));
+                        node -> assertThat(node.endpoints().getFirst().port()).isEqualTo(port));
     }
 
     private static List<Integer> voters(TestCluster cluster) throws Exception {

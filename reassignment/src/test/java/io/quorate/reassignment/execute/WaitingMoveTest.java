@@ -108,7 +108,7 @@ class WaitingMoveTest {
 
         rig.run(cluster, plan).requireSuccess();
 
-        assertThat(Collections.max(listings) - listings.get(0)).isBetween(4, 7);
+        assertThat(Collections.max(listings) - listings.getFirst()).isBetween(4, 7);
         assertThat(cluster.replicas().values()).containsOnly(List.of(1, 3));
     }
 

@@ -245,7 +245,7 @@ final class Weather {
     /** Another client replaces one replica. Its copy either lasts until that client gives up, or is done with the next look. */
     private void othersReplaceAReplica(TopicPartition name, int pick, Kind kind) {
         PartitionModel found = cluster.partition(name.topic(), name.partition());
-        int receiver = replicas(pick).get(0);
+        int receiver = replicas(pick).getFirst();
         if (found.replicas.contains(receiver)) {
             return;
         }

@@ -67,7 +67,7 @@ class WindowRunTest {
         cluster.under(() -> {
             cluster.copying(isOpen() ? 40 : 0);
             if (!cluster.ongoing().isEmpty()
-                    && (rates.isEmpty() || !rates.get(rates.size() - 1).equals(rate()))) {
+                    && (rates.isEmpty() || !rates.getLast().equals(rate()))) {
                 rates.add(rate());
             }
             assertThat(isOpen() || cluster.submitted() == 1).isTrue();

@@ -52,8 +52,8 @@ class FileJournalTest {
                     .count();
             try (JournalSession session = open()) {
                 assertThat(Records.read(session)).isEqualTo(records.subList(0, lines));
-                session.append(records.get(0));
-                assertThat(Records.read(session)).hasSize(lines + 1).endsWith(records.get(0));
+                session.append(records.getFirst());
+                assertThat(Records.read(session)).hasSize(lines + 1).endsWith(records.getFirst());
             }
         }
     }

@@ -30,7 +30,7 @@ class PlanRecordsTest {
             PlanRecords.write(session, plan, Records.AT);
 
             List<JournalRecord> records = Records.read(session);
-            assertThat(records.get(0))
+            assertThat(records.getFirst())
                     .isEqualTo(new JournalRecord.PlanBegun(PlanId.of(plan), "cluster", Records.AT, 1201));
             List<PartitionMove> moves = new ArrayList<>();
             for (JournalRecord record : records.subList(1, records.size())) {
@@ -40,7 +40,7 @@ class PlanRecordsTest {
             }
             assertThat(records).hasSize(5);
             assertThat(moves).isEqualTo(plan.moves());
-            assertThat(moves.get(0).from()).containsExactly(2, 1);
+            assertThat(moves.getFirst().from()).containsExactly(2, 1);
             assertThat(JournalState.of(session).isWhole()).isTrue();
         }
     }

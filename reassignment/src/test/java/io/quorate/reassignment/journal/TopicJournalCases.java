@@ -78,7 +78,7 @@ public abstract class TopicJournalCases {
     /** What a pause of the owner leads to, without the wait. */
     public static void endLease(TestCluster cluster, String topic, String clusterId) {
         try (ClaimLog log = new ClaimLog(cluster.clientConfig(), topic, clusterId, Duration.ofSeconds(30))) {
-            assertThat(log.breakClaim(log.readLiveClaims().get(0).id())).isTrue();
+            assertThat(log.breakClaim(log.readLiveClaims().getFirst().id())).isTrue();
         }
     }
 }

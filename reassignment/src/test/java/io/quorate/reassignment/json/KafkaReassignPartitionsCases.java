@@ -97,7 +97,7 @@ public abstract class KafkaReassignPartitionsCases {
         assertThat(both.current().targets())
                 .extracting(TargetReplicas::replicas)
                 .containsExactly(List.of(1, 2), List.of(2, 3), List.of(3, 1));
-        assertThat(both.current().targets().get(0).logDirs())
+        assertThat(both.current().targets().getFirst().logDirs())
                 .as("since 4.3 it prints the log dirs of now")
                 .containsExactly(
                         cluster().node(1).dataDirectory().toString(),

@@ -150,7 +150,7 @@ class AllDisksProperties {
         long most = 0;
         for (PartitionMove move : moves) {
             int partition = move.partition().partition();
-            int broker = move.adding().get(0);
+            int broker = move.adding().getFirst();
             int dir = chosen.getOrDefault(
                     partition,
                     Collections.min(List.of(0, 1, 2, 3), Comparator.comparingInt(any -> counts[broker][any])));

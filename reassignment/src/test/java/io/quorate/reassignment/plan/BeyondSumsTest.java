@@ -50,7 +50,7 @@ class BeyondSumsTest {
 
         assertThat(plan.bound().proof()).isEqualTo(MovementBound.Proof.FLOW_DUAL);
         assertThat(plan.bound().gap()).isZero();
-        assertThat(plan.bound().moves()).isGreaterThan(map.loads().get(0).replicas());
+        assertThat(plan.bound().moves()).isGreaterThan(map.loads().getFirst().replicas());
         assertThat(withinTheRangeOf(plan, map)).hasValue(plan.bound().moves());
         assertThat(plan.verify(map).findings()).isEmpty();
     }

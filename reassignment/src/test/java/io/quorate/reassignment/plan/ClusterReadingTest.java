@@ -65,7 +65,7 @@ class ClusterReadingTest {
         state = States.withLogDirs(state, 2, cordoned, failed);
 
         assertThat(status(state)).containsExactly(Status.AVAILABLE, Status.NOT_RECEIVING, Status.AVAILABLE);
-        assertThat(ReplicaMap.of(state).brokers().get(0).logDirs())
+        assertThat(ReplicaMap.of(state).brokers().getFirst().logDirs())
                 .containsExactly(
                         new LogDirRoom("/open", OptionalLong.of(40), false, OptionalLong.of(100)),
                         new LogDirRoom("/cordoned", OptionalLong.of(40), true, OptionalLong.of(100)));
@@ -102,7 +102,7 @@ class ClusterReadingTest {
 
         ReplicaMap map = ReplicaMap.of(States.withLogDirs(healthy, 1, silent));
 
-        assertThat(map.brokers().get(0).logDirs())
+        assertThat(map.brokers().getFirst().logDirs())
                 .containsExactly(new LogDirRoom("/data", OptionalLong.empty(), false));
     }
 

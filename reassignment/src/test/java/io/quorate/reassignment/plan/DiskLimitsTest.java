@@ -96,7 +96,7 @@ class DiskLimitsTest {
         state = States.reassigning(state, COPYING, List.of(2), List.of());
         state = States.withLogDirs(state, 1, dir("/a", 800, Map.of(COPYING, 200 * GB)));
         ReplicaMap map = ReplicaMap.of(States.withLogDirs(state, 2, dirs));
-        assertThat(map.brokers().get(0).logDirs().get(0).usableBytes()).hasValue(800 * GB);
+        assertThat(map.brokers().get(0).logDirs().getFirst().usableBytes()).hasValue(800 * GB);
         return map.brokers().get(1).logDirs().stream()
                 .map(dir -> dir.usableBytes().orElseThrow() / GB)
                 .toList();

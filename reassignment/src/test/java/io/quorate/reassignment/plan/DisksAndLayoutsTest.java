@@ -34,7 +34,7 @@ class DisksAndLayoutsTest {
                 .isEqualTo(600);
         ReassignmentPlan remove = plan(request(ReassignmentGoal.decommission(8)).exclude(Set.of(9, 10, 11)), cluster);
         assertThat(load(remove, 8).replicas()).isZero();
-        assertThat(remove.moves()).allMatch(move -> move.adding().get(0) % 3 == 2);
+        assertThat(remove.moves()).allMatch(move -> move.adding().getFirst() % 3 == 2);
     }
 
     @Test

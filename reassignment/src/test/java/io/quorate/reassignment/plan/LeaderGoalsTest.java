@@ -84,7 +84,7 @@ class LeaderGoalsTest {
 
     private static long changedLeaders(ReassignmentPlan plan) {
         return plan.moves().stream()
-                .filter(move -> !move.from().get(0).equals(move.to().get(0)))
+                .filter(move -> !move.from().getFirst().equals(move.to().getFirst()))
                 .count();
     }
 }

@@ -110,7 +110,7 @@ class PeerVectorsTest {
     void lowersTheFactorAndKeepsTheLeaders() {
         assertMoves(plan(Clusters.of("1,2,3 / 2,3,1 / 3,1,2", 1, 3), new ChangeReplicationFactor(2, Map.of())), 0);
         assertThat(loads(last)).containsExactly(2, 2, 2);
-        assertThat(replicas(last)).extracting(list -> list.get(0)).containsExactly(1, 2, 3);
+        assertThat(replicas(last)).extracting(list -> list.getFirst()).containsExactly(1, 2, 3);
         assertThat(replicas(last)).allMatch(list -> list.size() == 2);
     }
 
@@ -155,7 +155,7 @@ class PeerVectorsTest {
     @Test
     void addsAndDrainsAsEverpeaceDoes() {
         assertMoves(plan(Clusters.of("3,1,2 / 1,3,2", 1, 5), new AddBrokers(Set.of(4, 5)), FULL_BALANCE), 2);
-        assertThat(replicas(last)).extracting(list -> list.get(0)).containsExactly(3, 1);
+        assertThat(replicas(last)).extracting(list -> list.getFirst()).containsExactly(3, 1);
         ReplicaMap map = Clusters.of("3,5,4 / 1,3,2", 1, 5);
         assertMoves(plan(map, new Decommission(Set.of(2, 3)), FULL_BALANCE), 3);
         assertMoves(plan(map, new Decommission(Set.of(2, 3))), 3);

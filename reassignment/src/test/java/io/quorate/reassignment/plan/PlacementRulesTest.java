@@ -60,7 +60,7 @@ class PlacementRulesTest {
     void aHigherFactorAddsBehindWhatIsThere() {
         ReassignmentPlan plan = Clusters.plan(Clusters.of("1 / 2 / 3", 1, 3), new ChangeReplicationFactor(2, Map.of()));
 
-        assertThat(Clusters.replicas(plan)).extracting(list -> list.get(0)).containsExactly(1, 2, 3);
+        assertThat(Clusters.replicas(plan)).extracting(list -> list.getFirst()).containsExactly(1, 2, 3);
         assertThat(Clusters.loads(plan)).containsExactly(2, 2, 2);
         assertThat(plan.bound())
                 .extracting(MovementBound::moves, MovementBound::gap)
@@ -268,7 +268,7 @@ class PlacementRulesTest {
         assertThat(none.problems())
                 .hasOnlyElementsOfType(PlanProblem.NoRoom.class)
                 .isNotEmpty();
-        assertThat(none.problems().get(0).describe()).contains("too little free space");
+        assertThat(none.problems().getFirst().describe()).contains("too little free space");
     }
 
     @Test
@@ -276,7 +276,7 @@ class PlacementRulesTest {
         ReassignmentPlan plan = Clusters.plan(Clusters.of("0,1 / 1,0", 0, 1), new Decommission(Set.of(1)));
 
         assertThat(plan.problems()).containsExactly(new PlanProblem.TooFewBrokers("t", 2, 1));
-        assertThat(plan.problems().get(0).describe()).contains("only 1 broker is");
+        assertThat(plan.problems().getFirst().describe()).contains("only 1 broker is");
     }
 
     @Test

@@ -158,8 +158,8 @@ class PlannerProperties {
             assertThat(move.from().size() < factor ? move.removing() : move.adding())
                     .isEmpty();
             assertThat(move.to()).hasSize(factor);
-            if (cluster.brokers.get(move.from().get(0)).status() == PlacementBroker.Status.AVAILABLE) {
-                assertThat(move.to().get(0)).isEqualTo(move.from().get(0));
+            if (cluster.brokers.get(move.from().getFirst()).status() == PlacementBroker.Status.AVAILABLE) {
+                assertThat(move.to().getFirst()).isEqualTo(move.from().getFirst());
             }
         });
     }

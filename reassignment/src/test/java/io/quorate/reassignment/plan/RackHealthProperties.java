@@ -81,7 +81,7 @@ class RackHealthProperties {
                 state = States.edit(
                         States.withTopic(state, name, replicas),
                         new TopicPartition(name, 0),
-                        partition -> partition.isr(isr).leader(isr.get(0)));
+                        partition -> partition.isr(isr).leader(isr.getFirst()));
             }
         }
         return state;

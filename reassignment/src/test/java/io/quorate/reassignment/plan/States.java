@@ -101,7 +101,7 @@ public final class States {
             topic.partition(Partition.builder(index++)
                     .replicas(nodes)
                     .isr(nodes)
-                    .leader(nodes.get(0))
+                    .leader(nodes.getFirst())
                     .build());
         }
         return withMinIsr(withTopic(state, topic.build()), name, 1, ConfigValue.Source.DEFAULT);
@@ -219,7 +219,7 @@ public final class States {
 
     public static MetadataQuorum quorum(List<Integer> voters, List<Integer> observers) {
         return new MetadataQuorum(
-                new MetadataQuorum.Leadership(voters.get(0), 1, 100),
+                new MetadataQuorum.Leadership(voters.getFirst(), 1, 100),
                 voters.stream().map(States::caughtUp).toList(),
                 observers.stream().map(States::caughtUp).toList(),
                 Map.of());

@@ -190,10 +190,10 @@ class StoredPlanTest {
 
         assertThatThrownBy(() -> StoredPlan.restore(moves.toJson(), CLUSTER))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContainingAll("plan again", moves.problems().get(0).describe())
+                .hasMessageContainingAll("plan again", moves.problems().getFirst().describe())
                 .hasMessageNotContaining("toJson()");
         assertThatThrownBy(() -> DurabilityPlanner.following(durability.toJson()))
-                .hasMessageContaining(durability.problems().get(0).describe());
+                .hasMessageContaining(durability.problems().getFirst().describe());
     }
 
     @Test

@@ -109,7 +109,7 @@ class RunReportTest {
     @Test
     void theMeanRateIsTakenOverTheTimeInWhichSomethingWasCopied() {
         timeline = new ArrayList<>(steady(4, 1));
-        ReassignmentProgress last = timeline.get(timeline.size() - 1);
+        ReassignmentProgress last = timeline.getLast();
         for (int second = 5; second <= 60; second++) {
             timeline.add(look(second, ReassignmentPhase.MOVING, last.copied().bytes()));
         }

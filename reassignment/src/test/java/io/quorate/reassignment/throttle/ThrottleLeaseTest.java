@@ -307,7 +307,7 @@ class ThrottleLeaseTest {
         configs.deleted.add(topic("t"));
         configs.values.remove(topic("t"));
 
-        assertThat(lease.renew(moves, ALL).covers(moves.get(0), ALL)).isFalse();
+        assertThat(lease.renew(moves, ALL).covers(moves.getFirst(), ALL)).isFalse();
         assertThat(lease.renew(List.of(), ALL).isComplete()).isTrue();
         assertThat(lease.release(ALL).isComplete()).isTrue();
 

@@ -252,7 +252,7 @@ final class RunOpening {
         Optional<EarlierUpgrade> earlier = EarlierUpgrade.find(plan, journal, this::isRunOfPlan)
                 .filter(upgrade -> !(isSamePlan && upgrade.leavesOnlySettingsOf(journal, plan)));
         RunJournal journalOfPlan =
-                isSamePlan ? journal.runsNewestFirst().get(0) : new RunJournal(List.of(), context.time());
+                isSamePlan ? journal.runsNewestFirst().getFirst() : new RunJournal(List.of(), context.time());
         earlier.ifPresent(upgrade -> journalOfPlan.assumePreviousRelease(upgrade.previousRelease()));
         boolean isRunUnfinished = isSamePlan && !journal.isSettled();
         Optional<ClusterState> state = RequiredReads.tryOnce(

@@ -341,7 +341,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
                             .map(Observed::present)
                             .orElseGet(() -> Observed.unavailable(new Gap(subject, Gap.Kind.UNSUPPORTED, cause)));
                 });
-        return read.value().orElseGet(() -> Observed.unavailable(read.gaps().get(0)));
+        return read.value().orElseGet(() -> Observed.unavailable(read.gaps().getFirst()));
     }
 
     @Override
@@ -380,7 +380,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
     @Override
     public Observed<String> clusterId(int nodeId) {
         Observed<Observed<String>> found = fromStatus(nodeId, "cluster id", answer -> answer.clusterId(nodeId));
-        return found.value().orElseGet(() -> Observed.unavailable(found.gaps().get(0)));
+        return found.value().orElseGet(() -> Observed.unavailable(found.gaps().getFirst()));
     }
 
     @Override
@@ -411,7 +411,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
         if (next.value().isPresent()) {
             return next;
         }
-        Gap gap = next.gaps().get(0);
+        Gap gap = next.gaps().getFirst();
         return Observed.unavailable(new Gap(gap.subject(), gap.kind(), gap.cause() + nextStartRemedy(gap)));
     }
 
@@ -434,7 +434,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
                 CommandKind.SNAPSHOT,
                 printed -> printed.lines().isEmpty()
                         ? OptionalLong.empty()
-                        : OptionalLong.of(Long.parseLong(printed.lines().get(0))));
+                        : OptionalLong.of(Long.parseLong(printed.lines().getFirst())));
     }
 
     @Override
@@ -443,7 +443,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
             Observed<Observed<Integer>> found =
                     fromStatus(nodeId, "Java version", answer -> answer.javaVersion(nodeId));
             return found.value()
-                    .orElseGet(() -> Observed.unavailable(found.gaps().get(0)));
+                    .orElseGet(() -> Observed.unavailable(found.gaps().getFirst()));
         }
         return commands.read(
                 nodeId,
@@ -466,7 +466,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
     public Observed<Double> metric(int nodeId, String objectName, String attribute) {
         Observed<Map<String, Double>> all = metrics(nodeId, objectName, attribute);
         if (all.value().isEmpty()) {
-            return Observed.unavailable(all.gaps().get(0));
+            return Observed.unavailable(all.gaps().getFirst());
         }
         return all.value().get().values().stream()
                 .findFirst()

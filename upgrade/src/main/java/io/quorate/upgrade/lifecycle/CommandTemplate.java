@@ -60,12 +60,12 @@ record CommandTemplate(List<String> arguments) {
     private String requireSafeValue(Map<String, String> values, String name) {
         String value = values.getOrDefault(name, "");
         if (!SHELL_SAFE.matcher(value).matches()) {
-            throw new IllegalArgumentException("Could not run " + arguments.get(0) + ": {" + name + "} is '" + value
+            throw new IllegalArgumentException("Could not run " + arguments.getFirst() + ": {" + name + "} is '" + value
                     + "', which is not safe to pass to a remote shell.");
         }
         if (name.equals("host") && value.startsWith("-")) {
             throw new IllegalArgumentException(
-                    "Could not run " + arguments.get(0) + ": host '" + value + "' would be read as an option.");
+                    "Could not run " + arguments.getFirst() + ": host '" + value + "' would be read as an option.");
         }
         return value;
     }

@@ -69,7 +69,7 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
                 finished.lines().stream().filter(line -> line.matches(wanted)).reduce((first, second) -> second);
         if (text.isEmpty() && place != Place.MIGRATION) {
             throw new ZooKeeperException(
-                    "Could not read " + place.path() + " in ZooKeeper: " + shell.get(0) + " printed '"
+                    "Could not read " + place.path() + " in ZooKeeper: " + shell.getFirst() + " printed '"
                             + outputExcerpt(finished) + "'. Run the command manually to diagnose it.",
                     null);
         }
@@ -89,7 +89,7 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
                 .map(line -> line.group(1))
                 .findFirst()
                 .orElseThrow(() -> new ZooKeeperException(
-                        "Could not read " + CLUSTER_ID + " in ZooKeeper: " + shell.get(0) + " printed '"
+                        "Could not read " + CLUSTER_ID + " in ZooKeeper: " + shell.getFirst() + " printed '"
                                 + outputExcerpt(finished) + "'. Run the command manually to diagnose it.",
                         null)));
     }
@@ -151,7 +151,7 @@ public final class CommandZooKeeper implements ZooKeeperNodes {
     private void requireSuccess(Finished finished, String what, String path) {
         if (finished.exitCode() != 0) {
             throw new ZooKeeperException(
-                    "Could not " + what + " " + path + " in ZooKeeper: " + shell.get(0) + " failed with exit code "
+                    "Could not " + what + " " + path + " in ZooKeeper: " + shell.getFirst() + " failed with exit code "
                             + finished.exitCode() + " and output '" + outputExcerpt(finished)
                             + "'. Check that ZooKeeper is up and grants access.",
                     null);

@@ -156,7 +156,7 @@ final class NodeCommands {
      */
     private static Fence parseOwner(Finished finished, Fence caller) {
         List<String> lines = finished.lines();
-        Matcher owner = OWNER.matcher(lines.isEmpty() ? "" : lines.get(lines.size() - 1));
+        Matcher owner = OWNER.matcher(lines.isEmpty() ? "" : lines.getLast());
         return owner.matches()
                 ? new Fence(owner.group(1), Math.max(1, Long.parseLong(owner.group(2))))
                 : new Fence("another", caller.token());

@@ -139,7 +139,7 @@ final class ZooKeeperShellScripts {
     static ZooKeeperException notFinished(List<String> shell, Duration timeout, Exception failure) {
         Throwable cause = failure instanceof LifecycleException ? failure.getCause() : failure;
         return new ZooKeeperException(
-                "Could not run " + shell.get(0) + ": "
+                "Could not run " + shell.getFirst() + ": "
                         + (cause == null ? "it timed out after " + Text.duration(timeout) : cause)
                         + ". Check the command, and that ZooKeeper is up.",
                 cause);
@@ -171,7 +171,7 @@ final class ZooKeeperShellScripts {
                         !line.contains(" INFO ") && !line.matches(".*Picked up .*|at .*|\\{.*|[a-z]\\w+ = \\w.*"))
                 .toList();
         return new ZooKeeperException(
-                "Could not " + verb + " every znode in ZooKeeper: " + shell.get(0) + " failed with exit code "
+                "Could not " + verb + " every znode in ZooKeeper: " + shell.getFirst() + " failed with exit code "
                         + finished.exitCode() + " and output '"
                         + String.join("; ", errors.subList(Math.max(0, errors.size() - 3), errors.size()))
                         + "'. Check that ZooKeeper is up and grants access to /brokers/topics.",

@@ -38,7 +38,7 @@ final class MigrationReader {
             Observed<Boolean> reported = probe.isMigratingFromZooKeeper(node);
             Optional<Boolean> migrates = reported.value().or(() -> isMigratingByMetric(node));
             if (migrates.isEmpty()) {
-                Gap gap = reported.gaps().get(0);
+                Gap gap = reported.gaps().getFirst();
                 gaps.add(new Gap("migration of controller " + node, Gap.Kind.UNREACHABLE, gap.cause()));
             } else if (migrates.get()) {
                 migrating.add(node);

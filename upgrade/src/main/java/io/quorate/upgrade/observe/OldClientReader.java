@@ -28,7 +28,7 @@ final class OldClientReader {
         Observed<Map<String, Double>> counted = lifecycle.metrics(node, REQUESTS, "Count");
         return counted.value()
                 .map(requests -> Observed.present(sentences(requests)))
-                .orElseGet(() -> Observed.unavailable(counted.gaps().get(0)));
+                .orElseGet(() -> Observed.unavailable(counted.gaps().getFirst()));
     }
 
     static List<String> sentences(Map<String, Double> requests) {

@@ -91,7 +91,7 @@ final class TrafficReader {
                         .filter(partition -> offset(found, partition, -1) >= 0)
                         .map(TopicPartition::topic)
                         .collect(Collectors.toUnmodifiableSet()))
-                : Observed.unavailable(found.gaps().get(0));
+                : Observed.unavailable(found.gaps().getFirst());
     }
 
     /** The partition's offset in the answer, or {@code otherwise} if it has none, as when no record is at or after the requested time. */

@@ -156,7 +156,7 @@ public final class UpgradeObserver {
                 ConsumerGroups.builder(admin).callTimeout(callTimeout).build().observe();
         survey.groups(groups.value()
                 .map(found -> Observed.of(Set.copyOf(found.keySet()), groups.gaps()))
-                .orElseGet(() -> Observed.unavailable(groups.gaps().get(0))));
+                .orElseGet(() -> Observed.unavailable(groups.gaps().getFirst())));
         if (era == Era.ZOOKEEPER) {
             zookeeperController(calls).ifPresent(survey::zookeeperController);
         } else if (versions.values().stream()

@@ -38,7 +38,7 @@ final class NewerRelease {
     static ReleaseFacts newestKnownRelease(ReleaseTable table) {
         List<ReleaseFacts> all = List.copyOf(table.releases());
         // The table lists its releases oldest first.
-        return all.get(all.size() - 1);
+        return all.getLast();
     }
 
     /** The facts to plan the target with: its own, or those of the newest known release if it is a newer minor release. Otherwise empty. */

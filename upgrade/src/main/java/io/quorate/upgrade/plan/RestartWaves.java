@@ -93,7 +93,7 @@ public record RestartWaves(List<List<Integer>> waves, RoundCount count) {
             List<Integer> later = new ArrayList<>();
             for (int position : left) {
                 if (wave.size() < parallelism.maxNodes()
-                        && (wave.isEmpty() || mayShare(rackAt, wave.get(0), position, parallelism))
+                        && (wave.isEmpty() || mayShare(rackAt, wave.getFirst(), position, parallelism))
                         && together.tryAdd(position)) {
                     wave.add(position);
                 } else {

@@ -240,7 +240,7 @@ public final class UpgradePlanner {
                     Purpose.BACK,
                     Optional.empty(),
                     ConfigChange.NONE,
-                    rolls.get(0).waves()))));
+                    rolls.getFirst().waves()))));
         }
         if (request.target().isEmpty() || rolls.isEmpty()) {
             return new Rollback.Refused(List.of("This plan installs no release, so there is nothing to roll back."));
@@ -269,7 +269,7 @@ public final class UpgradePlanner {
                 Purpose.BACK,
                 commonRelease(survey),
                 ConfigChange.NONE,
-                rolls.get(0).waves());
+                rolls.getFirst().waves());
     }
 
     /** The release to go back to, if all nodes are known to run the same. */

@@ -49,7 +49,7 @@ final class RunPage {
     }
 
     private DomContent pageHeader() {
-        UpgradeResult last = results.get(results.size() - 1);
+        UpgradeResult last = results.getLast();
         return header(
                 p("Cluster " + plan.clusterId() + " · " + DisplayNames.of(plan.era()) + " · run " + last.runId()),
                 h1(Style.heading(plan)),

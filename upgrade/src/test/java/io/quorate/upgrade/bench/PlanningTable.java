@@ -60,9 +60,9 @@ public final class PlanningTable {
                         .plan(survey);
                 double planMillis = (cpu() - cpu) / 1e6;
                 cpu = cpu();
-                List<Wave> all = plan.rolls().get(0).waves();
+                List<Wave> all = plan.rolls().getFirst().waves();
                 boolean safe = plan.gate()
-                        .check(state, all.get(all.size() - 1).nodeIds(), Set.of())
+                        .check(state, all.getLast().nodeIds(), Set.of())
                         .isSafe();
                 double gateMillis = (cpu() - cpu) / 1e6;
                 System.out.printf(
@@ -132,7 +132,7 @@ public final class PlanningTable {
                 topic.partition(Partition.builder(index)
                         .replicas(replicas)
                         .isr(replicas)
-                        .leader(replicas.get(0))
+                        .leader(replicas.getFirst())
                         .build());
             }
             topics.put(name, topic.build());

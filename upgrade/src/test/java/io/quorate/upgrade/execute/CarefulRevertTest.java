@@ -202,7 +202,7 @@ class CarefulRevertTest {
             }
         }
         if (!failures.isEmpty()) {
-            throw failures.get(0);
+            throw failures.getFirst();
         }
     }
 

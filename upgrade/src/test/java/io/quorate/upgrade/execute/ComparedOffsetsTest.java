@@ -71,7 +71,7 @@ class ComparedOffsetsTest {
     void onlyWarnsOfATopicThatIsRecreatedDuringARoll() {
         commit(100);
         simulation.lifecycle().misfortune = node -> {
-            simulation.cluster().partitions.get(0).incarnation++;
+            simulation.cluster().partitions.getFirst().incarnation++;
             commit(3);
         };
 

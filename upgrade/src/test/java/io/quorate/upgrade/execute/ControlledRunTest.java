@@ -168,7 +168,7 @@ class ControlledRunTest {
     @Test
     void refusesAPlanWhosePreflightFailed() {
         Simulation simulation = Simulation.small();
-        simulation.cluster().partitions.get(0).lagging.putAll(Map.of(2, Long.MAX_VALUE, 3, Long.MAX_VALUE));
+        simulation.cluster().partitions.getFirst().lagging.putAll(Map.of(2, Long.MAX_VALUE, 3, Long.MAX_VALUE));
         UpgradePlan unchecked = UpgradePlanner.targeting(
                         UpgradeRequest.to(Simulation.NEW).build())
                 .plan(simulation.survey());

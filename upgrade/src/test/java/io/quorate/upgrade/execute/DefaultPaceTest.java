@@ -65,7 +65,7 @@ class DefaultPaceTest {
 
     @Test
     void doesNotWaitForRecordsThatNobodyWrites() {
-        assertThat(roll(simulation).timings().get(0).settle()).isLessThan(MOMENT);
+        assertThat(roll(simulation).timings().getFirst().settle()).isLessThan(MOMENT);
     }
 
     @Test
@@ -74,7 +74,7 @@ class DefaultPaceTest {
             throw new KafkaException("denied");
         };
 
-        assertThat(roll(simulation).timings().get(0).settle()).isGreaterThanOrEqualTo(MINUTE);
+        assertThat(roll(simulation).timings().getFirst().settle()).isGreaterThanOrEqualTo(MINUTE);
     }
 
     @Test
@@ -82,7 +82,7 @@ class DefaultPaceTest {
         SimulatedCluster patched = Simulation.combined(weather, KafkaVersion.of("4.3.0"));
         patched.highWatermark = () -> patched.rounds.size();
 
-        assertThat(roll(Simulation.of(patched)).timings().get(0).settle()).isLessThan(MOMENT);
+        assertThat(roll(Simulation.of(patched)).timings().getFirst().settle()).isLessThan(MOMENT);
     }
 
     @Test
@@ -96,7 +96,7 @@ class DefaultPaceTest {
                 .start(simulation.plan())
                 .await(MINUTE);
 
-        assertThat(result.timings().get(0).settle()).isGreaterThanOrEqualTo(Duration.ofMinutes(5));
+        assertThat(result.timings().getFirst().settle()).isGreaterThanOrEqualTo(Duration.ofMinutes(5));
     }
 
     @ParameterizedTest

@@ -86,7 +86,7 @@ class FailedRunningNodesTest {
         lag(1, 2);
 
         assertRolledBack(plan);
-        assertThat(cluster.rounds.get(0)).containsExactly(2);
+        assertThat(cluster.rounds.getFirst()).containsExactly(2);
     }
 
     private UpgradePlan upgrade(NodeRole brokerRole, int brokers, int controllers) {

@@ -127,7 +127,7 @@ final class History implements GeneratedHistory {
         }
         // Without a saved file, nobody knows the previous settings of a broker that was down when it got the change.
         boolean hasNoWayBack = !simulation.lifecycle().keepsSettings
-                && lines.get(lines.size() - 1).contains("the lifecycle kept no copy");
+                && lines.getLast().contains("the lifecycle kept no copy");
         if (!hasNoWayBack) {
             judge.judgeLastRollback(result);
         }

@@ -134,8 +134,8 @@ final class HistoryFaults {
         boolean wouldEachStopStallProducers =
                 symptom == Symptom.LAGS && failed.size() > 1 && failed.stream().allMatch(this::isNeededForMinIsr);
         if (isMajoritySilent || wouldEachStopStallProducers) {
-            log.accept("node " + failed.get(0).nodeId + " is stopped by hand");
-            troubles.crash(failed.get(0));
+            log.accept("node " + failed.getFirst().nodeId + " is stopped by hand");
+            troubles.crash(failed.getFirst());
             cluster.sleep(Duration.ofSeconds(1));
         }
     }

@@ -55,7 +55,7 @@ class HostOutageTest {
     void firstSaysWhichNodeItLeftStopped(String call, boolean arrives) {
         UpgradeResult result = withOutage(call, arrives, Duration.ofHours(1));
 
-        assertThat(result.reasons().get(0)).startsWith("Node 2 ").contains("left stopped");
+        assertThat(result.reasons().getFirst()).startsWith("Node 2 ").contains("left stopped");
         assertThat(result.duration()).isLessThan(Duration.ofMinutes(15));
         simulation.start(plan).throwIfFailed();
     }

@@ -569,7 +569,7 @@ class LostQuorumTest {
         Scene scene = new Scene(NodeRole.COMBINED, 3);
         UpgradePlan plan = scene.simulation.restart(KEYSTORE, "same-authority");
         scene.run(coordinator -> coordinator.start(plan)).requireSuccess();
-        SimulatedPartition partition = scene.cluster.partitions.get(0);
+        SimulatedPartition partition = scene.cluster.partitions.getFirst();
         partition.leader = onlyReplica;
         partition.isr.retainAll(Set.of(onlyReplica));
         partition.replicas.stream()
@@ -584,7 +584,7 @@ class LostQuorumTest {
 
         scene.run(coordinator -> coordinator.rollBack(plan)).requireSuccess();
 
-        assertThat(scene.cluster.rounds.get(0)).doesNotContain(onlyReplica);
+        assertThat(scene.cluster.rounds.getFirst()).doesNotContain(onlyReplica);
     }
 
     @Tag("sweep")
@@ -664,7 +664,7 @@ class LostQuorumTest {
                 }
             }
             if (!sound.contains(leader)) {
-                leader = sound.size() > voters.size() / 2 ? sound.get(0) : -1;
+                leader = sound.size() > voters.size() / 2 ? sound.getFirst() : -1;
             }
         }
 

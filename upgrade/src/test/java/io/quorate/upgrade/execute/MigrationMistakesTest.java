@@ -205,7 +205,7 @@ class MigrationMistakesTest {
     void aBrokerThatStaysOutOfTheIsrIsReportedWithTheRemedy() {
         operator.afterCall = call -> {
             if (call.equals("start 3")) {
-                cluster.partitions.get(0).lagging.put(3, Long.MAX_VALUE);
+                cluster.partitions.getFirst().lagging.put(3, Long.MAX_VALUE);
             }
         };
 

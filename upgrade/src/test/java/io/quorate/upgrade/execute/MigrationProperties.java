@@ -185,7 +185,7 @@ class MigrationProperties {
             int kind = random.nextInt(5);
             checked.history.add("activity " + kind);
             switch (kind) {
-                case 0 -> cluster.partitions.get(0).incarnation++;
+                case 0 -> cluster.partitions.getFirst().incarnation++;
                 case 1 -> cluster.minIsr = 3 - cluster.minIsr;
                 case 2 -> checked.addBroker();
                 case 3 -> cluster.nodes.values().removeIf(node -> node.nodeId > 6 && node.isCaughtUp(cluster.nanos()));

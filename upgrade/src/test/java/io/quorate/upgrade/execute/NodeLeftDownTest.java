@@ -89,7 +89,7 @@ class NodeLeftDownTest {
     void catchUpThatMakesProgressDoesNotTimeOut() {
         long end = Duration.ofMinutes(40).toNanos();
         simulation.lifecycle().misfortune =
-                node -> cluster.partitions.get(0).lagging.put(node, end);
+                node -> cluster.partitions.getFirst().lagging.put(node, end);
         cluster.bytesBehind = () -> end - cluster.nanos();
 
         assertThat(simulation.start(plan).throwIfFailed().duration()).isGreaterThan(Duration.ofMinutes(40));
@@ -167,7 +167,7 @@ class NodeLeftDownTest {
     @Test
     void aReplicaThatDoesNotGainOnItsLeaderTimesOut() {
         simulation.lifecycle().misfortune =
-                node -> cluster.partitions.get(0).lagging.put(node, Long.MAX_VALUE);
+                node -> cluster.partitions.getFirst().lagging.put(node, Long.MAX_VALUE);
         cluster.bytesBehind = () -> cluster.logEnd % 7;
 
         assertThat(simulation.start(plan).describe())

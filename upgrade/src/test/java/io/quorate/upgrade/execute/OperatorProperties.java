@@ -108,7 +108,7 @@ class OperatorProperties {
             int kind = random.nextInt(4);
             history.add("activity " + kind);
             switch (kind) {
-                case 0 -> cluster.partitions.get(0).incarnation++;
+                case 0 -> cluster.partitions.getFirst().incarnation++;
                 case 1 -> simulation.addBroker(cluster.node(1).runs);
                 case 2 -> cluster.minIsr = 3 - cluster.minIsr;
                 default -> cluster.nodes.values().removeIf(node -> node.nodeId > 3 && node.isCaughtUp(cluster.nanos()));

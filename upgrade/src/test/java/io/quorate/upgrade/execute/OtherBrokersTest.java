@@ -43,10 +43,10 @@ class OtherBrokersTest {
         UpgradeResult result = simulation.start(plan);
 
         assertThat(stops).as(result.describe()).doesNotHaveDuplicates();
-        assertThat(result.reasons().get(0)).contains("no leader", "broker " + dead.get(0).nodeId);
+        assertThat(result.reasons().getFirst()).contains("no leader", "broker " + dead.getFirst().nodeId);
         assertThat(result.describe()).contains("BLOCKED").doesNotContain("to rejoin");
 
-        dead.get(0).start(cluster.nanos());
+        dead.getFirst().start(cluster.nanos());
         simulation.start(plan).requireSuccess();
         assertThat(stops).containsExactlyInAnyOrderElementsOf(cluster.nodes.keySet());
     }
@@ -65,7 +65,7 @@ class OtherBrokersTest {
 
         UpgradeResult result = simulation.start(plan);
 
-        assertThat(result.reasons().get(0)).contains("to rejoin");
+        assertThat(result.reasons().getFirst()).contains("to rejoin");
         assertThat(List.of(1, 2)).noneMatch(node -> cluster.node(node).loaded.containsKey(KEY));
     }
 
@@ -84,9 +84,9 @@ class OtherBrokersTest {
         simulation.lifecycle().misfortune = stops::add;
         weather = now -> {
             if (dead.isEmpty() && (now.node(1).starts > 1 || now.node(2).starts > 1)) {
-                now.partitions.get(0).isr.remove(now.node(1).starts > 1 ? 1 : 2);
+                now.partitions.getFirst().isr.remove(now.node(1).starts > 1 ? 1 : 2);
                 dead.add(now.node(now.node(1).starts > 1 ? 2 : 1));
-                dead.get(0).running = false;
+                dead.getFirst().running = false;
             }
         };
         return UpgradePlanner.targeting(Simulation.careless(UpgradeRequest.restart())

@@ -50,7 +50,7 @@ class OtherControllersTest {
         UpgradeResult result = simulation.start(plan);
 
         assertThat(stops).hasSize(1);
-        assertThat(result.reasons().get(0)).contains(cause, String.valueOf(dead.get(0).nodeId));
+        assertThat(result.reasons().getFirst()).contains(cause, String.valueOf(dead.getFirst().nodeId));
         assertThat(result.describe()).contains("BLOCKED").doesNotContain("to rejoin");
 
         dead.forEach(node -> node.start(cluster.nanos()));
@@ -80,10 +80,10 @@ class OtherControllersTest {
         UpgradePlan plan = plan("none", QuorumRule.MAJORITY);
         simulation.lifecycle().misfortune = stops::add;
         cluster.details = state -> {
-            if (stops.isEmpty() || !cluster.node(stops.get(0)).loaded.containsKey(KEY)) {
+            if (stops.isEmpty() || !cluster.node(stops.getFirst()).loaded.containsKey(KEY)) {
                 return state;
             }
-            int restarted = stops.get(0);
+            int restarted = stops.getFirst();
             int behind = restarted == 5 ? 4 : 5;
             MetadataQuorum quorum = state.build().quorum().value().orElseThrow();
             QuorumReplica.Progress none = new QuorumReplica.Progress(0, Optional.empty(), Optional.empty());

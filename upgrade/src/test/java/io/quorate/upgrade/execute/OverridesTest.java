@@ -209,7 +209,7 @@ class OverridesTest {
         List<SimulatedPartition> partitions = simulation.cluster().partitions;
         simulation.cluster().addPartition(replicas);
         for (int node : lagging) {
-            partitions.get(partitions.size() - 1).lagging.put(node, Long.MAX_VALUE);
+            partitions.getLast().lagging.put(node, Long.MAX_VALUE);
         }
     }
 

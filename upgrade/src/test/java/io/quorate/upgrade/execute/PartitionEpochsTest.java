@@ -47,7 +47,7 @@ class PartitionEpochsTest {
     @Test
     void aWriteOfTheQuorumIsNeverUndone() {
         migrateWithGap(0);
-        SimulatedEpochs epochs = migration.simulation.cluster().partitions.get(0).epochs;
+        SimulatedEpochs epochs = migration.simulation.cluster().partitions.getFirst().epochs;
 
         UpgradeResult back = run(Mode.ROLL_BACK, new Released() {
             private boolean raced;

@@ -56,7 +56,7 @@ class PendingEditsIT {
             cluster.stop(2);
             cluster.configure(2, Map.of(HOURS, "720"), Set.of());
             for (int partition = 0; partition < 3; partition++) {
-                FileDeletion.delete(cluster.node(2).logDirs().get(0).resolve(OldRecords.TOPIC + "-" + partition));
+                FileDeletion.delete(cluster.node(2).logDirs().getFirst().resolve(OldRecords.TOPIC + "-" + partition));
             }
             blind.start(plan).await(LIMIT).requireSuccess();
             records.assertKept();

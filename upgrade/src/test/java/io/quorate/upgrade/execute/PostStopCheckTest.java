@@ -128,10 +128,10 @@ class PostStopCheckTest {
     }
 
     private SimulatedNode stopped() {
-        return simulation.cluster().node(struck.get(0).nodeId());
+        return simulation.cluster().node(struck.getFirst().nodeId());
     }
 
     private Duration downTime() {
-        return Duration.ofNanos(stopped().startedAt - struck.get(0).at());
+        return Duration.ofNanos(stopped().startedAt - struck.getFirst().at());
     }
 }

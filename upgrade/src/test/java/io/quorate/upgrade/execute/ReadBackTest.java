@@ -193,7 +193,7 @@ class ReadBackTest {
     }
 
     private SimulatedNode first() {
-        return cluster.node(cluster.rounds.get(0).iterator().next());
+        return cluster.node(cluster.rounds.getFirst().iterator().next());
     }
 
     private void assertAllRunWith(Map<String, String> settings) {

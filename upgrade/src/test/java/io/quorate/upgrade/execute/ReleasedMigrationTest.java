@@ -69,7 +69,7 @@ class ReleasedMigrationTest {
         assertThat(read(released))
                 .filteredOn(record -> record.kind() == UpgradeRecord.Kind.RUN_BEGUN)
                 .as("the released run is resumed")
-                .containsExactly(records.get(0));
+                .containsExactly(records.getFirst());
     }
 
     @ParameterizedTest

@@ -65,7 +65,7 @@ class ReleasedRestartTest {
     @Tag("sweep")
     void aKilledRunIsResumedWithTheSameSecret() throws IOException {
         UpgradeJournal released = open("upgrade-journal-killed");
-        UpgradeRecord begun = released.read(SimulatedCluster.ID).get(0);
+        UpgradeRecord begun = released.read(SimulatedCluster.ID).getFirst();
         UpgradePlan plan = simulation.restart(KEY, SECRET);
         runUntilStopped(3, begun, plan);
 
@@ -114,7 +114,7 @@ class ReleasedRestartTest {
         UpgradePlan plan = simulation.restart(key, SimulatedLifecycle.DENYING);
         UpgradeJournal released = FileUpgradeJournal.in(
                 ReleasedFile.of("bb4c173/upgrade-journal-killed").copyTo(directory));
-        runUntilStopped(2, released.read(SimulatedCluster.ID).get(0), plan);
+        runUntilStopped(2, released.read(SimulatedCluster.ID).getFirst(), plan);
 
         UpgradeResult resumed = simulation
                 .with(released)
@@ -154,7 +154,7 @@ class ReleasedRestartTest {
     void aRunWithPluginSettingsIsResumedWithTheSameValues(String release) throws IOException {
         Simulation released = simulation.with(FileUpgradeJournal.in(
                 ReleasedFile.of(release + "/plugin-restart/journal").copyTo(directory)));
-        UpgradeRecord begun = released.journal().read(SimulatedCluster.ID).get(0);
+        UpgradeRecord begun = released.journal().read(SimulatedCluster.ID).getFirst();
         UpgradePlan other = withFilter("other");
         runUntilStopped(2, begun, withFilter("kafka_server.*"));
 

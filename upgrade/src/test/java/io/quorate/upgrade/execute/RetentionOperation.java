@@ -55,7 +55,7 @@ record RetentionOperation(Edit edit, List<Integer> brokers, Means means, Ending 
 
     /** The time that the operator states. It follows from the first broker, so a change of all can complete that of a canary. */
     Optional<Long> time(RetentionState before) {
-        long now = means == Means.ADMIN ? before.effective(1) : before.inFile(brokers.get(0));
+        long now = means == Means.ADMIN ? before.effective(1) : before.inFile(brokers.getFirst());
         return switch (edit) {
             case RAISE -> Optional.of(now * 2);
             case LOWER -> Optional.of(now / 2);
@@ -65,7 +65,7 @@ record RetentionOperation(Edit edit, List<Integer> brokers, Means means, Ending 
     }
 
     ConfigChange change(RetentionState before) {
-        String line = before.file(brokers.get(0)).containsKey(MS) ? MS : HOURS;
+        String line = before.file(brokers.getFirst()).containsKey(MS) ? MS : HOURS;
         String key = edit != Edit.RESPELL ? line : line.equals(MS) ? HOURS : MS;
         return time(before)
                 .map(time -> ConfigChange.of(

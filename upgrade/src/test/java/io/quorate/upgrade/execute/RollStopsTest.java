@@ -53,7 +53,7 @@ class RollStopsTest {
 
     @Test
     void anObjectionInTheLastPollKeepsTheNodeRunning() {
-        SimulatedPartition partition = cluster.partitions.get(0);
+        SimulatedPartition partition = cluster.partitions.getFirst();
         Simulation lagging = afterFirstStopIntent(node -> partition.replicas.stream()
                 .filter(other -> other != node && other != partition.leader)
                 .forEach(other -> partition.lagging.put(other, Long.MAX_VALUE)));

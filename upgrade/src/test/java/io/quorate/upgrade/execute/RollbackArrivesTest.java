@@ -73,7 +73,7 @@ class RollbackArrivesTest {
         UpgradeResult result = simulation.rollBack(plan);
 
         assertThat(result.outcome()).isEqualTo(Outcome.BLOCKED);
-        assertThat(result.reasons().get(0)).contains("Node 4 was not restarted");
+        assertThat(result.reasons().getFirst()).contains("Node 4 was not restarted");
         assertThat(node(4).running).isFalse();
         assertThat(node(6).running).isTrue();
         assertThat(node(6).runs).isEqualTo(Simulation.OLD);
@@ -140,7 +140,7 @@ class RollbackArrivesTest {
     @Test
     void aFullyReplicatedPolicyLetsABrokerThatFallsBehindWithTheChangeGoFirst() {
         UpgradePlan plan = finishedUpgrade(SafetyLevel.FULLY_REPLICATED);
-        SimulatedPartition partition = simulation.cluster().partitions.get(0);
+        SimulatedPartition partition = simulation.cluster().partitions.getFirst();
         partition.lagging.put(6, Long.MAX_VALUE);
         simulation.cluster().settle();
         simulation.lifecycle().misfortune = partition.lagging::remove;

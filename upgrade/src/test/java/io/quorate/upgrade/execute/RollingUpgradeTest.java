@@ -137,7 +137,7 @@ class RollingUpgradeTest {
     void blocksInsteadOfForcingWhenAPartitionStaysOutOfSync() {
         Simulation simulation = Simulation.small();
         UpgradePlan plan = simulation.plan();
-        simulation.cluster().partitions.get(0).lagging.put(3, Long.MAX_VALUE);
+        simulation.cluster().partitions.getFirst().lagging.put(3, Long.MAX_VALUE);
         simulation.cluster().settle();
 
         UpgradeResult blocked = simulation.run(coordinator -> coordinator.start(plan));
@@ -181,7 +181,7 @@ class RollingUpgradeTest {
         UpgradeResult rolled = simulation.run(coordinator -> coordinator.start(simulation.plan()));
 
         assertThat(rolled.isSuccess()).isTrue();
-        assertThat(rolled.warnings().get(0)).contains("t1-0", "PreferredLeaderNotAvailableException: not alive");
+        assertThat(rolled.warnings().getFirst()).contains("t1-0", "PreferredLeaderNotAvailableException: not alive");
     }
 
     @Test

@@ -106,7 +106,7 @@ class ScopedRunTest {
     @Test
     void revertsANodeWithABadValueOfItsOwnAndAcceptsTheCorrection() {
         simulation.start(simulation.restart(KEY, "old")).throwIfFailed();
-        int last = plan(restart()).rolls().get(0).steps().get(2).nodeId();
+        int last = plan(restart()).rolls().getFirst().steps().get(2).nodeId();
         UpgradeRequest.Builder request = restart().change(NodeRole.BROKER, setting(KEY, "new"));
 
         UpgradeResult result = simulation.start(plan(request.change(last, setting(KEY, SimulatedLifecycle.FATAL))));
@@ -121,7 +121,7 @@ class ScopedRunTest {
 
     @Test
     void rollsBackANodeThatOnlyTheCorrectedPlanChanges() {
-        List<Integer> order = plan(restart()).rolls().get(0).steps().stream()
+        List<Integer> order = plan(restart()).rolls().getFirst().steps().stream()
                 .map(step -> step.nodeId())
                 .toList();
         UpgradeRequest.Builder request = restart().change(order.get(1), setting(KEY, "good"));

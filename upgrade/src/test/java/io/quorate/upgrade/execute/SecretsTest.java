@@ -196,7 +196,7 @@ class SecretsTest {
                         simulation.journal(), () -> simulation.cluster().rounds.size() == 2))
                 .start(plan);
         List<UpgradeRecord> records = simulation.journal().read(SimulatedCluster.ID);
-        String runId = records.get(0).value("runId");
+        String runId = records.getFirst().value("runId");
         UpgradeJournal files = FileUpgradeJournal.in(directory);
         try (JournalSession released = files.open(SimulatedCluster.ID)) {
             String key = "simulated KRAFT to restart, nodes [1, 2, 3], set " + KEY + "=" + VALUE;

@@ -235,7 +235,7 @@ final class SimulatedCluster implements PartialGateway, Time {
             rounds.add(new TreeSet<>());
             open = true;
         }
-        rounds.get(rounds.size() - 1).add(nodeId);
+        rounds.getLast().add(nodeId);
     }
 
     /** Whether a partition waits for this very node. */

@@ -169,7 +169,7 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
         if (ended) {
             return;
         }
-        if (!hasFlag(up.get(0))) {
+        if (!hasFlag(up.getFirst())) {
             ended = true;
             if (!brokers().stream().allMatch(node -> mode(node) == BrokerMode.KRAFT)) {
                 cluster.violations.add("the migration was finalized with a broker in ZooKeeper mode");
@@ -188,8 +188,8 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
             if (hasCopy) {
                 cluster.violations.add("the quorum came back, and replaced what a broker has decided since");
             }
-            controller = up.get(0);
-            cluster.partitions.get(0).epochs.changeInKraft(epochGap + 1);
+            controller = up.getFirst();
+            cluster.partitions.getFirst().epochs.changeInKraft(epochGap + 1);
         }
         up.forEach(node -> cluster.node(node).hasCopy = true);
         if (!isStalled) {

@@ -29,7 +29,7 @@ final class SimulatedPartition {
         this.topic = topic;
         this.replicas = List.copyOf(replicas);
         this.isr = new TreeSet<>(replicas);
-        this.leader = replicas.get(0);
+        this.leader = replicas.getFirst();
     }
 
     void settle(Map<Integer, SimulatedNode> nodes, long now) {
@@ -70,8 +70,8 @@ final class SimulatedPartition {
     }
 
     void elect() {
-        if (isr.contains(replicas.get(0))) {
-            leader = replicas.get(0);
+        if (isr.contains(replicas.getFirst())) {
+            leader = replicas.getFirst();
         }
     }
 

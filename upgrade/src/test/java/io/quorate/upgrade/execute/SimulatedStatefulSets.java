@@ -81,7 +81,7 @@ final class SimulatedStatefulSets implements BrokerLifecycle {
                 .getTemplate()
                 .getSpec()
                 .getContainers()
-                .get(0)
+                .getFirst()
                 .getImage();
     }
 

@@ -65,11 +65,11 @@ class UndoInTroubleTest {
         cluster.node(2).files.put(RETENTION, SHORT_RETENTION);
         assertThat(simulation.rollBack(plan).describe()).contains("Stop this broker at once");
         cluster.node(2).files.put(RETENTION, LONG_RETENTION);
-        cluster.partitions.get(0).lagging.put(3, Long.MAX_VALUE);
+        cluster.partitions.getFirst().lagging.put(3, Long.MAX_VALUE);
 
         assertThat(simulation.rollBack(plan).isSuccess()).isFalse();
 
-        cluster.partitions.get(0).lagging.clear();
+        cluster.partitions.getFirst().lagging.clear();
         assertThat(simulation.rollBack(plan).isSuccess()).isTrue();
         assertThat(cluster.nodes.values()).noneMatch(HistoryJudge::deletesRecords);
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ZooKeeperSyncTest {
     private final MigrationOperator operator = new MigrationOperator();
     private final SimulatedMigration migration = operator.migration;
-    private final String topic = "/brokers/topics/" + operator.cluster.partitions.get(0).topic;
+    private final String topic = "/brokers/topics/" + operator.cluster.partitions.getFirst().topic;
     private final String config = topic.replace("brokers", "config");
 
     @BeforeEach
@@ -118,7 +118,7 @@ class ZooKeeperSyncTest {
         operator.cluster.node(6).running = false;
 
         assertThat(rollBack(Outcome.ROLLED_BACK)).contains("cannot spare a controller");
-        assertThat(operator.stops().get(0)).matches("stop [123]");
+        assertThat(operator.stops().getFirst()).matches("stop [123]");
     }
 
     @Test
@@ -128,7 +128,7 @@ class ZooKeeperSyncTest {
         repairOnFailover();
 
         operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
-        assertThat(operator.stops().get(0)).matches("stop [45]");
+        assertThat(operator.stops().getFirst()).matches("stop [45]");
     }
 
     @Test

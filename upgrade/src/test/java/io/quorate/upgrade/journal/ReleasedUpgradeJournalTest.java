@@ -39,9 +39,9 @@ class ReleasedUpgradeJournalTest {
     void tellsWhatWasBegunAndWhatTheClusterWasLike() throws IOException {
         List<UpgradeRecord> records = read("upgrade-journal-killed");
 
-        assertThat(records.get(0).kind()).isEqualTo(Kind.RUN_BEGUN);
-        assertThat(records.get(0).value("runId")).isEqualTo(runId);
-        assertThat(records.get(0).value("from/3")).isEqualTo("4.3.1");
+        assertThat(records.getFirst().kind()).isEqualTo(Kind.RUN_BEGUN);
+        assertThat(records.getFirst().value("runId")).isEqualTo(runId);
+        assertThat(records.getFirst().value("from/3")).isEqualTo("4.3.1");
         assertThat(records)
                 .filteredOn(record -> record.kind() == Kind.BASELINE)
                 .singleElement()

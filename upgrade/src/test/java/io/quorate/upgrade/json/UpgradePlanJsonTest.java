@@ -133,7 +133,7 @@ class UpgradePlanJsonTest {
                 Roll.Purpose.BACK,
                 Optional.of(KafkaVersion.of("3.3.2")),
                 ConfigChange.NONE,
-                sample.rolls().get(0).waves());
+                sample.rolls().getFirst().waves());
         return UpgradePlan.builder("id", Era.ZOOKEEPER, request)
                 .versions(Map.of(
                         1, DetectedVersion.unknown(1, "it is down"),

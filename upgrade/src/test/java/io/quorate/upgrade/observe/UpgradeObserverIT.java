@@ -63,7 +63,7 @@ class UpgradeObserverIT {
                 .start()) {
             UpgradeSurvey survey =
                     UpgradeObserver.builder(cluster.admin()).build().observe();
-            int node = cluster.nodes().get(0).nodeId();
+            int node = cluster.nodes().getFirst().nodeId();
 
             UpgradePlan plan = UpgradePlanner.targeting(
                             UpgradeRequest.to(KafkaVersion.of("3.9.2")).build())

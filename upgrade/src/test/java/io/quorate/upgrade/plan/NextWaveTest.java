@@ -41,7 +41,7 @@ class NextWaveTest {
                         .parallelism(Parallelism.withinOneRack(3))
                         .canaryRule(CanaryRule.NONE)
                         .build());
-        Roll roll = plan.rolls().get(0);
+        Roll roll = plan.rolls().getFirst();
         Set<Integer> controllers = Set.of(1001, 1002, 1003);
 
         NextWave controller =
@@ -66,7 +66,7 @@ class NextWaveTest {
         UpgradePlan plan = to43(combined(29), "4.2.2");
         NextWave stuck = NextWave.choose(
                 plan.gate(),
-                plan.rolls().get(0),
+                plan.rolls().getFirst(),
                 combined(29).behind(3, Duration.ofMinutes(1)).fenced(5).state(),
                 Set.of());
 

@@ -89,7 +89,7 @@ class SettingRisksTest {
         UpgradePlan refused = plan(setting(key, harmful));
 
         assertThat(blocking(refused)).containsExactly(check);
-        assertThat(refused.preflight().blocking().get(0).describe())
+        assertThat(refused.preflight().blocking().getFirst().describe())
                 .contains("Topics: orders.", "override(PreflightCheck." + check);
         assertThat(blocking(plan(setting(key, harmful).override(PreflightCheck.CONFIGS, "another reason"))))
                 .containsExactly(check);
@@ -404,8 +404,8 @@ class SettingRisksTest {
         UpgradeRequest.Builder request =
                 UpgradeRequest.restart().change(NodeRole.BROKER, ConfigChange.setting("num.io.threads", "9"));
 
-        assertThat(plan(request).rolls().get(0).steps()).map(NodeStep::nodeId).containsExactly(1, 2, 3);
-        assertThat(plan(request.onlyNodes(Set.of(1, 102))).rolls().get(0).steps())
+        assertThat(plan(request).rolls().getFirst().steps()).map(NodeStep::nodeId).containsExactly(1, 2, 3);
+        assertThat(plan(request.onlyNodes(Set.of(1, 102))).rolls().getFirst().steps())
                 .map(NodeStep::nodeId)
                 .containsExactly(102, 1);
     }

@@ -137,7 +137,7 @@ final class Sketch {
                 .partition(Partition.builder(index)
                         .replicas(replicas)
                         .isr(isr)
-                        .leader(isr.isEmpty() ? Partition.NO_LEADER : isr.get(0))
+                        .leader(isr.isEmpty() ? Partition.NO_LEADER : isr.getFirst())
                         .build());
         return this;
     }

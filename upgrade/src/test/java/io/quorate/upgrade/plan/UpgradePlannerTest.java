@@ -98,7 +98,7 @@ class UpgradePlannerTest {
     void takesCombinedNodesBeforeBrokersAndWhoIsDownFirst() {
         UpgradePlan plan = to43(combined(21).behind(3, Duration.ofMinutes(1)).fenced(5), "3.9.2");
 
-        assertThat(plan.rolls().get(0).steps().stream().map(NodeStep::nodeId)).containsExactly(3, 1, 2, 5, 4);
+        assertThat(plan.rolls().getFirst().steps().stream().map(NodeStep::nodeId)).containsExactly(3, 1, 2, 5, 4);
         assertThat(plan.isExecutable())
                 .as("nobody upgrades a cluster with a dead broker unasked")
                 .isFalse();
@@ -115,8 +115,8 @@ class UpgradePlannerTest {
                         "transaction.version=2",
                         "share.version=1",
                         "streams.version=1");
-        assertThat(plan.finalization().get(0).reversibility()).isEqualTo(Reversibility.IRREVERSIBLE);
-        assertThat(plan.finalization().get(0).note()).contains("23 (4.0-IV1)").contains("30 (4.3-IV0)");
+        assertThat(plan.finalization().getFirst().reversibility()).isEqualTo(Reversibility.IRREVERSIBLE);
+        assertThat(plan.finalization().getFirst().note()).contains("23 (4.0-IV1)").contains("30 (4.3-IV0)");
         assertThat(plan.pointOfNoReturn().where()).isEqualTo(Where.FINALIZATION);
     }
 
@@ -218,7 +218,7 @@ class UpgradePlannerTest {
                 Roll.Purpose.BACK,
                 Optional.of(KafkaVersion.of("3.8.1")),
                 ConfigChange.NONE,
-                plan.rolls().get(0).waves());
+                plan.rolls().getFirst().waves());
 
         assertThat(rules.planKraftRollback(
                                 back, KafkaVersion.of("3.9.2"), 1, Map.of("metadata.version", 20, "kraft.version", 1))
@@ -279,7 +279,7 @@ class UpgradePlannerTest {
                         "remove log.message.format.version");
         assertThat(plan.rolls().stream().map(Roll::purpose))
                 .containsExactly(Roll.Purpose.BINARIES, Roll.Purpose.PROTOCOL, Roll.Purpose.MESSAGE_FORMAT);
-        assertThat(plan.rolls().get(0).steps().stream().map(NodeStep::nodeId))
+        assertThat(plan.rolls().getFirst().steps().stream().map(NodeStep::nodeId))
                 .as("the controller goes last")
                 .containsExactly(2, 3, 1);
         assertThat(plan.pointOfNoReturn().where()).isEqualTo(Where.PROTOCOL_ROLL);
@@ -295,7 +295,7 @@ class UpgradePlannerTest {
                 .plan(zookeeper("2.8.2", "2.8-IV1", true));
 
         assertThat(plan.rolls()).hasSize(2);
-        assertThat(plan.rolls().get(0).change().set()).containsEntry("inter.broker.protocol.version", "2.8");
+        assertThat(plan.rolls().getFirst().change().set()).containsEntry("inter.broker.protocol.version", "2.8");
     }
 
     @Test
@@ -368,7 +368,7 @@ class UpgradePlannerTest {
 
         assertThat(plan.rounds().predicted()).isEqualTo(rounds);
         assertThat(plan.rounds().lowerBound()).isEqualTo(3);
-        assertThat(plan.rolls().get(0).waves()).hasSize(3 + rounds);
+        assertThat(plan.rolls().getFirst().waves()).hasSize(3 + rounds);
     }
 
     @Test

@@ -150,7 +150,7 @@ class CrashWithZooKeeperIT {
                                 .iterator()
                                 .next()
                                 .partitions()
-                                .get(0)
+                                .getFirst()
                                 .isr()
                                 .size()))
                 .succeedsWithin(Await.LIMIT)

@@ -229,7 +229,7 @@ class CutOffLeaderIT {
                 .iterator()
                 .next()
                 .partitions()
-                .get(0);
+                .getFirst();
     }
 
     private static void setMinIsr(String value) throws Exception {

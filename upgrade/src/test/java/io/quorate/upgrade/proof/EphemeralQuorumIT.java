@@ -138,7 +138,7 @@ class EphemeralQuorumIT {
             // The steps of docs/upgrades/recovery.md. Without a quorum, a combined node takes five minutes to shut down
             // cleanly.
             Files.write(keystore, Files.readAllBytes(Path.of(valid)));
-            int empty = pods.stops().get(pods.stops().size() - 1);
+            int empty = pods.stops().getLast();
             for (int node : VOTERS.stream().filter(voter -> voter != empty).toList()) {
                 cluster.kill(node);
                 cluster.launch(node);

@@ -130,7 +130,7 @@ class RefusedRollbackIT {
 
     @Test
     void aDiskWithTheOnlyCopyGoesOnceItIsEmptied() throws Exception {
-        Path first = cluster.node(2).logDirs().get(0);
+        Path first = cluster.node(2).logDirs().getFirst();
         UpgradePlan plan = addDisk("emptied");
         create(2);
         records.write("all");
@@ -182,7 +182,7 @@ class RefusedRollbackIT {
     }
 
     private UpgradePlan addDisk(String name) throws Exception {
-        Path first = cluster.node(2).logDirs().get(0);
+        Path first = cluster.node(2).logDirs().getFirst();
         Files.writeString(
                 Files.createDirectory(first.resolveSibling(name)).resolve("meta.properties"),
                 Files.readString(first.resolve("meta.properties"))
@@ -191,7 +191,7 @@ class RefusedRollbackIT {
     }
 
     private static void breakDisk(String name) throws Exception {
-        Path disk = cluster.node(2).logDirs().get(0).resolveSibling(name);
+        Path disk = cluster.node(2).logDirs().getFirst().resolveSibling(name);
         moveTo(disk);
         Files.move(disk, disk.resolveSibling(name + "-unmounted"));
         Await.until(() -> assertThat(cluster.admin()

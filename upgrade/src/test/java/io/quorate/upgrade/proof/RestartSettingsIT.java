@@ -220,13 +220,13 @@ class RestartSettingsIT {
     void aLogRecoveryThatOutlastsTheNodeTimeoutIsWaitedFor() throws Exception {
         try (TestCluster cluster = nodes(3).start()) {
             writeOldRecords(cluster, 3);
-            Path slow = cluster.node(2).logDirs().get(0).resolve("orders-0/leader-epoch-checkpoint");
+            Path slow = cluster.node(2).logDirs().getFirst().resolve("orders-0/leader-epoch-checkpoint");
             CompletableFuture<byte[]> content = new CompletableFuture<>();
             BrokerLifecycle real = new TestClusterLifecycle(cluster);
             BrokerLifecycle crashing = (BrokerLifecycle) Proxy.newProxyInstance(
                     getClass().getClassLoader(), new Class<?>[] {BrokerLifecycle.class}, (self, method, arguments) -> {
                         if (method.getName().equals("start")) {
-                            Files.delete(cluster.node(2).logDirs().get(0).resolve(".kafka_cleanshutdown"));
+                            Files.delete(cluster.node(2).logDirs().getFirst().resolve(".kafka_cleanshutdown"));
                             content.complete(Files.readAllBytes(slow));
                             Files.delete(slow);
                             assertThat(new ProcessBuilder("mkfifo", slow.toString())

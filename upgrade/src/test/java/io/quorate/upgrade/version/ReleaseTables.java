@@ -70,7 +70,7 @@ final class ReleaseTables {
 
     /** The part of {@code releases.csv} that core needs. A level that two lines share stands for the older one. */
     private static List<String> releaseLines(List<String> releases) {
-        int column = List.of(releases.get(0).split(",", -1)).indexOf("maxMetadataVersion");
+        int column = List.of(releases.getFirst().split(",", -1)).indexOf("maxMetadataVersion");
         List<String> rows = new ArrayList<>();
         rows.add("# The release line for each highest supported metadata.version. Written by ReleaseTables.");
         Set<String> levels = new TreeSet<>();

@@ -131,7 +131,7 @@ final class SettingRows {
                 "# The properties of brokers: key, type, first and last release line that has it. Written by ReleaseTables.");
         rows.add("lines " + String.join(" ", lines));
         brokerLines.forEach((key, in) ->
-                rows.add(key + " " + brokerTypes.get(key) + " " + in.get(0) + " " + in.get(in.size() - 1)));
+                rows.add(key + " " + brokerTypes.get(key) + " " + in.getFirst() + " " + in.getLast()));
         return rows;
     }
 

@@ -104,7 +104,7 @@ final class ConsumerGroupGuard {
                             + (members > 0
                                     ? Text.count(members, "member")
                                     : "committed offsets in " + Text.count(committedByOthers.size(), "partition")
-                                            + ", such as " + committedByOthers.get(0))
+                                            + ", such as " + committedByOthers.getFirst())
                             + ". Auto-commit would store the observer's positions, so that the group skips or repeats records."
                             + " Create the consumer without group.id and enable.auto.commit. If it has enable.auto.commit=false,"
                             + " you can call assumeConsumerDoesNotCommit() on the observer's builder instead.");

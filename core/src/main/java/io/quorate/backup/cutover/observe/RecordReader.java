@@ -60,7 +60,7 @@ final class RecordReader {
             scan(tails, Integer.MAX_VALUE).forEach((partition, run) -> {
                 Observed<Optional<RecordStamp>> seen = run.isComplete()
                         ? Observed.present(run.orElseThrow().stream().reduce((earlier, later) -> later))
-                        : Observed.unavailable(run.gaps().get(0));
+                        : Observed.unavailable(run.gaps().getFirst());
                 boolean whole = tails.getOrDefault(partition, new Range(0, 0)).equals(logs.get(partition));
                 // The search ends if the read failed, found a record, or covered the whole log.
                 if (seen.value().isEmpty() || seen.value().get().isPresent() || whole) {

@@ -133,9 +133,9 @@ final class CompactedTables {
                 .map(TopicPartition::toString)
                 .toList();
         assertThat(damaged).hasSize(4 * PARTITIONS).allMatch(name -> name.matches("(late|gap|cut|behind)-.*"));
-        assertThat(requireNonNull(originals.get(ALL.get(0))).entries().get(0).key())
+        assertThat(requireNonNull(originals.get(ALL.getFirst())).entries().getFirst().key())
                 .isEqualTo("0");
-        assertThat(requireNonNull(copies.get(ALL.get(0))).entries().get(0).key())
+        assertThat(requireNonNull(copies.get(ALL.getFirst())).entries().getFirst().key())
                 .isEqualTo("2");
 
         CutoverCheck.Builder check = CutoverCheck.builder(TopicMapping.sameNames());

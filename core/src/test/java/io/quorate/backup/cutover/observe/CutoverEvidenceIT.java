@@ -473,7 +473,7 @@ class CutoverEvidenceIT {
                     () -> NumberedRecords.read(target, some).values().stream()
                             .allMatch(log -> !log.entries().isEmpty()
                                     && log.entries()
-                                                    .get(log.entries().size() - 1)
+                                                    .getLast()
                                                     .number()
                                             == last));
         }

@@ -97,7 +97,7 @@ class StreamsCutoverIT {
                     LONGEST,
                     CutoverReport::describe);
             assertThat(blocked.isGreen()).isFalse();
-            CutoverFinding finding = obstacles(blocked).get(0);
+            CutoverFinding finding = obstacles(blocked).getFirst();
             assertThat(finding.seen()).contains("shop-counts-changelog");
             aRestoreByTimeWarnsToo();
 

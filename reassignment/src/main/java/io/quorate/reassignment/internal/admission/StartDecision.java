@@ -112,7 +112,7 @@ public record StartDecision(
             // A reassignment does not name its leader, so the first of the replicas that are not being added stands in.
             List<Integer> sources = Route.without(found.replicas(), found.adding());
             traffic.add(
-                    sources.isEmpty() ? found.replicas().get(0) : sources.get(0),
+                    sources.isEmpty() ? found.replicas().getFirst() : sources.getFirst(),
                     found.adding(),
                     move < 0 ? MoveTable.UNKNOWN_SIZE : table.bytes(move));
         }

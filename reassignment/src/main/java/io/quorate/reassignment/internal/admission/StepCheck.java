@@ -44,8 +44,8 @@ public final class StepCheck {
                 .map(found -> Route.without(found.replicas(), found.adding()))
                 .orElse(partition.replicas());
         Set<Integer> leaders = new LinkedHashSet<>();
-        if (before.indexOf(target.get(0)) != 0) {
-            leaders.add(target.get(0));
+        if (before.indexOf(target.getFirst()) != 0) {
+            leaders.add(target.getFirst());
         }
         if (!target.contains(partition.leader())) {
             for (int node : target) {

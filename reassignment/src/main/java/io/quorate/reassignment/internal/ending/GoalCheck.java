@@ -89,7 +89,7 @@ public record GoalCheck(RunContext context, List<String> facts) {
                     table.requests().latestReplicas(table.partition(move)).isPresent();
             if (table.state(move) == MoveState.DONE
                     && (wasRequested || !table.isRollback())
-                    && !route.to().get(0).equals(route.from().get(0))) {
+                    && !route.to().getFirst().equals(route.from().getFirst())) {
                 elections.add(table.partition(move));
             }
         }

@@ -137,7 +137,7 @@ public final class ProgressMeter {
     private Stream<Flow> flows(int move, Route route) {
         return adding(move, route).stream()
                 .flatMap(
-                        node -> Stream.of(flowsOf(node).in, flowsOf(route.from().get(0)).out, all));
+                        node -> Stream.of(flowsOf(node).in, flowsOf(route.from().getFirst()).out, all));
     }
 
     /** Moves the expected bytes of a redirected move to its new receivers. The bytes that it has already copied still count. */
@@ -213,7 +213,7 @@ public final class ProgressMeter {
         if (more > 0) {
             copied[move] = done;
             adding.forEach(node -> flowsOf(node).in.done += more / adding.size());
-            flowsOf(table.route(move).from().get(0)).out.done += more;
+            flowsOf(table.route(move).from().getFirst()).out.done += more;
             all.done += more;
         }
     }
@@ -247,7 +247,7 @@ public final class ProgressMeter {
     public void updateRates(long nanos) {
         Set<Flow> busy = new HashSet<>();
         copies.forEach((move, copy) -> {
-            busy.addAll(List.of(all, flowsOf(table.route(move).from().get(0)).out));
+            busy.addAll(List.of(all, flowsOf(table.route(move).from().getFirst()).out));
             copy.progress.adding().forEach(node -> busy.add(flowsOf(node).in));
         });
         flows().forEach(flow -> {

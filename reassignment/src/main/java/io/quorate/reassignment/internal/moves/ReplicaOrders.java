@@ -68,7 +68,7 @@ public final class ReplicaOrders {
     public static List<Integer> keepingLeader(OngoingReassignment found, Partition partition) {
         List<Integer> listed = Route.without(found.replicas(), found.adding());
         int leader = partition.leader();
-        int preferred = found.replicas().get(0);
+        int preferred = found.replicas().getFirst();
         boolean replacesLeader =
                 found.removing().contains(leader) && partition.isr().contains(preferred);
         return listed.contains(leader) && (replacesLeader || found.adding().contains(preferred))

@@ -87,7 +87,7 @@ public final class RequestLog {
         List<Request> all = of(partition);
         return all.isEmpty()
                 ? Optional.empty()
-                : Optional.of(all.get(all.size() - 1).replicas());
+                : Optional.of(all.getLast().replicas());
     }
 
     private List<Request> of(TopicPartition partition) {

@@ -162,7 +162,7 @@ public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
         int racksToKeep = Math.min(racks.applyAsInt(current), racks.applyAsInt(to));
         steps.sort(Comparator.comparingInt((List<Integer> step) -> -Math.min(racksToKeep, racks.applyAsInt(step)))
                 .thenComparingInt(step -> without(step, usable).size()));
-        return steps.stream().filter(isSafe).findFirst().orElse(steps.get(0));
+        return steps.stream().filter(isSafe).findFirst().orElse(steps.getFirst());
     }
 
     /**
@@ -175,7 +175,7 @@ public record Route(List<Integer> from, List<Integer> to, Set<Integer> own) {
         List<Integer> lagging = without(leaving, seen.isr());
         return lagging.isEmpty() || seen.isOffline() || !usable.containsAll(leaving)
                 ? usable
-                : Set.copyOf(without(usable, List.of(lagging.get(lagging.size() - 1))));
+                : Set.copyOf(without(usable, List.of(lagging.getLast())));
     }
 
     public static List<Integer> without(Collection<Integer> some, Collection<Integer> others) {

@@ -121,7 +121,7 @@ public final class ReassignmentRequests {
                         .cancelledForSpace(
                                 broker,
                                 all.stream().map(one -> one.move().name()).toList(),
-                                all.get(0).reason()));
+                                all.getFirst().reason()));
         return moves;
     }
 

@@ -57,7 +57,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
 
     /** Returns the poll to repeat until nothing is missing: for one step, or for several for which {@link #isMinIsr} holds. {@code later} are the steps of the plan that follow the first of them. */
     public Supplier<PollResult> pollFor(List<DurabilityStep> together, List<DurabilityStep> later) {
-        DurabilityStep step = together.get(0);
+        DurabilityStep step = together.getFirst();
         if (step instanceof DurabilityStep.AwaitBrokers brokers) {
             return () -> new PollResult(ClusterConditions.brokersOnline(brokers.nodeIds())
                     .missing(gateway.observe(Set.of(), name -> false)));
@@ -103,7 +103,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
                 .filter(voter -> voter.nodeId() == step.nodeId())
                 .toList();
         boolean votesWithReplacedDirectory =
-                !voters.isEmpty() && replaced.equals(Optional.of(voters.get(0).directoryId()));
+                !voters.isEmpty() && replaced.equals(Optional.of(voters.getFirst().directoryId()));
         // The step is done: the node votes, and not with the directory that is to be replaced.
         if (!voters.isEmpty() && !votesWithReplacedDirectory) {
             return new PollResult(List.of());
@@ -122,7 +122,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
             if (needed.isPresent()) {
                 return new PollResult(List.of(needed.get()));
             }
-            gateway.removeVoter(clusterId, step.nodeId(), voters.get(0).directoryId());
+            gateway.removeVoter(clusterId, step.nodeId(), voters.getFirst().directoryId());
         }
         try {
             gateway.addVoter(clusterId, step);
@@ -133,7 +133,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
             // Kafka also reports a timeout if the leader cannot connect to the new voter.
             throw new TimeoutException(
                     Text.withoutPeriod(String.valueOf(e.getMessage())) + ". If controller " + step.nodeId()
-                            + " does not listen at " + step.endpoints().get(0).endpoint()
+                            + " does not listen at " + step.endpoints().getFirst().endpoint()
                             + ", cancel the run and plan again with DurabilityPolicy.Builder.controllerEndpoint("
                             + step.nodeId() + ", ...)",
                     e);

@@ -57,7 +57,7 @@ public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integ
     public Optional<StepPlan> planChanges(List<ReplicaChange> steps) {
         Set<String> topics = steps.stream().map(ReplicaChange::topic).collect(Collectors.toSet());
         var sections = Set.of(Section.TOPICS, Section.REASSIGNMENTS, Section.TOPIC_CONFIGS, Section.LOG_DIRS);
-        return observe(steps.get(0), sections, topics).map(state -> {
+        return observe(steps.getFirst(), sections, topics).map(state -> {
             Ongoing ongoing = Ongoing.in(state);
             List<PartitionMove> moves = new ArrayList<>();
             for (ReplicaChange step : steps) {

@@ -48,7 +48,7 @@ public final class StepMeter implements ReassignmentListener {
             reportStepProgress(advanced.progress().inFlight());
         } else if (event instanceof ReassignmentEvent.Holding holding
                 && !holding.reasons().isEmpty()) {
-            listener.accept(new DurabilityEvent.StepWaiting(steps.get(0), holding.reasons()));
+            listener.accept(new DurabilityEvent.StepWaiting(steps.getFirst(), holding.reasons()));
         }
     }
 

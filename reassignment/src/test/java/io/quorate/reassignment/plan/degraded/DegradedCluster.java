@@ -93,7 +93,7 @@ record DegradedCluster(List<Host> hosts, List<Log> logs, int minInSyncReplicas) 
         }
 
         int preferredLeader() {
-            return replicas.get(0).broker();
+            return replicas.getFirst().broker();
         }
 
         long bytesStoredBy(Replica replica) {

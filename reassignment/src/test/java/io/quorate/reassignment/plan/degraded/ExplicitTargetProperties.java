@@ -82,7 +82,7 @@ class ExplicitTargetProperties {
     @Property(tries = 200)
     void aTargetThatIsMetMovesNothing(@ForAll long seed) {
         RandomInput input = new RandomInput(seed);
-        Log log = input.cluster().logs().get(0);
+        Log log = input.cluster().logs().getFirst();
         // A target is not met while one of its replicas is still being copied.
         Assume.that(log.copying().isEmpty());
         List<String> logDirs = log.replicas().stream()

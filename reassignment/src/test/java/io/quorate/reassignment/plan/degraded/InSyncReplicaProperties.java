@@ -67,7 +67,7 @@ class InSyncReplicaProperties {
             if ((log.leader() == evacuated || log.preferredLeader() == evacuated)
                     && log.copying().isEmpty()
                     && !successors.stream().allMatch(outcome::isExcluded)) {
-                assertThat(outcome.replicasAfter(log).get(0))
+                assertThat(outcome.replicasAfter(log).getFirst())
                         .as("the preferred leader of %s in %s", log.name(), outcome)
                         .isIn(successors);
                 assertThat(outcome.plan().elections().getOrDefault(log.name(), log.leader()))
@@ -90,8 +90,8 @@ class InSyncReplicaProperties {
             boolean anotherCanLead = eligible.stream()
                     .anyMatch(id ->
                             log.inSync().contains(id) || outcome.added(log).contains(id));
-            if (replicas.get(0) != log.preferredLeader() && anotherCanLead) {
-                assertThat(replicas.get(0)).as("%s in %s", log.name(), outcome).isIn(eligible);
+            if (replicas.getFirst() != log.preferredLeader() && anotherCanLead) {
+                assertThat(replicas.getFirst()).as("%s in %s", log.name(), outcome).isIn(eligible);
             }
         }
     }

@@ -160,10 +160,10 @@ final class RandomInput {
             replicas.add(new Replica(host, oneOf(host.disks()), lags ? Content.LAGGING : Content.COMPLETE));
         }
         List<Replica> inSync = replicas.stream().filter(Replica::isInSync).toList();
-        int leader = inSync.isEmpty() ? -1 : (oneIn(4) ? oneOf(inSync) : inSync.get(0)).broker();
+        int leader = inSync.isEmpty() ? -1 : (oneIn(4) ? oneOf(inSync) : inSync.getFirst()).broker();
         if (leader >= 0 && factor < hosts.size() && !hosts.get(factor).dead() && oneIn(10)) {
             Host receiver = hosts.get(factor);
-            replicas.add(new Replica(receiver, receiver.disks().get(0), Content.COPYING));
+            replicas.add(new Replica(receiver, receiver.disks().getFirst(), Content.COPYING));
         }
         // Each partition is larger than the 1 % of a disk that even a full disk may receive.
         return new Log(name, (long) between(15, 90) << 30, replicas, leader);

@@ -77,6 +77,6 @@ record RetryingZooKeeper(ZooKeeperNodes delegate, RunContext context) implements
                 return List.of(String.valueOf(e.getMessage()));
             }
         });
-        return answer.get(0);
+        return answer.getFirst();
     }
 }

@@ -110,10 +110,10 @@ final class ScramUserCheck {
             return Set.of();
         }
         if (findings.isEmpty()) {
-            warnOfUncomparedUsers(failures.get(0));
+            warnOfUncomparedUsers(failures.getFirst());
             return Set.of();
         }
-        return findings.get(findings.size() - 1);
+        return findings.getLast();
     }
 
     /**

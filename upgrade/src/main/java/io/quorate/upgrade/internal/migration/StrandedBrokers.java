@@ -45,7 +45,7 @@ record StrandedBrokers(RunContext context, MigrationScope scope) {
                                 + " in-sync replica are offline until the rollback has restored it.");
                 throw new RunStoppedException(e.outcome(), reasons);
             }
-            context.tracker().warn(e.reasons().get(0));
+            context.tracker().warn(e.reasons().getFirst());
         }
     }
 

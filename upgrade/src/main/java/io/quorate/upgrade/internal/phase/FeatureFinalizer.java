@@ -142,7 +142,7 @@ public final class FeatureFinalizer {
                 purpose,
                 Optional.empty(),
                 ConfigChange.unsetting(key),
-                rolls.get(0).waves()));
+                rolls.getFirst().waves()));
         context.tracker().enterPhase(RunPhase.FINALIZING, roll.describe());
         new NodeRoller(context, roll, verifier).run(Set.of());
     }

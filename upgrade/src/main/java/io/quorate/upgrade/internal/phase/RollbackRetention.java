@@ -95,7 +95,7 @@ record RollbackRetention(RunContext context, Roll undoRoll) {
             }
             context.tracker()
                     .warn("Could not check whether the brokers keep their retention in the rollback: "
-                            + brokers.gaps().get(0).describe() + ".");
+                            + brokers.gaps().getFirst().describe() + ".");
         }
         return brokers.orElse(Map.of());
     }

@@ -173,7 +173,7 @@ public final class UpgradeRollback {
                         ? Optional.empty()
                         : Optional.of(KafkaVersion.of(journal.runValue(PREVIOUS_RELEASE_KEY))),
                 ConfigChange.NONE,
-                plan.rolls().get(0).waves()))));
+                plan.rolls().getFirst().waves()))));
     }
 
     /** Whether the rollback installs the previous release that the journal names; also true if the journal names none. */

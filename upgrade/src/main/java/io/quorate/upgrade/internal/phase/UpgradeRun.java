@@ -220,7 +220,7 @@ public final class UpgradeRun {
         } catch (JournalException | JournalOwnershipException e) {
             context.tracker().warn(String.valueOf(e.getMessage()));
         }
-        context.tracker().enterPhase(RunPhase.ENDED, outcome + (reasons.isEmpty() ? "" : ": " + reasons.get(0)));
+        context.tracker().enterPhase(RunPhase.ENDED, outcome + (reasons.isEmpty() ? "" : ": " + reasons.getFirst()));
     }
 
     private Outcome runWorkAndVerify() {

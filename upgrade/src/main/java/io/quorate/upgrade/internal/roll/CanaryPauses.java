@@ -49,7 +49,7 @@ record CanaryPauses(RunContext context, Roll roll) {
      * {@code stateBeforeStop} is empty for a resumed restart.
      */
     Soak prepareSoak(List<NodeStep> steps, Optional<ClusterState> stateBeforeStop) {
-        NodeRole role = steps.get(0).role();
+        NodeRole role = steps.getFirst().role();
         Optional<Duration> length = hasCanary(role) && restartedNodes(role).isEmpty()
                 ? requestedSoak().or(() -> Soak.fixedLengthByRisk(roll, steps))
                 : Optional.of(Duration.ZERO);

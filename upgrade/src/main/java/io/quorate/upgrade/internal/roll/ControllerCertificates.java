@@ -149,7 +149,7 @@ final class ControllerCertificates {
                 readNormalizedSettings(broker, Set.of(NodeListeners.CONTROLLER_NAMES, NodeListeners.PROTOCOL_MAP)));
         return file.controllerProtocol()
                 .filter(protocol -> protocol.endsWith("SSL"))
-                .map(_ -> file.controllerNames().get(0));
+                .map(_ -> file.controllerNames().getFirst());
     }
 
     private boolean usesDefaultVerification(int broker, String listener) {

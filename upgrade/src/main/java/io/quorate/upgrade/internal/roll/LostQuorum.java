@@ -151,7 +151,7 @@ record LostQuorum(RunContext context) {
         RequiredReads.tryOnce(() -> context.gateway().observeReplicas().topics()).orElse(Map.of()).values().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .filter(partition -> partition.isr().size() == 1)
-                .forEach(partition -> counts.merge(partition.isr().get(0), 1, Integer::sum));
+                .forEach(partition -> counts.merge(partition.isr().getFirst(), 1, Integer::sum));
         return counts;
     }
 

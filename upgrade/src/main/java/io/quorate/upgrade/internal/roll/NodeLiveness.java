@@ -82,7 +82,7 @@ final class NodeLiveness {
         Observed<MetadataQuorum> quorum = context.gateway().observeReplicas().quorum();
         RunStoppedException.throwIfDenied(quorum.gaps());
         if (quorum.value().isEmpty()) {
-            return Optional.of("could not read " + quorum.gaps().get(0).describe());
+            return Optional.of("could not read " + quorum.gaps().getFirst().describe());
         }
         Optional<Instant> latestFetch = quorum.value()
                 .get()

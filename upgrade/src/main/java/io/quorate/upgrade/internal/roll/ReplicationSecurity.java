@@ -125,7 +125,7 @@ record ReplicationSecurity(RunContext context, Roll roll, int leader, Map<String
                 .anyMatch(follower -> fetchErrors(follower)
                         .map(lines -> !lines.isEmpty()
                                 && WRONG_PASSWORD
-                                        .matcher(lines.get(lines.size() - 1))
+                                        .matcher(lines.getLast())
                                         .find())
                         .orElseGet(() -> changedKeys().isEmpty()
                                 || changedKeys().stream().anyMatch(ReplicationSecurity::isJaasConfigKey)));

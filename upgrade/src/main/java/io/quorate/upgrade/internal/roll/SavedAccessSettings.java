@@ -77,7 +77,7 @@ record SavedAccessSettings(RunContext context, int node) {
         Observed<Map<String, SettingDifference>> differences = compareOnHost();
         Comparison comparison = compare(current, differences.value());
         if (differences.value().isEmpty()) {
-            warnWithoutHost(comparison.undecided(), current, differences.gaps().get(0));
+            warnWithoutHost(comparison.undecided(), current, differences.gaps().getFirst());
         } else {
             warnOfIncomparable(comparison.undecided());
         }

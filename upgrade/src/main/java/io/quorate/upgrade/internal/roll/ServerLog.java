@@ -57,7 +57,7 @@ public final class ServerLog {
             if (exceptions.isEmpty()) {
                 return shortened(message);
             }
-            String rootCause = exceptions.get(exceptions.size() - 1);
+            String rootCause = exceptions.getLast();
             String mainException = deepestKafkaException.orElse(rootCause);
             String rootMessage = rootCause.substring(rootCause.indexOf(':') + 1).strip();
             return shortened(message) + ": " + shortened(mainException)
@@ -107,7 +107,7 @@ public final class ServerLog {
         Observed<List<String>> logOrErrors = log.value().isPresent() ? log : lifecycle.loggedErrors(nodeId);
         if (logOrErrors.value().isEmpty()) {
             return "Check its log for the cause; Quorate could not read it: "
-                    + log.gaps().get(0).describe() + "." + hint;
+                    + log.gaps().getFirst().describe() + "." + hint;
         }
         List<String> journal = linesWithPrefixRemoved(
                         JOURNAL_PREFIX, logOrErrors.value().get())

@@ -64,7 +64,7 @@ final class WaveFailures {
             }
         }
         if (!failures.isEmpty()) {
-            throw failures.size() == 1 ? failures.get(0) : combine(failures);
+            throw failures.size() == 1 ? failures.getFirst() : combine(failures);
         }
     }
 

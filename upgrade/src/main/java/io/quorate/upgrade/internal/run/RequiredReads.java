@@ -74,8 +74,8 @@ public final class RequiredReads {
                     Outcome.BLOCKED,
                     Reasons.from(
                             "Could not read " + description + ": "
-                                    + last.gaps().get(0).describe() + ". Fix that, then repeat the call to continue.",
-                            last.gaps().get(0).cause()));
+                                    + last.gaps().getFirst().describe() + ". Fix that, then repeat the call to continue.",
+                            last.gaps().getFirst().cause()));
         }
         return last.value().orElseThrow();
     }
@@ -89,7 +89,7 @@ public final class RequiredReads {
             context.tracker()
                     .setControl(
                             RunControl.AT_GATE,
-                            description + ": " + observed.gaps().get(0).describe());
+                            description + ": " + observed.gaps().getFirst().describe());
         } else if (context.tracker().progress().control() == RunControl.AT_GATE) {
             context.tracker().setControl(RunControl.RUNNING, "");
         }

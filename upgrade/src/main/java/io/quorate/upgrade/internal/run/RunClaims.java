@@ -98,7 +98,7 @@ public record RunClaims(RunContext context) {
                 return List.of(String.valueOf(e.getMessage()).replaceFirst("\\.$", ""));
             }
         });
-        return taken.get(0);
+        return taken.getFirst();
     }
 
     private HeldClaim takeClaim(Claims.Work work, Set<Integer> nodes) {

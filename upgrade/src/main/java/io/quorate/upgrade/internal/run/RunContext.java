@@ -129,7 +129,7 @@ public record RunContext(
                 .last();
         String warningPrefix = "Not verified what node " + node + " starts with: could not read ";
         if (hasFailed(next) && tracker.warnings().stream().noneMatch(earlier -> earlier.startsWith(warningPrefix))) {
-            tracker.warn(warningPrefix + next.gaps().get(0).describe() + ".");
+            tracker.warn(warningPrefix + next.gaps().getFirst().describe() + ".");
         }
         return next.value();
     }
@@ -177,7 +177,7 @@ public record RunContext(
             missing = List.of(e.gap().describe());
         }
         if (!missing.isEmpty()) {
-            tracker.setControl(RunControl.AT_GATE, description + ": " + missing.get(0));
+            tracker.setControl(RunControl.AT_GATE, description + ": " + missing.getFirst());
         }
         return missing;
     }

@@ -239,7 +239,7 @@ public final class RunJournal {
             if (runs.isEmpty() || record.kind() == Kind.RUN_BEGUN) {
                 runs.add(0, new RunJournal(List.of(), time));
             }
-            runs.get(0).applyRecord(record);
+            runs.getFirst().applyRecord(record);
         }
         return runs;
     }

@@ -66,7 +66,7 @@ public final class KubernetesLifecycleBuilder {
         if (nodeIds.isEmpty()) {
             throw new IllegalArgumentException("StatefulSet " + name + " has no nodes: list the node id of each pod.");
         }
-        NodeSet set = new NodeSet(namespace, name, nodeIds.get(0), List.copyOf(nodeIds));
+        NodeSet set = new NodeSet(namespace, name, nodeIds.getFirst(), List.copyOf(nodeIds));
         for (int nodeId : nodeIds) {
             @Nullable NodeSet before = named.putIfAbsent(nodeId, set);
             if (before != null && !before.equals(set)) {

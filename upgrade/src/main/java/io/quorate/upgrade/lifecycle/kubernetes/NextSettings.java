@@ -48,7 +48,7 @@ final class NextSettings {
     void addToNextStart(String pod, Optional<KafkaContainerSpec> running) {
         List<String> arguments = template.command().serverArguments();
         if (!arguments.isEmpty()) {
-            applyPropertiesFile(withPodName(arguments.get(0), pod));
+            applyPropertiesFile(withPodName(arguments.getFirst(), pod));
             applyOverrides(arguments.subList(1, arguments.size()));
         } else if (template.command().runsImageScript() && !template.isBitnami()) {
             applyImageScript(running);

@@ -193,7 +193,7 @@ final class StatefulSets {
 
     private static void requireNoOwner(HasMetadata object, String name, int nodeId) {
         if (!object.getMetadata().getOwnerReferences().isEmpty()) {
-            var owner = object.getMetadata().getOwnerReferences().get(0);
+            var owner = object.getMetadata().getOwnerReferences().getFirst();
             throw refusal(
                     nodeId,
                     name + " belongs to " + owner.getKind() + " " + owner.getName()

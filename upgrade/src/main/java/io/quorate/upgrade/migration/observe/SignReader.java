@@ -96,7 +96,7 @@ final class SignReader {
                 flags.put(node, flag.value().get());
             } else if (!countsAsDown(node, unobserved)) {
                 unobserved.add("controller " + node + " does not respond: "
-                        + flag.gaps().get(0).cause());
+                        + flag.gaps().getFirst().cause());
             }
         }
         return flags;

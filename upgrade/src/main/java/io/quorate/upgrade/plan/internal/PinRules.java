@@ -39,7 +39,7 @@ import java.util.function.IntFunction;
 public record PinRules(Map<Integer, BrokerSettings> brokers, IntFunction<ConfigChange> changes) {
     /** Whether a broker config is a retention or roll time, in any unit. */
     public static boolean isRetentionOrRollTime(String key) {
-        return PinChange.KEYS.contains(InheritedConfigs.synonyms(key).get(0));
+        return PinChange.KEYS.contains(InheritedConfigs.synonyms(key).getFirst());
     }
 
     /**

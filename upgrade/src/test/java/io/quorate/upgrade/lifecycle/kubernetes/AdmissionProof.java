@@ -88,10 +88,10 @@ final class AdmissionProof {
         assertRefused("strict", pod -> {}, "exceeded quota");
         assertRefused(
                 "strict",
-                pod -> pod.getInitContainers().get(0).setResources(null),
+                pod -> pod.getInitContainers().getFirst().setResources(null),
                 "must specify limits.memory for: format");
-        assertRefused("strict", pod -> pod.getInitContainers().get(0).setSecurityContext(null), "violates PodSecurity");
-        assertRefused("strict", pod -> pod.getContainers().get(0).setSecurityContext(null), "violates PodSecurity");
+        assertRefused("strict", pod -> pod.getInitContainers().getFirst().setSecurityContext(null), "violates PodSecurity");
+        assertRefused("strict", pod -> pod.getContainers().getFirst().setSecurityContext(null), "violates PodSecurity");
         assertRefused("strict", pod -> pod.getSecurityContext().setSeccompProfile(null), "violates PodSecurity");
         System.out.println(
                 "All pods were admitted under a quota and the restricted standard, and none without the fields for them.");
@@ -157,8 +157,8 @@ final class AdmissionProof {
         awaitPods("later");
         PodSpec replaced = pod("later", BROKERS + "-6").getSpec();
         assertThat(List.of(
-                        replaced.getInitContainers().get(0),
-                        replaced.getContainers().get(0)))
+                        replaced.getInitContainers().getFirst(),
+                        replaced.getContainers().getFirst()))
                 .map(Container::getImage)
                 .containsOnly("registry.example.com:5000/platform/kafka:4.4.0");
         assertThat(lifecycle.status(11).startId()).contains(other);

@@ -74,7 +74,7 @@ final class ClusterWitness implements AutoCloseable {
         await(
                 "a full ISR",
                 () -> admin.describeTopics(List.of(PARTITION.topic())).allTopicNames().get().values().stream()
-                        .allMatch(topic -> topic.partitions().get(0).isr().size() == 3));
+                        .allMatch(topic -> topic.partitions().getFirst().isr().size() == 3));
         String value = "record " + acknowledged.size();
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             producer.send(new ProducerRecord<>(PARTITION.topic(), value)).get();

@@ -130,7 +130,7 @@ class CorrectedImageIT {
     }
 
     private Container kafka() {
-        return template("set").getContainers().get(0);
+        return template("set").getContainers().getFirst();
     }
 
     private PodSpec template(String name) {

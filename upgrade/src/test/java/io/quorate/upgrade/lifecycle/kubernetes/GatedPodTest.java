@@ -52,7 +52,7 @@ class GatedPodTest {
     void theIdOfAFormatThatMayBeSkippedIsNotTrusted(String firstLine) {
         PodSpec spec = generated(QuorumKind.STATIC);
         spec.getInitContainers()
-                .get(0)
+                .getFirst()
                 .getCommand()
                 .set(2, firstLine + "\nexec kafka-storage.sh format --cluster-id " + ID);
 
@@ -85,7 +85,7 @@ class GatedPodTest {
         assertThat(waiting.containerToRead()).isEqualTo("format");
         assertThat(waiting.hasCrashed()).isFalse();
 
-        pod.getSpec().getInitContainers().get(0).setRestartPolicy("Always");
+        pod.getSpec().getInitContainers().getFirst().setRestartPolicy("Always");
         assertThat(waiting.containerToRead()).isEqualTo("kafka");
     }
 }

@@ -219,7 +219,7 @@ class ImagesAndSettingsIT {
         assertThat(files.get("shop-broker-b-0.properties")).contains("\nmin.insync.replicas=");
         PodSpec after = template("shop-broker-b");
         assertThat(List.of(
-                        after.getInitContainers().get(0), after.getContainers().get(0)))
+                        after.getInitContainers().getFirst(), after.getContainers().getFirst()))
                 .extracting(Container::getImage)
                 .containsOnly("apache/kafka:4.3.1");
 
@@ -371,7 +371,7 @@ class ImagesAndSettingsIT {
         assertThat(file("shop-broker-b-5.properties")).contains("node.id=12\n").doesNotContain("num.io.threads");
         PodSpec after = template("shop-broker-b");
         assertThat(List.of(
-                        after.getInitContainers().get(0), after.getContainers().get(0)))
+                        after.getInitContainers().getFirst(), after.getContainers().getFirst()))
                 .extracting(Container::getImage)
                 .containsOnly("registry.example.com:5000/platform/kafka:4.3.1");
     }
@@ -482,7 +482,7 @@ class ImagesAndSettingsIT {
     }
 
     private Container kafka() {
-        return template("set").getContainers().get(0);
+        return template("set").getContainers().getFirst();
     }
 
     private PodSpec template(String name) {

@@ -109,7 +109,7 @@ class KubernetesLifecycleIT {
         assertThat(after.version()).contains(NEW);
         assertThat(after.startId()).isNotEqualTo(before.startId());
         assertThat(lifecycle.status(102)).isEqualTo(other);
-        assertThat(pod("broker-1").getSpec().getContainers().get(0).getEnv()).anySatisfy(variable -> {
+        assertThat(pod("broker-1").getSpec().getContainers().getFirst().getEnv()).anySatisfy(variable -> {
             assertThat(variable.getName()).isEqualTo("KAFKA_INTER_BROKER_PROTOCOL_VERSION");
             assertThat(variable.getValue()).isEqualTo("4.2");
         });
@@ -285,7 +285,7 @@ class KubernetesLifecycleIT {
                 .getTemplate()
                 .getSpec()
                 .getContainers()
-                .get(0)
+                .getFirst()
                 .getImage();
     }
 
@@ -340,7 +340,7 @@ class KubernetesLifecycleIT {
 
         private Pod run(String name, StatefulSet set) {
             String image =
-                    set.getSpec().getTemplate().getSpec().getContainers().get(0).getImage();
+                    set.getSpec().getTemplate().getSpec().getContainers().getFirst().getImage();
             PodBuilder pod = new PodBuilder()
                     .withNewMetadata()
                     .withName(name)

@@ -302,8 +302,8 @@ final class KubernetesProof {
                 .inNamespace(NAMESPACE)
                 .list()
                 .getItems()
-                .get(0);
-        set.getSpec().getTemplate().getSpec().getContainers().get(0).setImage("apache/kafka:" + release);
+                .getFirst();
+        set.getSpec().getTemplate().getSpec().getContainers().getFirst().setImage("apache/kafka:" + release);
         kubernetes.resource(set).unlock().update();
     }
 

@@ -61,13 +61,13 @@ final class LocalPod {
         this.home = Files.createDirectories(root.resolve(pod.getMetadata().getName()));
         prepareVolumes();
         publishName();
-        this.current = pod.getSpec().getInitContainers().get(0);
+        this.current = pod.getSpec().getInitContainers().getFirst();
         this.process = launch();
     }
 
     /** Goes on from the init container to Kafka, restarts what has crashed, and returns the status as a kubelet reports it. */
     PodStatus advance() throws IOException {
-        Container kafka = pod.getSpec().getContainers().get(0);
+        Container kafka = pod.getSpec().getContainers().getFirst();
         if (!process.isAlive()) {
             if (!current.equals(kafka) && process.exitValue() == 0) {
                 current = kafka;
@@ -94,7 +94,7 @@ final class LocalPod {
                         .withPhase("Running")
                         .withContainerStatuses(active)
                         .withInitContainerStatuses(
-                                status(pod.getSpec().getInitContainers().get(0))
+                                status(pod.getSpec().getInitContainers().getFirst())
                                         .withState(exited(0))
                                         .build())
                         .build()

@@ -30,7 +30,7 @@ class InterBrokerAccessTest {
         assertMissing("SASL_PLAINTEXT", List.of(MECHANISM, OWN + "sasl.enabled.mechanisms"), login);
         request.controllerSetting(MECHANISM, "PLAIN").controllerSetting("sasl.enabled.mechanisms", "GSSAPI, PLAIN");
         assertMissing("SASL_PLAINTEXT", List.of(), login);
-        request.controllerSetting(login.get(0), "x");
+        request.controllerSetting(login.getFirst(), "x");
         assertMissing("SASL_PLAINTEXT", List.of(), List.of());
         broker.putAll(Map.of(MECHANISM, "SCRAM-SHA-256", OWN + "sasl.enabled.mechanisms", "SCRAM-SHA-256,PLAIN"));
         assertMissing("SASL_PLAINTEXT", List.of(), List.of());

@@ -43,7 +43,7 @@ public record Handover(TopicPartition partition, int leader, int receiver, long 
      * current leader. Returns none if the partition is gone.
      */
     public static Stream<Handover> forMove(ClusterState state, PartitionMove move, long bytes) {
-        int preferredLeader = move.to().get(0);
+        int preferredLeader = move.to().getFirst();
         return topicIfPartitionExists(state, move.partition()).flatMap(topic -> {
             int leader = topic.leader(move.partition().partition());
             boolean electsPreferredLeader =
@@ -55,7 +55,7 @@ public record Handover(TopicPartition partition, int leader, int receiver, long 
     }
 
     private static boolean changesPreferredLeader(PartitionMove move) {
-        return !move.to().get(0).equals(move.from().get(0));
+        return !move.to().getFirst().equals(move.from().getFirst());
     }
 
     /** Returns the handover of a partition to one broker; none if the partition is gone. */

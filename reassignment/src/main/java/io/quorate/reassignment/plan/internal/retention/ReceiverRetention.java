@@ -334,7 +334,7 @@ public final class ReceiverRetention {
 
     /** Writes the message for one cause. It compares the receiver with the leader of the first handover. */
     private Difference describe(Cause cause, List<Handover> handovers) {
-        int leader = handovers.get(0).leader();
+        int leader = handovers.getFirst().leader();
         String brokerKey = InheritedConfigs.strongestBrokerKeyOf(cause.key()).orElseThrow();
         Setting receiverSetting = cause.isReset()
                 ? new Setting(

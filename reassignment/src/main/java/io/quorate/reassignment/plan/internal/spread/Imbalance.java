@@ -136,7 +136,7 @@ final class Imbalance {
 
     /** The largest relative distance above the band in the main load. */
     private double peakOfMainLoad() {
-        return Arrays.stream(distancesByLoad.get(0)).max().orElse(0);
+        return Arrays.stream(distancesByLoad.getFirst()).max().orElse(0);
     }
 
     private static double euclideanNorm(double[] distances) {

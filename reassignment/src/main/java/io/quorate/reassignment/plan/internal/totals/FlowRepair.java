@@ -220,7 +220,7 @@ final class FlowRepair {
         for (int target = 0; target < graph.slackNode(); target++) {
             while (graph.distance(target) == nearestDistance && isTarget(target, netSurplus())) {
                 List<ReplicaArc> path = pathTo(target);
-                if (path.isEmpty() || !hasSurplus(path.get(0).from()) || !tryMoveAlong(path, false)) {
+                if (path.isEmpty() || !hasSurplus(path.getFirst().from()) || !tryMoveAlong(path, false)) {
                     break;
                 }
                 augmented = true;

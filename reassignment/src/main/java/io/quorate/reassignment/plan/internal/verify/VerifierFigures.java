@@ -246,7 +246,7 @@ final class VerifierFigures {
                 dropWhile(
                         kept,
                         replicationFactor,
-                        node -> !node.equals(replicas.get(0)) && !before.isInSync(firstSlot + replicas.indexOf(node)));
+                        node -> !node.equals(replicas.getFirst()) && !before.isInSync(firstSlot + replicas.indexOf(node)));
             }
         }
 

@@ -132,11 +132,11 @@ final class VerifierRules {
             findings.add(name + " still has a replica on a broker that is being removed: " + to);
         }
         if (goal instanceof ReassignmentGoal.EvacuateLeadership evacuate
-                && evacuate.brokers().contains(to.get(0))
+                && evacuate.brokers().contains(to.getFirst())
                 && without(to, inFailedLogDir).stream()
                         .anyMatch(node ->
                                 brokers.mayReceive(node) && !evacuate.brokers().contains(node))) {
-            findings.add(name + " is still led by broker " + to.get(0) + ": " + to);
+            findings.add(name + " is still led by broker " + to.getFirst() + ": " + to);
         }
         if (request.racks() == RackRule.STRICT
                 && !isExemptFromRackRule
@@ -169,9 +169,9 @@ final class VerifierRules {
                                     || (from.contains(node)
                                             && before.isInFailedLogDir(firstSlot + from.indexOf(node))));
             if (expectedFactor != from.size()
-                    && brokers.isAvailable(from.get(0))
+                    && brokers.isAvailable(from.getFirst())
                     && !before.isInFailedLogDir(firstSlot)
-                    && !to.get(0).equals(from.get(0))
+                    && !to.getFirst().equals(from.getFirst())
                     && !keepsOnlyOfflineReplicas) {
                 findings.add(name + " loses its live preferred leader: " + from + " -> " + to);
             }

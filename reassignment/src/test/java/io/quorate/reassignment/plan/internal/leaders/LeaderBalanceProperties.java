@@ -84,8 +84,8 @@ class LeaderBalanceProperties {
         long changed = IntStream.range(0, after.count())
                 .filter(partition -> !uprooted.get(partition)
                         && !after.replicas(partition)
-                                .get(0)
-                                .equals(layout.orders.replicas(partition).get(0)))
+                                .getFirst()
+                                .equals(layout.orders.replicas(partition).getFirst()))
                 .count();
         assertThat(squares(after.led(layout.share.length), layout.share)).isEqualTo(every.leastSquares);
         assertThat(changed).isEqualTo(every.fewestChanges);
@@ -148,7 +148,7 @@ class LeaderBalanceProperties {
                     replicas.stream().filter(broker -> layout.share[broker] > 0).toList();
             for (int leader : movable && !able.isEmpty() ? able : replicas.subList(0, 1)) {
                 led[leader]++;
-                choose(partition + 1, changes + (leader == replicas.get(0) || uprooted.get(partition) ? 0 : 1));
+                choose(partition + 1, changes + (leader == replicas.getFirst() || uprooted.get(partition) ? 0 : 1));
                 led[leader]--;
             }
         }

@@ -222,7 +222,7 @@ class SpreadExamplesTest {
         ReplicaMap.Topic topic = topicNamed(cluster, name);
         int[] counts = new int[cluster.brokers().size()];
         for (int i = 0; i < topic.partitionCount(); i++) {
-            counts[cluster.replicas(topic.firstPartition() + i).get(0) - 1]++;
+            counts[cluster.replicas(topic.firstPartition() + i).getFirst() - 1]++;
         }
         return counts;
     }
