@@ -184,7 +184,8 @@ final class FormatGate {
 
     private String metadataDirectory(TopologyNode node) {
         Map<String, String> settings = topology.nodeProperties(node.nodeId());
-        return settings.getOrDefault("metadata.log.dir", node.logDirs().getFirst()).trim();
+        return settings.getOrDefault("metadata.log.dir", node.logDirs().getFirst())
+                .trim();
     }
 
     /** Returns the command that gives the permit, on one line, or empty if the manifests are for an existing cluster. */

@@ -201,9 +201,8 @@ final class UncleanElection {
         Map<String, Map<TopicPartition, Long>> highest = new HashMap<>();
         for (var read : List.of(plan.basis().commits(), now)) {
             read.orElse(Map.of())
-                    .forEach((group, offsets) ->
-                            offsets.forEach((name, offset) -> highest.computeIfAbsent(group, _ -> new HashMap<>())
-                                    .merge(name, offset, Math::max)));
+                    .forEach((group, offsets) -> offsets.forEach((name, offset) ->
+                            highest.computeIfAbsent(group, _ -> new HashMap<>()).merge(name, offset, Math::max)));
         }
         return Observed.of(
                 highest,

@@ -155,7 +155,8 @@ public final class OffsetsCsv {
                         ? addOffset(
                                 cells,
                                 groups.computeIfAbsent(
-                                        columns == 4 ? cells.getFirst() : onlyGroup.orElseThrow(), _ -> new HashMap<>()))
+                                        columns == 4 ? cells.getFirst() : onlyGroup.orElseThrow(),
+                                        _ -> new HashMap<>()))
                         : Optional.of("expected " + (columns == 4 ? "group," : "") + "topic,partition,offset"
                                 + wrongSeparatorHint(String.join(",", row.fields())));
                 problem.ifPresent(text -> problems.add("line " + line + ": " + text));

@@ -174,7 +174,9 @@ final class ResetDecision {
         Observed<Optional<ResetObservation.Standing>> group = observed.group();
         if (group.value().isEmpty()) {
             addProblem(
-                    ResetProblem.Kind.UNREADABLE, subject, group.gaps().getFirst().describe());
+                    ResetProblem.Kind.UNREADABLE,
+                    subject,
+                    group.gaps().getFirst().describe());
             return;
         }
         Optional<ResetObservation.Standing> standing = group.value().get();

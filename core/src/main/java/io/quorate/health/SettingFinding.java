@@ -165,7 +165,8 @@ public sealed interface SettingFinding extends HealthFinding
         public String what() {
             return claims.value()
                     .map(all -> "Tools are at work: " + Text.clauses(all, 10) + ".")
-                    .orElseGet(() -> "Could not read " + claims.gaps().getFirst().describe() + ".");
+                    .orElseGet(
+                            () -> "Could not read " + claims.gaps().getFirst().describe() + ".");
         }
 
         @Override

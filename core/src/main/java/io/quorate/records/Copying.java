@@ -319,9 +319,7 @@ final class Copying<K, V> {
             long bytes = Writing.size(record);
             SizeRetention target = retention.computeIfAbsent(
                     record.topic(), topic -> new SizeRetention(reading.cluster, targets, topic));
-            firstSent
-                    .computeIfAbsent(record.topic(), _ -> new HashMap<>())
-                    .putIfAbsent(raw.partition(), raw.offset());
+            firstSent.computeIfAbsent(record.topic(), _ -> new HashMap<>()).putIfAbsent(raw.partition(), raw.offset());
             writing.send(
                     record,
                     trackDelivery(raw).andThen(delivery -> delivery.metadata().ifPresent(at -> target.add(at, bytes))));

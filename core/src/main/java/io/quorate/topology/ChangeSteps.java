@@ -62,7 +62,8 @@ final class ChangeSteps {
                             + " for exactly the running release, start it and finalize it"
                             + " (docs/one-to-three.md#if-your-quorum-is-static). That also finalizes the release's other"
                             + " features. To raise only this one: kafka-features.sh --bootstrap-server "
-                            + after.bootstrapServers(after.listeners().getFirst().network())
+                            + after.bootstrapServers(
+                                    after.listeners().getFirst().network())
                             + " upgrade --feature kraft.version=1");
         }
         addStepIfAnyNodes(

@@ -179,8 +179,9 @@ class RestartSafetyIT {
                         .allTopicNames()
                         .get()
                         .values())
-                .flatMap(topic ->
-                        topic.partitions().getFirst().isr().stream().map(Node::id).toList())
+                .flatMap(topic -> topic.partitions().getFirst().isr().stream()
+                        .map(Node::id)
+                        .toList())
                 .containsExactlyInAnyOrderElementsOf(replicas));
     }
 

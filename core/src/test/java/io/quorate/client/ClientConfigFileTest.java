@@ -59,7 +59,8 @@ class ClientConfigFileTest {
     void aKeyOfAnotherClientIsReportedIfTheCallerNamesTheRole() {
         ClientConfigFile file = ClientConfigFile.parse("bootstrap.servers=a:9092,b:9092\nacks=all\ngroup.id=billing");
 
-        assertThat(audit(file.clients(ClientRole.PRODUCER).getFirst()).describe()).contains("group.id");
+        assertThat(audit(file.clients(ClientRole.PRODUCER).getFirst()).describe())
+                .contains("group.id");
     }
 
     private static AuditReport audit(ConfiguredClient client) {

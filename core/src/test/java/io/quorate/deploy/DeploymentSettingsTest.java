@@ -176,7 +176,8 @@ class DeploymentSettingsTest {
 
         assertThat(ComposeFile.of(TOPOLOGY).getFirst().content()).contains("# No port is published.", "inNetwork(");
         assertThat(published.getFirst().content()).doesNotContain("No port is published", "cannot all start");
-        assertThat(at(last(published.getFirst()), "services.kafka-2.ports")).isEqualTo(List.of("127.0.0.1:19092:19092"));
+        assertThat(at(last(published.getFirst()), "services.kafka-2.ports"))
+                .isEqualTo(List.of("127.0.0.1:19092:19092"));
         assertThat(lint(published, text -> text).describe()).isEqualTo(CLEAN);
     }
 

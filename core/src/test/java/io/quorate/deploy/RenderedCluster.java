@@ -115,7 +115,8 @@ public final class RenderedCluster implements AutoCloseable {
         try {
             String jars = kafka.jars().stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
             if (Files.exists(config)) {
-                ClassArchive.makeOnce(jars, classList(topology.brokers().getFirst().nodeId()));
+                ClassArchive.makeOnce(
+                        jars, classList(topology.brokers().getFirst().nodeId()));
             }
             Files.createDirectories(home);
             Files.writeString(config, ServerProperties.file(topology, nodeId), UTF_8);

@@ -108,13 +108,15 @@ class RenderedManifestsTest {
     @ParameterizedTest
     @MethodSource("topologies")
     void composeFilesAreValidByTheSchemaOfTheSpecification(ClusterTopology topology) throws IOException {
-        assertThat(composeProblems(ComposeFile.of(topology).getFirst().content())).isEmpty();
+        assertThat(composeProblems(ComposeFile.of(topology).getFirst().content()))
+                .isEmpty();
     }
 
     @Test
     void theSchemaRefusesWhatIsNoComposeFile() throws IOException {
-        String compose =
-                ComposeFile.of(topologies().findFirst().orElseThrow()).getFirst().content();
+        String compose = ComposeFile.of(topologies().findFirst().orElseThrow())
+                .getFirst()
+                .content();
 
         assertThat(composeProblems(compose.replace("hostname:", "hostnam:"))).isNotEmpty();
     }

@@ -104,8 +104,8 @@ class UsersTextTest {
         ClusterTopology topology = secured(text)
                 .node(TopologyNode.combined(1).host("k").logDir(dir).build())
                 .build();
-        Object service =
-                at(yaml(ComposeFile.of(topology).getFirst().content()).iterator().next(), "services", "k");
+        Object service = at(
+                yaml(ComposeFile.of(topology).getFirst().content()).iterator().next(), "services", "k");
 
         assertThat(run(interpolated(at(service, "command", 0))))
                 .startsWith("<chown><appuser><" + dir + "><rmdir><" + dir + "/" + text + ">")

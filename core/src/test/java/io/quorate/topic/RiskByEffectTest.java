@@ -247,7 +247,8 @@ class RiskByEffectTest {
     void aStepThatBrokersWouldRejectFailsTheCheck() {
         TopicReport report = TopicValidationTest.report(
                 new Seen().state(), TopicPolicy.named("a").partitions(1));
-        TopicChanges.LeftOut left = new TopicChanges.LeftOut(report.drifts().getFirst(), Rejections.rejectionReason("no"));
+        TopicChanges.LeftOut left =
+                new TopicChanges.LeftOut(report.drifts().getFirst(), Rejections.rejectionReason("no"));
 
         PlanReport plan = new TopicChanges("here", List.of(), List.of(left)).explain(report);
 

@@ -23,7 +23,8 @@ class UnreportedTopicsTest {
         for (ExistingTopics export : List.of(
                 ExistingTopics.of(bare),
                 ExistingTopics.of(ClusterBackup.of(bare, Observed.present(Map.of())), Map.of()))) {
-            assertThat(export.policies().policies().getFirst().replicationFactor()).isEmpty();
+            assertThat(export.policies().policies().getFirst().replicationFactor())
+                    .isEmpty();
             assertThat(export.leftOut()).anyMatch(line -> line.contains("replica lists"));
             assertThat(export.policies().validate(bare).isAsDeclared()).isTrue();
         }

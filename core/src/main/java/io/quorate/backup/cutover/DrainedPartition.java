@@ -135,7 +135,8 @@ final class DrainedPartition {
             reportUndecided(
                     Text.count(values.size(), "key has", "keys have")
                             + " another latest value at the target than at the source, the first at "
-                            + values.getFirst().describe() + " of the copy; compaction will keep only the target's value",
+                            + values.getFirst().describe()
+                            + " of the copy; compaction will keep only the target's value",
                     "Stop other producers at the target, and write the latest record of each such key to this partition of the source"
                             + " again while the mirror runs; if the target's values are right, use acceptUnknown");
         }

@@ -42,9 +42,8 @@ final class WindowScan<K> {
             Consumer<byte[], byte[]> consumer, Map<K, Window> windows, BiConsumer<K, NavigableMap<Long, Long>> action) {
         this.consumer = consumer;
         this.action = action;
-        windows.forEach((key, window) -> open.computeIfAbsent(window.partition(), _ -> new Log())
-                .windows
-                .add(Map.entry(key, window)));
+        windows.forEach((key, window) ->
+                open.computeIfAbsent(window.partition(), _ -> new Log()).windows.add(Map.entry(key, window)));
         consumer.assign(Set.copyOf(open.keySet()));
         open.forEach(this::advance);
     }

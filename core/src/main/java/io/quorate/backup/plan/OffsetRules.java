@@ -245,7 +245,8 @@ final class OffsetRules {
                     : "the partition does not exist";
             return gaps.isEmpty()
                     ? new Inapplicable(reason + ", so offset " + offset + " does not apply", BY_TIME)
-                    : new Refusal("its topic could not be read: " + gaps.getFirst().describe(), Steps.READ_ACCESS_REMEDY);
+                    : new Refusal(
+                            "its topic could not be read: " + gaps.getFirst().describe(), Steps.READ_ACCESS_REMEDY);
         }
         boolean sameTopic = ClusterIdentityRules.isSameTopic(backup, target, topic);
         boolean unidentified = sameCluster && !sameTopic && !hasIds(topic);
@@ -345,7 +346,9 @@ final class OffsetRules {
         if (found == null || found.value().isEmpty()) {
             return new Refusal(
                     "the offset for the timestamp could not be read"
-                            + (found == null ? "" : ": " + found.gaps().getFirst().describe()),
+                            + (found == null
+                                    ? ""
+                                    : ": " + found.gaps().getFirst().describe()),
                     "plan again");
         }
         Observed<Long> bound = new AppendTimeBound(backup, target).find(partition, saved, range);

@@ -68,7 +68,8 @@ public record PrecedingRecords(@Nullable Records records) {
                 var far = records.last(query.partitions(Set.of(number)), 1);
                 if (far.isSuccess()) {
                     found.put(
-                            number, far.count() == 0 ? 0 : far.records().getFirst().timestamp());
+                            number,
+                            far.count() == 0 ? 0 : far.records().getFirst().timestamp());
                 }
             }
         });

@@ -64,9 +64,8 @@ public final class Repeats {
         }
         record Loss(String victim, List<?> figures, String text) {}
         Map<List<?>, List<T>> byVictim = new LinkedHashMap<>();
-        all.forEach(
-                one -> byVictim.computeIfAbsent(List.of(kind.apply(one), victim.apply(one)), _ -> new ArrayList<>())
-                        .add(one));
+        all.forEach(one -> byVictim.computeIfAbsent(List.of(kind.apply(one), victim.apply(one)), _ -> new ArrayList<>())
+                .add(one));
         List<Loss> losses = new ArrayList<>();
         for (List<T> own : byVictim.values()) {
             T worst = Collections.max(own, Comparator.comparingLong(amount));

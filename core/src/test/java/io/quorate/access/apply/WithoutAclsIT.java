@@ -76,7 +76,8 @@ class WithoutAclsIT {
             Quorate quorate = Quorate.using(cluster.admin());
             ClusterBackup withAcls = quorate.backup().toBuilder()
                     .access(new AccessBackup(
-                            Observed.present(List.copyOf(policy.grants().getFirst().acls())),
+                            Observed.present(
+                                    List.copyOf(policy.grants().getFirst().acls())),
                             Observed.present(List.of()),
                             Observed.present(Map.of())))
                     .build();

@@ -50,7 +50,9 @@ final class Advice {
         new ManifestReader(found, Map.of(), Map.of(file.name(), YamlReader.read(file.name(), file.text()))).read();
         List<KafkaNode> nodes = found.nodes;
         Map<String, String> properties = new LinkedHashMap<>();
-        nodes.getFirst().settings.forEach((key, setting) -> setting.value().ifPresent(value -> properties.put(key, value)));
+        nodes.getFirst()
+                .settings
+                .forEach((key, setting) -> setting.value().ifPresent(value -> properties.put(key, value)));
         return properties;
     }
 }

@@ -19,8 +19,10 @@ class OtherImagesTest {
                 .singleElement()
                 .asString()
                 .contains("id 4, broker,controller");
-        assertThat(compose("debezium/kafka:3.2", "").report().nodes().getFirst()).contains("id 1, broker,controller");
-        assertThat(compose("debezium/kafka:2.7", "").report().nodes().getFirst()).contains("id 1, broker with ZooKeeper");
+        assertThat(compose("debezium/kafka:3.2", "").report().nodes().getFirst())
+                .contains("id 1, broker,controller");
+        assertThat(compose("debezium/kafka:2.7", "").report().nodes().getFirst())
+                .contains("id 1, broker with ZooKeeper");
     }
 
     @Test

@@ -57,7 +57,8 @@ class LateTopicConfigsTest {
 
         assertThat(RestartSafety.check(state, Set.of(2)).reasons())
                 .contains(new UnsafeReason.PartitionOffline(new TopicPartition(TOPIC, 0), List.of(2)));
-        assertThat(state.topic(TOPIC).orElseThrow().partitions().getFirst().isr()).containsExactly(2);
+        assertThat(state.topic(TOPIC).orElseThrow().partitions().getFirst().isr())
+                .containsExactly(2);
     }
 
     @Test

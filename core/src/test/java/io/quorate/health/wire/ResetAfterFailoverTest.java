@@ -257,7 +257,8 @@ class ResetAfterFailoverTest {
                                 .setGroupId(asked.groupIds().getFirst())
                                 .setGroupState("Empty"))));
             case ListOffsetsRequestData asked -> {
-                long timestamp = asked.topics().getFirst().partitions().getFirst().timestamp();
+                long timestamp =
+                        asked.topics().getFirst().partitions().getFirst().timestamp();
                 yield Optional.of(new ListOffsetsResponseData()
                         .setTopics(List.of(new ListOffsetsResponseData.ListOffsetsTopicResponse()
                                 .setName(PARTITION.topic())

@@ -63,9 +63,10 @@ class CordonedBrokerIT {
                             .values())
                     .filteredOn(topic -> !topic.name().equals("quorate-probe"))
                     .hasSize(3)
-                    .allSatisfy(topic -> assertThat(topic.partitions().getFirst().replicas())
-                            .as(topic.name())
-                            .hasSize(2));
+                    .allSatisfy(
+                            topic -> assertThat(topic.partitions().getFirst().replicas())
+                                    .as(topic.name())
+                                    .hasSize(2));
         }
     }
 

@@ -187,7 +187,10 @@ class PolicyDocumentsTest {
     void valuesAreThoseThatKubectlSends(String key, String written, String sent) {
         String resource = TOPIC.replace("retention.ms: 86400000", key + ": " + written);
 
-        assertThat(TopicPolicyFile.parse(resource, "f.yaml").policies().getFirst().configs())
+        assertThat(TopicPolicyFile.parse(resource, "f.yaml")
+                        .policies()
+                        .getFirst()
+                        .configs())
                 .containsOnly(entry(key, sent));
     }
 

@@ -151,8 +151,8 @@ class CommonQuestionsIT {
     void onlyTheNamedTopicGetsMoreReplicas() throws Exception {
         assertThat(run("Change the replication factor of a topic", "orders", ClusterInUse.SCRATCH))
                 .isNotEmpty();
-        Await.until(
-                () -> assertThat(partitions(ClusterInUse.SCRATCH).getFirst().isr()).hasSize(3));
+        Await.until(() ->
+                assertThat(partitions(ClusterInUse.SCRATCH).getFirst().isr()).hasSize(3));
         assertThat(partitions(ClusterInUse.COMPACTED).getFirst().replicas()).hasSize(2);
     }
 

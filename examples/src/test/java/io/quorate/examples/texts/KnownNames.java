@@ -81,9 +81,7 @@ final class KnownNames {
 
     private void add(ClassFile read) {
         byName.put(read.name(), read);
-        bySimpleName
-                .computeIfAbsent(read.simpleName(), _ -> new ArrayList<>())
-                .add(read);
+        bySimpleName.computeIfAbsent(read.simpleName(), _ -> new ArrayList<>()).add(read);
         members.addAll(read.members());
         literals.addAll(read.literals());
     }

@@ -264,8 +264,8 @@ class StoredPlansIT {
         create(valid, 3, 2);
         create(outdated, 3, 2);
         cluster.stop(2);
-        everywhere(
-                () -> assertThat(describe(outdated).partitions().getFirst().isr()).hasSize(1));
+        everywhere(() ->
+                assertThat(describe(outdated).partitions().getFirst().isr()).hasSize(1));
         send(valid, 1);
         send(outdated, 1);
         cluster.stop(3);

@@ -42,7 +42,8 @@ class PreconditionsTest {
                 check(ClusterState.builder("cluster", NOW).build());
 
         assertThat(problems).filteredOn(NotObserved.class::isInstance).hasSize(9);
-        assertThat(problems.getFirst().describe()).isEqualTo("Could not read brokers: NOT_ASKED (it was not requested).");
+        assertThat(problems.getFirst().describe())
+                .isEqualTo("Could not read brokers: NOT_ASKED (it was not requested).");
         assertThat(problems.getFirst().remedy()).contains("cannot be checked without this information");
     }
 

@@ -243,8 +243,9 @@ class QuorumGrowthTest {
     @Test
     void addsNoVoterAtTheAddressOfAnother() {
         ClusterState copied = advertising(cluster(1, 2, 3), 2, "HOST1");
-        DurabilityPolicy named =
-                DurabilityPolicy.builder().controllerEndpoint(2, at(2).getFirst()).build();
+        DurabilityPolicy named = DurabilityPolicy.builder()
+                .controllerEndpoint(2, at(2).getFirst())
+                .build();
         String ticket =
                 DurabilityPlanner.targeting(POLICY).plan(cluster(1, 2, 3)).toJson();
 

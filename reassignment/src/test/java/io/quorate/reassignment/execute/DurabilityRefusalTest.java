@@ -154,8 +154,12 @@ class DurabilityRefusalTest {
                 .build();
         three.spreading(true);
         assertThat(executor.start(planner.plan(three.truth())).completion()).failsWithin(Duration.ofMinutes(1));
-        int receiver =
-                three.truth().reassignments().orElse(List.of()).getFirst().adding().getFirst();
+        int receiver = three.truth()
+                .reassignments()
+                .orElse(List.of())
+                .getFirst()
+                .adding()
+                .getFirst();
         ClusterState dead = fence(three.truth(), receiver);
 
         three.change(withTopic(dead, "later", List.of(1)));

@@ -115,7 +115,8 @@ class LogDirProgressTest {
         assertThat(progress())
                 .isNotEmpty()
                 .allSatisfy(seen -> assertThat(seen.eta()).isEmpty());
-        assertThat(progress().getFirst().describe()).contains("0 of 2 moves done", "waiting for hot-0", "572 MiB to copy");
+        assertThat(progress().getFirst().describe())
+                .contains("0 of 2 moves done", "waiting for hot-0", "572 MiB to copy");
         assertThat(holding()).hasSizeBetween(8, 10).allMatch(text -> text.contains("copy of hot-0 cannot keep up"));
         DataRate advised = FallingBehindTest.rateIn(holding().getFirst()).orElseThrow();
         assertThat(advised.bytesPerSecond()).isBetween(INFLOW * 5 / 4, INFLOW * 2);

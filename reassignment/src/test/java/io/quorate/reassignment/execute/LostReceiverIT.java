@@ -86,8 +86,8 @@ class LostReceiverIT extends LiveReassignments {
                     .isPresent());
             Fault disk = Faults.on(cluster()).failLogDir(Target.node(2));
             try (disk) {
-                Await.until(
-                        () -> assertThat(partitions("scratch").getFirst().leader()).isNull());
+                Await.until(() ->
+                        assertThat(partitions("scratch").getFirst().leader()).isNull());
                 run.throttle(FAST);
                 run.await(LONGEST).requireSuccess();
                 assertInSync("copied", 1, 3);

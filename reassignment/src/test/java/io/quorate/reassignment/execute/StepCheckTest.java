@@ -248,8 +248,10 @@ class StepCheckTest {
     private List<List<Integer>> steps() {
         return rig.events.stream()
                 .filter(ReassignmentEvent.MovesStarted.class::isInstance)
-                .map(event ->
-                        ((ReassignmentEvent.MovesStarted) event).moves().getFirst().to())
+                .map(event -> ((ReassignmentEvent.MovesStarted) event)
+                        .moves()
+                        .getFirst()
+                        .to())
                 .toList();
     }
 }

@@ -231,8 +231,7 @@ final class Weather {
     }
 
     private void later(int pick, Runnable end) {
-        passing.computeIfAbsent(calls + 1 + pick % 400, _ -> new ArrayList<>())
-                .add(end);
+        passing.computeIfAbsent(calls + 1 + pick % 400, _ -> new ArrayList<>()).add(end);
     }
 
     private void laterOrMuchLater(int pick, Runnable end) {

@@ -31,7 +31,8 @@ class GeneratedAssignmentsTest {
         GeneratedAssignments both = GeneratedAssignments.read(stream(GENERATED));
 
         assertThat(both.current().targets().getFirst().replicas()).containsExactly(1);
-        assertThat(both.proposed().orElseThrow().targets().getFirst().replicas()).containsExactly(2);
+        assertThat(both.proposed().orElseThrow().targets().getFirst().replicas())
+                .containsExactly(2);
     }
 
     @Test
@@ -52,9 +53,15 @@ class GeneratedAssignmentsTest {
         String executed = "Current partition replica assignment\n\n" + CURRENT
                 + "\n\nSave this to use as the --reassignment-json-file option during rollback\nSuccessfully started\n";
 
-        assertThat(PartitionAssignment.read(stream(GENERATED)).targets().getFirst().replicas())
+        assertThat(PartitionAssignment.read(stream(GENERATED))
+                        .targets()
+                        .getFirst()
+                        .replicas())
                 .containsExactly(1);
-        assertThat(PartitionAssignment.read(stream(executed)).targets().getFirst().logDirs())
+        assertThat(PartitionAssignment.read(stream(executed))
+                        .targets()
+                        .getFirst()
+                        .logDirs())
                 .containsExactly("/d");
         assertThat(GeneratedAssignments.read(stream(executed)).proposed()).isEmpty();
     }

@@ -34,7 +34,9 @@ class NoHarmTest {
                 ReassignmentGoal.rebalance(),
                 ReassignmentGoal.evacuateLeadership(0))) {
             ReplicaMap after = plan(request(goal).strategy(strategy), cluster).after();
-            assertThat(IntStream.range(0, 8).map(i -> after.replicas(i).getFirst()).toArray())
+            assertThat(IntStream.range(0, 8)
+                            .map(i -> after.replicas(i).getFirst())
+                            .toArray())
                     .as("%s", goal)
                     .containsExactly(1, 0, 1, 0, 1, 0, 1, 0);
         }

@@ -190,7 +190,8 @@ class StoredPlanTest {
 
         assertThatThrownBy(() -> StoredPlan.restore(moves.toJson(), CLUSTER))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContainingAll("plan again", moves.problems().getFirst().describe())
+                .hasMessageContainingAll(
+                        "plan again", moves.problems().getFirst().describe())
                 .hasMessageNotContaining("toJson()");
         assertThatThrownBy(() -> DurabilityPlanner.following(durability.toJson()))
                 .hasMessageContaining(durability.problems().getFirst().describe());

@@ -46,8 +46,7 @@ final class EphemeralStorage {
                     Optional.ofNullable(settings.brokers().get(node));
             // The directories that the node uses at present. They come from the settings that the broker reports;
             // without these, they are taken to be those of the next start.
-            NextStart runningConfig = broker.filter(
-                            _ -> survey.brokerSettings().containsKey(node))
+            NextStart runningConfig = broker.filter(_ -> survey.brokerSettings().containsKey(node))
                     .map(brokerSettings -> PendingEdits.asNextStart(
                             PendingEdits.loadedValues(brokerSettings.before(), PendingEdits.COMPARED_KEYS)))
                     .orElse(nextStart);

@@ -191,9 +191,8 @@ final class NextStartChecks {
         next.value()
                 .get()
                 .unreadable()
-                .forEach((key, why) -> keysByReason
-                        .computeIfAbsent(why, _ -> new TreeSet<>())
-                        .add(key));
+                .forEach((key, why) ->
+                        keysByReason.computeIfAbsent(why, _ -> new TreeSet<>()).add(key));
         keysByReason.forEach((why, names) -> EffectChecks.addRemark(
                 uncheckedNotes,
                 node,

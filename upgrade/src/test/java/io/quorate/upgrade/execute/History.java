@@ -126,8 +126,8 @@ final class History implements GeneratedHistory {
             result = call(Call.ROLL_BACK);
         }
         // Without a saved file, nobody knows the previous settings of a broker that was down when it got the change.
-        boolean hasNoWayBack = !simulation.lifecycle().keepsSettings
-                && lines.getLast().contains("the lifecycle kept no copy");
+        boolean hasNoWayBack =
+                !simulation.lifecycle().keepsSettings && lines.getLast().contains("the lifecycle kept no copy");
         if (!hasNoWayBack) {
             judge.judgeLastRollback(result);
         }

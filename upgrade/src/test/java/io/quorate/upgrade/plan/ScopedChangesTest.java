@@ -56,7 +56,8 @@ class ScopedChangesTest {
 
         assertThat(Stream.of(9, 3, 1, 2).map(node -> plan.change(node).set().get(THREADS)))
                 .containsExactly("1", "2", "3", "4");
-        assertThat(plan.change(plan.rolls().getFirst(), 4)).isEqualTo(ConfigChange.of(Map.of("a", "b"), Set.of(THREADS)));
+        assertThat(plan.change(plan.rolls().getFirst(), 4))
+                .isEqualTo(ConfigChange.of(Map.of("a", "b"), Set.of(THREADS)));
     }
 
     @Test

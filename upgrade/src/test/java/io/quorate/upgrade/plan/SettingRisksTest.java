@@ -404,7 +404,9 @@ class SettingRisksTest {
         UpgradeRequest.Builder request =
                 UpgradeRequest.restart().change(NodeRole.BROKER, ConfigChange.setting("num.io.threads", "9"));
 
-        assertThat(plan(request).rolls().getFirst().steps()).map(NodeStep::nodeId).containsExactly(1, 2, 3);
+        assertThat(plan(request).rolls().getFirst().steps())
+                .map(NodeStep::nodeId)
+                .containsExactly(1, 2, 3);
         assertThat(plan(request.onlyNodes(Set.of(1, 102))).rolls().getFirst().steps())
                 .map(NodeStep::nodeId)
                 .containsExactly(102, 1);

@@ -98,7 +98,8 @@ class UpgradePlannerTest {
     void takesCombinedNodesBeforeBrokersAndWhoIsDownFirst() {
         UpgradePlan plan = to43(combined(21).behind(3, Duration.ofMinutes(1)).fenced(5), "3.9.2");
 
-        assertThat(plan.rolls().getFirst().steps().stream().map(NodeStep::nodeId)).containsExactly(3, 1, 2, 5, 4);
+        assertThat(plan.rolls().getFirst().steps().stream().map(NodeStep::nodeId))
+                .containsExactly(3, 1, 2, 5, 4);
         assertThat(plan.isExecutable())
                 .as("nobody upgrades a cluster with a dead broker unasked")
                 .isFalse();
@@ -116,7 +117,9 @@ class UpgradePlannerTest {
                         "share.version=1",
                         "streams.version=1");
         assertThat(plan.finalization().getFirst().reversibility()).isEqualTo(Reversibility.IRREVERSIBLE);
-        assertThat(plan.finalization().getFirst().note()).contains("23 (4.0-IV1)").contains("30 (4.3-IV0)");
+        assertThat(plan.finalization().getFirst().note())
+                .contains("23 (4.0-IV1)")
+                .contains("30 (4.3-IV0)");
         assertThat(plan.pointOfNoReturn().where()).isEqualTo(Where.FINALIZATION);
     }
 

@@ -181,8 +181,7 @@ class MoveToTlsIT {
 
     private String leased(int node, String listener) {
         return "127.0.0.1:"
-                + leases.computeIfAbsent(node + listener, _ -> PortLease.take())
-                        .port();
+                + leases.computeIfAbsent(node + listener, _ -> PortLease.take()).port();
     }
 
     private Map<String, Object> client(String trusted, Integer... brokers) {

@@ -130,8 +130,8 @@ final class SettingRows {
         rows.add(
                 "# The properties of brokers: key, type, first and last release line that has it. Written by ReleaseTables.");
         rows.add("lines " + String.join(" ", lines));
-        brokerLines.forEach((key, in) ->
-                rows.add(key + " " + brokerTypes.get(key) + " " + in.getFirst() + " " + in.getLast()));
+        brokerLines.forEach(
+                (key, in) -> rows.add(key + " " + brokerTypes.get(key) + " " + in.getFirst() + " " + in.getLast()));
         return rows;
     }
 

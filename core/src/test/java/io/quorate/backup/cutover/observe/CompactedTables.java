@@ -133,9 +133,15 @@ final class CompactedTables {
                 .map(TopicPartition::toString)
                 .toList();
         assertThat(damaged).hasSize(4 * PARTITIONS).allMatch(name -> name.matches("(late|gap|cut|behind)-.*"));
-        assertThat(requireNonNull(originals.get(ALL.getFirst())).entries().getFirst().key())
+        assertThat(requireNonNull(originals.get(ALL.getFirst()))
+                        .entries()
+                        .getFirst()
+                        .key())
                 .isEqualTo("0");
-        assertThat(requireNonNull(copies.get(ALL.getFirst())).entries().getFirst().key())
+        assertThat(requireNonNull(copies.get(ALL.getFirst()))
+                        .entries()
+                        .getFirst()
+                        .key())
                 .isEqualTo("2");
 
         CutoverCheck.Builder check = CutoverCheck.builder(TopicMapping.sameNames());

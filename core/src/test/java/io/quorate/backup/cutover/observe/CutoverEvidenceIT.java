@@ -472,10 +472,7 @@ class CutoverEvidenceIT {
                     mirror,
                     () -> NumberedRecords.read(target, some).values().stream()
                             .allMatch(log -> !log.entries().isEmpty()
-                                    && log.entries()
-                                                    .getLast()
-                                                    .number()
-                                            == last));
+                                    && log.entries().getLast().number() == last));
         }
     }
 

@@ -85,9 +85,7 @@ public final class RequestLog {
     /** Returns the replicas that the latest request gives the partition; empty if the run has requested nothing for it. */
     public Optional<List<Integer>> latestReplicas(TopicPartition partition) {
         List<Request> all = of(partition);
-        return all.isEmpty()
-                ? Optional.empty()
-                : Optional.of(all.getLast().replicas());
+        return all.isEmpty() ? Optional.empty() : Optional.of(all.getLast().replicas());
     }
 
     private List<Request> of(TopicPartition partition) {

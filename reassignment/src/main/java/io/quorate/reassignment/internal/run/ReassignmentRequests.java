@@ -193,8 +193,7 @@ public final class ReassignmentRequests {
         for (PartitionMove step : steps) {
             FactorChange change =
                     step.from().size() == step.to().size() ? FactorChange.FORBIDDEN : FactorChange.ALLOWED;
-            requests.computeIfAbsent(change, _ -> new LinkedHashMap<>())
-                    .put(step.partition(), Optional.of(step.to()));
+            requests.computeIfAbsent(change, _ -> new LinkedHashMap<>()).put(step.partition(), Optional.of(step.to()));
             // Before the request: its answer may be lost.
             tracker.markRequested(table.find(step.partition()), step.to());
             table.requests().orders().recordStep(step);

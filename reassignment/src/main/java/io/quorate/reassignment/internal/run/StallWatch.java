@@ -63,8 +63,8 @@ final class StallWatch {
         // complete within the limit.
         complete.values().removeIf(seen -> now - seen.last() > limit.toNanos());
         meter.fullyCopiedPartitions()
-                .forEach(name -> complete.merge(
-                        name, new Complete(now, now), (before, _) -> new Complete(before.first(), now)));
+                .forEach(name ->
+                        complete.merge(name, new Complete(now, now), (before, _) -> new Complete(before.first(), now)));
         if (windowLastClosedAt.isPresent() && now - windowLastClosedAt.getAsLong() < limit.toNanos()) {
             return;
         }

@@ -102,8 +102,8 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         List<QuorumReplica> voters = quorum.get().voters().stream()
                 .filter(voter -> voter.nodeId() == step.nodeId())
                 .toList();
-        boolean votesWithReplacedDirectory =
-                !voters.isEmpty() && replaced.equals(Optional.of(voters.getFirst().directoryId()));
+        boolean votesWithReplacedDirectory = !voters.isEmpty()
+                && replaced.equals(Optional.of(voters.getFirst().directoryId()));
         // The step is done: the node votes, and not with the directory that is to be replaced.
         if (!voters.isEmpty() && !votesWithReplacedDirectory) {
             return new PollResult(List.of());
@@ -133,7 +133,8 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
             // Kafka also reports a timeout if the leader cannot connect to the new voter.
             throw new TimeoutException(
                     Text.withoutPeriod(String.valueOf(e.getMessage())) + ". If controller " + step.nodeId()
-                            + " does not listen at " + step.endpoints().getFirst().endpoint()
+                            + " does not listen at "
+                            + step.endpoints().getFirst().endpoint()
                             + ", cancel the run and plan again with DurabilityPolicy.Builder.controllerEndpoint("
                             + step.nodeId() + ", ...)",
                     e);

@@ -91,7 +91,9 @@ class InSyncReplicaProperties {
                     .anyMatch(id ->
                             log.inSync().contains(id) || outcome.added(log).contains(id));
             if (replicas.getFirst() != log.preferredLeader() && anotherCanLead) {
-                assertThat(replicas.getFirst()).as("%s in %s", log.name(), outcome).isIn(eligible);
+                assertThat(replicas.getFirst())
+                        .as("%s in %s", log.name(), outcome)
+                        .isIn(eligible);
             }
         }
     }

@@ -167,7 +167,8 @@ public record MetadataInUse(RunContext context) {
     private Optional<ReleaseLine> pinnedProtocol() {
         List<Roll> rolls = context.plan().rolls();
         return rolls.stream().anyMatch(roll -> roll.purpose() == Roll.Purpose.PROTOCOL)
-                ? Optional.ofNullable(rolls.getFirst().change().set().get(PROTOCOL)).flatMap(PathQuery::protocolLine)
+                ? Optional.ofNullable(rolls.getFirst().change().set().get(PROTOCOL))
+                        .flatMap(PathQuery::protocolLine)
                 : Optional.empty();
     }
 

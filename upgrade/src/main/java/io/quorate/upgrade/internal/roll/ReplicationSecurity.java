@@ -124,9 +124,7 @@ record ReplicationSecurity(RunContext context, Roll roll, int leader, Map<String
                 .limit(1)
                 .anyMatch(follower -> fetchErrors(follower)
                         .map(lines -> !lines.isEmpty()
-                                && WRONG_PASSWORD
-                                        .matcher(lines.getLast())
-                                        .find())
+                                && WRONG_PASSWORD.matcher(lines.getLast()).find())
                         .orElseGet(() -> changedKeys().isEmpty()
                                 || changedKeys().stream().anyMatch(ReplicationSecurity::isJaasConfigKey)));
     }

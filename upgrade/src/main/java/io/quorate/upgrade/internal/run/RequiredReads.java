@@ -74,7 +74,8 @@ public final class RequiredReads {
                     Outcome.BLOCKED,
                     Reasons.from(
                             "Could not read " + description + ": "
-                                    + last.gaps().getFirst().describe() + ". Fix that, then repeat the call to continue.",
+                                    + last.gaps().getFirst().describe()
+                                    + ". Fix that, then repeat the call to continue.",
                             last.gaps().getFirst().cause()));
         }
         return last.value().orElseThrow();

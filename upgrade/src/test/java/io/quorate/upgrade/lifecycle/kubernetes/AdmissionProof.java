@@ -90,7 +90,8 @@ final class AdmissionProof {
                 "strict",
                 pod -> pod.getInitContainers().getFirst().setResources(null),
                 "must specify limits.memory for: format");
-        assertRefused("strict", pod -> pod.getInitContainers().getFirst().setSecurityContext(null), "violates PodSecurity");
+        assertRefused(
+                "strict", pod -> pod.getInitContainers().getFirst().setSecurityContext(null), "violates PodSecurity");
         assertRefused("strict", pod -> pod.getContainers().getFirst().setSecurityContext(null), "violates PodSecurity");
         assertRefused("strict", pod -> pod.getSecurityContext().setSeccompProfile(null), "violates PodSecurity");
         System.out.println(

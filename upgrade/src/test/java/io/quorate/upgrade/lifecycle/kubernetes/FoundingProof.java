@@ -285,7 +285,12 @@ record FoundingProof(ControlPlane plane, KubernetesClient kubernetes, LocalKubel
     }
 
     private static boolean hasGate(Pod pod) {
-        return pod.getSpec().getInitContainers().getFirst().getCommand().toString().contains("kafka-metadata-quorum.sh");
+        return pod.getSpec()
+                .getInitContainers()
+                .getFirst()
+                .getCommand()
+                .toString()
+                .contains("kafka-metadata-quorum.sh");
     }
 
     private void addMachine(int number) throws Exception {

@@ -219,7 +219,8 @@ class ImagesAndSettingsIT {
         assertThat(files.get("shop-broker-b-0.properties")).contains("\nmin.insync.replicas=");
         PodSpec after = template("shop-broker-b");
         assertThat(List.of(
-                        after.getInitContainers().getFirst(), after.getContainers().getFirst()))
+                        after.getInitContainers().getFirst(),
+                        after.getContainers().getFirst()))
                 .extracting(Container::getImage)
                 .containsOnly("apache/kafka:4.3.1");
 
@@ -371,7 +372,8 @@ class ImagesAndSettingsIT {
         assertThat(file("shop-broker-b-5.properties")).contains("node.id=12\n").doesNotContain("num.io.threads");
         PodSpec after = template("shop-broker-b");
         assertThat(List.of(
-                        after.getInitContainers().getFirst(), after.getContainers().getFirst()))
+                        after.getInitContainers().getFirst(),
+                        after.getContainers().getFirst()))
                 .extracting(Container::getImage)
                 .containsOnly("registry.example.com:5000/platform/kafka:4.3.1");
     }

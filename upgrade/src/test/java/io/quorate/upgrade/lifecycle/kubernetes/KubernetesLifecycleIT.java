@@ -109,10 +109,11 @@ class KubernetesLifecycleIT {
         assertThat(after.version()).contains(NEW);
         assertThat(after.startId()).isNotEqualTo(before.startId());
         assertThat(lifecycle.status(102)).isEqualTo(other);
-        assertThat(pod("broker-1").getSpec().getContainers().getFirst().getEnv()).anySatisfy(variable -> {
-            assertThat(variable.getName()).isEqualTo("KAFKA_INTER_BROKER_PROTOCOL_VERSION");
-            assertThat(variable.getValue()).isEqualTo("4.2");
-        });
+        assertThat(pod("broker-1").getSpec().getContainers().getFirst().getEnv())
+                .anySatisfy(variable -> {
+                    assertThat(variable.getName()).isEqualTo("KAFKA_INTER_BROKER_PROTOCOL_VERSION");
+                    assertThat(variable.getValue()).isEqualTo("4.2");
+                });
     }
 
     @Test
@@ -339,8 +340,12 @@ class KubernetesLifecycleIT {
         }
 
         private Pod run(String name, StatefulSet set) {
-            String image =
-                    set.getSpec().getTemplate().getSpec().getContainers().getFirst().getImage();
+            String image = set.getSpec()
+                    .getTemplate()
+                    .getSpec()
+                    .getContainers()
+                    .getFirst()
+                    .getImage();
             PodBuilder pod = new PodBuilder()
                     .withNewMetadata()
                     .withName(name)

@@ -246,7 +246,8 @@ final class VerifierFigures {
                 dropWhile(
                         kept,
                         replicationFactor,
-                        node -> !node.equals(replicas.getFirst()) && !before.isInSync(firstSlot + replicas.indexOf(node)));
+                        node -> !node.equals(replicas.getFirst())
+                                && !before.isInSync(firstSlot + replicas.indexOf(node)));
             }
         }
 
