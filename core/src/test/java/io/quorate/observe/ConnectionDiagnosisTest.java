@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ConnectionDiagnosisTest {
@@ -147,6 +148,7 @@ class ConnectionDiagnosisTest {
     }
 
     @Test
+    @Tag("sweep")
     void aMonitorSaysWhy() throws Exception {
         CompletableFuture<String> lost = new CompletableFuture<>();
         try (Socket closed = new Socket()) {

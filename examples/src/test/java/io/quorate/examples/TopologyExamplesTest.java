@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +17,7 @@ class TopologyExamplesTest {
     Path directory;
 
     @Test
+    @Tag("sweep")
     void whatIsRenderedPassesTheLint() throws Exception {
         Examples.Ended rendered = Examples.call("render", "--layout", "racks", "--out", directory.toString());
         Examples.Ended compose =

@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.kafka.KafkaProperties;
@@ -37,6 +38,7 @@ import org.springframework.core.io.DefaultResourceLoader;
  * loaded; no Kafka client is created. {@code -Dquorate.applications=COUNT} compares more applications, and {@code -Dquorate.seed=NUMBER}
  * (or {@code random}) other ones.
  */
+@Tag("sweep")
 class BootAgreementTest {
     /** Boot's messages for the failures that the audit knowingly misses. */
     private static final List<String> MISSED = List.of(

@@ -18,6 +18,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -113,6 +114,7 @@ class ClientPresetsTest {
                 "delivery.timeout.ms=30005",
                 "transactional.id=t;transaction.two.phase.commit.enable=true"
             })
+    @Tag("sweep")
     void aProducerThatStartsWithoutAPresetStartsWithEach(String settings) {
         startProducer(settings(settings));
         for (ClientPreset preset : ClientPreset.values()) {

@@ -4,8 +4,10 @@ package io.quorate.deploy.lint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("sweep")
 class LargeManifestsTest {
     @Test
     void theOneMisdirectedClientOfAThousandNodesIsFound() {

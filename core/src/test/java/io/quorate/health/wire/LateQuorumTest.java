@@ -33,9 +33,11 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.On
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingTopicReassignment;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The quorum is requested after the topics have arrived, so a late response always makes an observation read the ISRs again. */
+@Tag("sweep")
 class LateQuorumTest {
     private static final String TOPIC = "topic-00000";
     /** Longer than any test, so that no timeout frees a request that a broker holds. */

@@ -29,9 +29,11 @@ import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.Descr
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The client may send the request for topic configs to the broker that is starting, so that the whole wait is spent on that request. */
+@Tag("sweep")
 class LateTopicConfigsTest {
     private static final String TOPIC = "topic-00000";
 

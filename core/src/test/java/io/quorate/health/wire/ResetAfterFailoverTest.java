@@ -158,6 +158,7 @@ class ResetAfterFailoverTest {
     }
 
     @Test
+    @Tag("sweep")
     void manyPlansWithDifferentTargetsShareOneSearch() {
         List<ResetPlan> plans = LongStream.range(TARGET - 60, TARGET + 60)
                 .mapToObj(target -> storedPlan(request(new ResetTarget.Offset(target))))

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.storage.internals.log.LogConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EffectiveConfigsTest {
@@ -86,6 +87,7 @@ class EffectiveConfigsTest {
     }
 
     @Test
+    @Tag("sweep")
     void noOtherClassParsesTheseConfigs() throws IOException {
         List<String> found = new ArrayList<>();
         for (String module : List.of("core", "reassignment", "upgrade")) {

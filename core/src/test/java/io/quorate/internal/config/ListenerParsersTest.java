@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Fails if a class that reads listeners, the protocol map or the voters takes them apart itself. The testkit shares no code. */
+@Tag("sweep")
 class ListenerParsersTest {
     private static final Set<String> HOME = Set.of("NodeListeners.java", "ListenerEntry.java", "VoterEntry.java");
 

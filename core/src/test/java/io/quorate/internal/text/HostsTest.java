@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HostsTest {
@@ -44,6 +45,7 @@ class HostsTest {
     }
 
     @Test
+    @Tag("sweep")
     void noOtherClassDefinesLoopbackOrWildcardHosts() throws IOException {
         Pattern definition = Pattern.compile("\"(\\[?::1]?|\\[::]|0\\.0\\.0\\.0)\"|localhost\\||127\\(?\\\\\\\\\\.");
         List<String> definers = new ArrayList<>();

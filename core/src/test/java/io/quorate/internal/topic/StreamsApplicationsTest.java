@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.tools.StreamsResetter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class StreamsApplicationsTest {
@@ -77,6 +78,7 @@ class StreamsApplicationsTest {
     }
 
     @Test
+    @Tag("sweep")
     void noOtherClassRecognizesTheseNames() throws IOException {
         Pattern recognition = Pattern.compile(
                 "[\"(|]-?(changelog|repartition)[\")|]|FK-JOIN|subscription-\\(?(registration|response)");

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -39,6 +40,7 @@ class TopologyGuideTest {
     }
 
     @Test
+    @Tag("sweep")
     void theManifestsOfTheFirstTopologyLintClean() throws Exception {
         Guide guide = Guide.of("topology");
         String first = guide.blocks("java").getFirst();

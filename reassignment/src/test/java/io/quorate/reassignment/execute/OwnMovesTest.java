@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -94,6 +95,7 @@ class OwnMovesTest {
     }
 
     @Test
+    @Tag("sweep")
     void aRollbackThatKeepsFailingIsNotResumedForever() {
         cancelAt(ReassignmentEvent.MoveSettled.class, () -> cluster.cordoned.put(2, Optional.of("*")));
         assertThat(rig.run(cluster, plan).outcome()).isEqualTo(Outcome.INCOMPLETE);

@@ -18,12 +18,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A run with a stall timeout of five minutes loses sight of a copy. */
+@Tag("sweep")
 class UnobservedCopyTest {
     private final Rig rig = new Rig()
             .with(builder -> builder.pollInterval(Duration.ofSeconds(5)).reroutingExplicitTargets());

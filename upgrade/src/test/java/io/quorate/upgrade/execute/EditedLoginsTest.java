@@ -19,12 +19,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rollbacks that restore whole files on nodes with logins. {@code RollbackMatrixTest} has the ways on after a refusal. */
+@Tag("sweep")
 class EditedLoginsTest {
     private static final String JAAS = "listener.name.client.plain.sasl.jaas.config";
     private static final Map<String, String> BEFORE = Map.of(

@@ -26,12 +26,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.OffsetNotAvailableException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Followers cannot fetch from a leader with the wrong keystore. Its high watermarks stand still, and it drops them after 40 s. */
+@Tag("sweep")
 class FollowerCheckTest {
 
     private static final String KEYSTORE = "ssl.keystore.location";

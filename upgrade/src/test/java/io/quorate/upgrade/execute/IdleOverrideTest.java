@@ -12,9 +12,11 @@ import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A run begins with an override of {@code DATA_LOSS}, although its plan shows no loss. */
+@Tag("sweep")
 class IdleOverrideTest {
     private static final String HOURS = "log.retention.hours";
     private static final String PASSWORD = "ssl.key.password";

@@ -335,6 +335,7 @@ class LostQuorumTest {
     }
 
     @Test
+    @Tag("sweep")
     void aPlanThatReplacesARevertedRunGetsNoneOfItsControllers() {
         Scene scene = new Scene(NodeRole.CONTROLLER, 3);
         scene.set("plugin.mode", "old");

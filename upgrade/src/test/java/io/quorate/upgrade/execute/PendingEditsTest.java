@@ -37,6 +37,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -115,6 +116,7 @@ class PendingEditsTest {
     }
 
     @Test
+    @Tag("sweep")
     void aChangeGetsTheSameVerdictWhetherItIsRequestedOrInTheFile() {
         Map<String, List<String>> choices = new TreeMap<>(Map.of(
                 HOURS,

@@ -23,11 +23,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rollbacks of a new password, which restore whole files. The retention has been raised since, and there are records that need it. */
+@Tag("sweep")
 class RestoredFileTest {
 
     private static final String HOURS = "log.retention.hours";

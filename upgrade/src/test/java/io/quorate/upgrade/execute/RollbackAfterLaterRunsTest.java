@@ -13,6 +13,7 @@ import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -88,6 +89,7 @@ class RollbackAfterLaterRunsTest {
     }
 
     @Test
+    @Tag("sweep")
     void restoresNoWholeFileOverTheEditsOfALaterRestart() {
         cluster.nodes.values().forEach(node -> {
             node.files.put("ssl.key.password", "old-secret");

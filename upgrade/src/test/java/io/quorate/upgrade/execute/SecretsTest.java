@@ -52,6 +52,7 @@ class SecretsTest {
     private Path directory;
 
     @Test
+    @Tag("sweep")
     void areInNoTextAndNoFile() throws IOException {
         Simulation onDisk = simulation.with(FileUpgradeJournal.in(directory));
         List<String> texts = new ArrayList<>(
