@@ -54,6 +54,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -179,6 +180,7 @@ class ClaimsIT {
     }
 
     @Test
+    @Tag("full")
     void aFrozenHolderLosesItsClaimAndStops(@TempDir Path directory) throws Exception {
         Properties settings = new Properties();
         cluster.clientConfig()

@@ -16,6 +16,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.security.JaasContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ClientSecurityIT {
@@ -33,6 +34,7 @@ class ClientSecurityIT {
 
     @Test
     @KafkaTest(nodes = 1, security = SecurityKind.MUTUAL_TLS)
+    @Tag("full")
     void presentsACertificate(TestCluster cluster) throws Exception {
         assertConnects(
                 cluster, ClientSecurity.mutualTls(store(cluster, "keystore")).trusting(store(cluster, "truststore")));
@@ -40,6 +42,7 @@ class ClientSecurityIT {
 
     @Test
     @KafkaTest(nodes = 1, security = SecurityKind.SASL_PLAIN)
+    @Tag("full")
     void aClientCallbackHandlerSuppliesTheCredentials(TestCluster cluster) throws Exception {
         Map<String, ?> user = JaasContext.loadClientContext(cluster.clientConfig())
                 .configurationEntries()

@@ -23,9 +23,11 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A broker is lost and never returns. With consent, every writer lowers min.insync.replicas, and producers continue. */
+@Tag("full")
 class LostBrokerIT {
     private static final String MIN_ISR = "min.insync.replicas";
     private static final String CONNECT = "__amazon_msk_connect_offsets_shop";

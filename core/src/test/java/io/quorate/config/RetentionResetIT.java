@@ -40,6 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** KAFKA-17584 on real brokers. They report a retention that they do not apply, so the records are the oracle. */
+@Tag("full")
 class RetentionResetIT {
     private static final String BUG = "KAFKA-17584";
     private static final String RETENTION = "log.retention.ms";
@@ -98,7 +99,6 @@ class RetentionResetIT {
         }
     }
 
-    @Tag("full")
     @ParameterizedTest
     @CsvSource({"2.5.1, ZOOKEEPER, false", "2.6.3, ZOOKEEPER, true", "3.8.1, COMBINED, true", "3.9.0, COMBINED, false"})
     void onlyReleasesThatMayBeAffectedGetAPin(String release, Layout layout, boolean pinned) throws Exception {
@@ -115,7 +115,6 @@ class RetentionResetIT {
         }
     }
 
-    @Tag("full")
     @ParameterizedTest
     @CsvSource({"3.5.2, ZOOKEEPER", "3.8.0, COMBINED"})
     void healthReportsABrokerThatIsHitAndItsRemedyWorks(String release, Layout layout) throws Exception {
@@ -150,7 +149,6 @@ class RetentionResetIT {
         }
     }
 
-    @Tag("full")
     @Test
     void aRestoreKeepsEachBrokersOwnRetentionAlsoAfterARestart() throws Exception {
         try (TestCluster cluster = withPast("3.8.0")
@@ -190,7 +188,6 @@ class RetentionResetIT {
         }
     }
 
-    @Tag("full")
     @Test
     void aBrokerThatWasDownKeepsItsRecords() throws Exception {
         try (TestCluster cluster = withPast("3.8.0")
@@ -214,7 +211,6 @@ class RetentionResetIT {
         }
     }
 
-    @Tag("full")
     @Test
     void theRestartsThatPlansAdviseOnKafka240KeepOldRecords() throws Exception {
         try (TestCluster cluster =
@@ -248,7 +244,6 @@ class RetentionResetIT {
         }
     }
 
-    @Tag("full")
     @ParameterizedTest
     @CsvSource({"2.6.3, ZOOKEEPER, log.retention.ms, 7776000000", "3.8.0, COMBINED, log.retention.hours, 2160"})
     void healthReportsAPinThatHidesAnEditedFileAndItsRemedyWorks(
@@ -276,7 +271,6 @@ class RetentionResetIT {
     }
 
     /** The file has 30 days and the cluster 35, so a record of 31 days or more shows which of them applies. */
-    @Tag("full")
     @ParameterizedTest
     @CsvSource({"3.8.0, COMBINED", "2.6.3, ZOOKEEPER"})
     void removingABrokersOwnRetentionFallsBackToTheClusters(String release, Layout layout) throws Exception {

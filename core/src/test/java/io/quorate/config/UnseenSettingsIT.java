@@ -23,10 +23,12 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The files of a stopped broker and of a controller cannot be read. That needs consent only for a partition without a leader. */
 @SuppressWarnings("CheckReturnValue")
+@Tag("full")
 class UnseenSettingsIT {
     private static final String UNCLEAN = "unclean.leader.election.enable";
     private static final String RETENTION = "retention.ms";

@@ -31,6 +31,7 @@ import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.kstream.Consumed;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -162,6 +163,7 @@ class GroupTypesIT {
     }
 
     @Test
+    @Tag("full")
     void fiveThousandGroupsAreReadAndDeletedInChunks(TestCluster cluster, @KafkaTopic String topic) throws Exception {
         TopicPartition partition = new TopicPartition(topic, 0);
         for (int begin = 0; begin < MANY; begin += CHUNK) {

@@ -31,12 +31,14 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.SslAuthenticationException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One broker with a listener for each kind of TLS, whose certificate is replaced while clients stay connected. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("full")
 class CertificateExpiryIT {
     private static final String LOGIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";
     private static final Map<String, String> PROTOCOLS =

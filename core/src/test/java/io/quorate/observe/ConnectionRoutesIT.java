@@ -39,6 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Firewalls, load balancers and outages between a client and healthy brokers. A plain producer decides what works. */
+@Tag("full")
 class ConnectionRoutesIT {
     private static TestCluster cluster;
     private final Route first = new Route();
@@ -65,7 +66,6 @@ class ConnectionRoutesIT {
     }
 
     @Test
-    @Tag("full")
     void aHealthyBrokerThatThisClientCannotReachIsNoReasonAgainstAStop() throws Exception {
         first.open(port(1), Map.of(port(1), first.port(), port(2), second.port()));
         write(0, 60);
@@ -88,7 +88,6 @@ class ConnectionRoutesIT {
     }
 
     @Test
-    @Tag("full")
     void everyCallNamesTheOneBrokerThatIsBlocked() throws Exception {
         first.open(port(1), Map.of(port(1), first.port(), port(2), second.port()));
         write(0, 60);
@@ -148,7 +147,6 @@ class ConnectionRoutesIT {
     }
 
     @Test
-    @Tag("full")
     void aDistantClusterHasTheTimeoutForEachRoundTrip() throws Exception {
         first.delay = Duration.ofMillis(700);
         first.open(port(1), Map.of());

@@ -29,9 +29,11 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hiding that a made-up topic name does not reveal. The only replica of bank.ledger is on broker 2. */
+@Tag("full")
 class TopicVisibilityIT {
     @Test
     void aDenyAclAndAnotherTeamsAclAreDetectedAlsoWhenTheBrokerIsDown() throws Exception {

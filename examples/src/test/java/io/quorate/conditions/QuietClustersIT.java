@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
  * Lists all that {@link EverydayJobs} say about healthy clusters with Kafka's stock settings. Add a warning to a list only if its reader
  * can act on it; otherwise make it a note.
  */
+@Tag("full")
 class QuietClustersIT {
     /** {@code start} is a regular expression for the beginning of a message. */
     private record Expected(String start, String reason) {
@@ -78,7 +79,6 @@ class QuietClustersIT {
     }
 
     @Test
-    @Tag("full")
     void oneNodeIsQuietExceptForItsLackOfRedundancy() throws Exception {
         assertOnly(
                 messages(stock(1).version("4.3.1"), KafkaDistribution.CURRENT),
@@ -95,7 +95,6 @@ class QuietClustersIT {
     }
 
     @Test
-    @Tag("full")
     void aZooKeeperClusterIsQuiet() throws Exception {
         assertOnly(
                 messages(stock(3).version("3.6.2").layout(Layout.ZOOKEEPER), "3.9.2"),
@@ -111,7 +110,6 @@ class QuietClustersIT {
     }
 
     @Test
-    @Tag("full")
     void aStaticQuorumIsQuiet() throws Exception {
         assertOnly(
                 messages(stock(3).version("3.8.1").quorum(Quorum.STATIC), "3.9.2"),

@@ -84,6 +84,7 @@ class OneToThreeIT {
     }
 
     @Test
+    @Tag("full")
     void asksBeforeItChangesAClusterAndDoesTheJobOnce() throws Exception {
         try (TestCluster cluster = TestCluster.builder()
                 .nodes(1)

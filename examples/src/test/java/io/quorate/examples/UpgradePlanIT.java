@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ class UpgradePlanIT {
     private Path directory;
 
     @Test
+    @Tag("full")
     void printsWhatWouldBeDoneAndWhatStandsInTheWay() throws Exception {
         try (TestCluster cluster =
                 TestCluster.builder().version("3.9.2").nodes(1).start()) {

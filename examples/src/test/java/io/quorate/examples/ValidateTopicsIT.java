@@ -52,7 +52,6 @@ class ValidateTopicsIT {
     }
 
     @Test
-    @Tag("smoke")
     void validatesAndCreatesTheTopicsOfARunningCluster() throws Exception {
         Path policies = file("topics:\n- {name: orders, partitions: 2, replicationFactor: 1, retention: 7d}\n");
         try (TestCluster cluster = TestCluster.builder().nodes(1).start()) {
@@ -161,6 +160,7 @@ class ValidateTopicsIT {
     }
 
     @Test
+    @Tag("full")
     void twoProcessesThatStartAtOnceBothEndWell() throws Exception {
         Path policies = file(
                 "topics:\n- {name: a, partitions: 3, replicationFactor: 1}\n- {name: b, partitions: 3, replicationFactor: 1}\n");

@@ -27,9 +27,11 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A caller who is no super user removes the last ACLs of the cluster resource, on brokers that hide whether that opens it. */
+@Tag("full")
 class LastClusterAclsIT {
     private static final ResourcePattern CLUSTER =
             new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL);

@@ -31,11 +31,13 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Brokers with {@code allow.everyone.if.no.acl.found=true}. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("full")
 class WithoutAclsIT {
     @Test
     void theFirstAclLocksOthersOutAndThatIsToldBefore() throws Exception {

@@ -37,11 +37,13 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Each verdict is compared with what happens to a producer of the same principal. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
 class TopicReadinessIT {
     private static final String WRITTEN = "written";
 

@@ -21,9 +21,11 @@ import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three brokers with a default replication factor of one, of which one accepts no new replicas. */
+@Tag("full")
 class CordonedBrokerIT {
     @Test
     void topicsWithoutADeclaredFactorUseBothOtherBrokers() throws Exception {

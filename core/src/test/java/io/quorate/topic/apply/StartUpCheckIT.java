@@ -46,6 +46,7 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code require} and {@code ensure} on real brokers, judged by a plain {@code Admin}. */
@@ -53,6 +54,7 @@ class StartUpCheckIT {
     private static final String MIN_ISR = "min.insync.replicas";
 
     @Test
+    @Tag("full")
     void controllersAreNotBrokers() {
         try (TestCluster cluster = TestCluster.builder()
                 .node(NodeSpec.combined(1))
@@ -66,6 +68,7 @@ class StartUpCheckIT {
     }
 
     @Test
+    @Tag("full")
     void strongerDefaultsWinEvenIfThePrincipalMayNotReadThem() {
         try (TestCluster cluster = TestCluster.builder()
                 .node(NodeSpec.combined(1))

@@ -39,9 +39,11 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Has its own cluster, because it ends by adding the partitions that stop the application. */
+@Tag("full")
 class StreamsDependentsIT {
     private static final String NAMED = "Kafka Streams application " + ClusterInUse.STREAMS_APPLICATION;
 

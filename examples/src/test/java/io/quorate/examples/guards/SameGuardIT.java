@@ -55,6 +55,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -227,6 +228,7 @@ class SameGuardIT {
 
     @Order(6)
     @Test
+    @Tag("full")
     void droppingCompactionFromTheDefaultsNeedsConsentOnlyUnderRetentionBySize() {
         String key = "log.cleanup.policy";
         try (TestCluster compacting = TestCluster.builder()

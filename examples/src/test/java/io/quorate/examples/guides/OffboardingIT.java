@@ -45,6 +45,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Runs the sample of docs/access.md that offboards a user, while that user's producer is connected. */
 @Isolated("the sample's output is captured")
 @Timeout(180)
+@Tag("full")
 class OffboardingIT {
     private static final ClientQuotaEntity DEFAULT_USER = user(null);
 
@@ -87,7 +88,6 @@ class OffboardingIT {
     }
 
     @Test
-    @Tag("full")
     void aSessionLifetimeEndsTheConnectionAndANamesakeTopicKeepsItsAcls(@TempDir Path directory) throws Exception {
         try (TestCluster cluster = TestCluster.builder()
                         .nodes(1)

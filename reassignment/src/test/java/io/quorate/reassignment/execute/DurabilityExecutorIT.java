@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @CanIgnoreReturnValue
+@Tag("full")
 class DurabilityExecutorIT {
     private static final DurabilityPolicy POLICY = DurabilityPolicy.builder().build();
 
@@ -95,7 +96,6 @@ class DurabilityExecutorIT {
     }
 
     @Test
-    @Tag("full")
     void addsMereControllersReplacesOneThatGotANewDiskAndForgetsNodesThatAreGone() throws Exception {
         try (TestCluster cluster =
                 Brokers.withOneController(KafkaDistribution.CURRENT, 4).start()) {

@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * result. On 2.6.3, 3.5.2 and 3.8.0, a dynamic min ISR alone would delete the old records (KAFKA-17584).
  */
 @Timeout(400)
+@Tag("full")
 class MainJobIT {
     private static final DurabilityPolicy POLICY = DurabilityPolicy.builder().build();
     private static final String ORDERS = "orders";
@@ -60,14 +61,12 @@ class MainJobIT {
                 2);
     }
 
-    @Tag("full")
     @ParameterizedTest
     @ValueSource(strings = {"3.9.2", "4.4.0"})
     void keepsEveryRecordWithADynamicQuorum(String release) throws Exception {
         growAndKill(kraft(release, Quorum.DYNAMIC), NodeSpec::combined, POLICY, 1);
     }
 
-    @Tag("full")
     @ParameterizedTest
     @ValueSource(strings = {"2.6.3", "3.5.2"})
     void keepsEveryRecordWithZooKeeper(String release) throws Exception {

@@ -207,6 +207,7 @@ class ReassignmentExecutorIT extends LiveReassignments {
     }
 
     @Test
+    @Tag("full")
     void putsTheThrottleBackThatSomebodyReverts() throws Exception {
         LivePlan target = create("reverted 1,2>1,4 2,1>2,4", Map.of());
         Numbers.fill(cluster().clientConfig(), "reverted", 2, 12);
@@ -231,6 +232,7 @@ class ReassignmentExecutorIT extends LiveReassignments {
     }
 
     @Test
+    @Tag("full")
     void leavesTopicsAloneThatAreGoneOrAreOthersNowAndWaitsForOthers() throws Exception {
         create("deleted 1>2", Map.of());
         ReassignmentPlan deleted = LivePlan.of("deleted 1>2").plan(admin());

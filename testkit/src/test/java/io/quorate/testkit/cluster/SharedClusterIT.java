@@ -152,6 +152,7 @@ class SharedClusterIT {
     }
 
     @Test
+    @Tag("full")
     void whoAsksMeanwhileOrForAnotherSettingGetsAnotherCluster() {
         TestClusterBuilder one = TestCluster.builder().nodes(1);
         String first;

@@ -106,6 +106,7 @@ class DeliveryEvidenceIT {
     }
 
     @Test
+    @Tag("full")
     void aRestartThatReplaysADroppedItemIsNotConclusiveAndACommitShowsTheLoss() throws Exception {
         DeliveryReport uncommitted = dropOneItemAndRestart("drops-uncommitted", false);
         assertThat(uncommitted.lost()).isEmpty();

@@ -77,11 +77,13 @@ class KafkaTestIT {
     }
 
     @Test
+    @Tag("full")
     void aMethodGetsItsOwnClusterEvenWithTheSettingsOfItsClass() {
         assertThat(LaunchedTests.run(Map.of(), Twice.class).passed()).containsExactly("own(TestCluster)");
     }
 
     @Test
+    @Tag("full")
     void classesInParallelHaveAClusterEach() {
         LaunchedTests run = LaunchedTests.run(
                 Map.of(

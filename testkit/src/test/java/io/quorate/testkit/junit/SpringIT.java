@@ -23,6 +23,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -80,6 +81,7 @@ class SpringIT {
     }
 
     @Test
+    @Tag("full")
     void anApplicationEndsWithTheClusterOfAnExtensionAndTheNextClassGetsAnother() {
         LaunchedTests run = LaunchedTests.run(Map.of(), First.class, Second.class);
 
@@ -89,6 +91,7 @@ class SpringIT {
     }
 
     @Test
+    @Tag("full")
     void aHierarchyOfContextsIsOneApplication() {
         assertThat(LaunchedTests.run(Map.of(), OfTwoContexts.class).passed()).hasSize(1);
         assertThat(Shop.SEEN).hasSize(1).containsExactlyElementsOf(Shop.STARTED);

@@ -19,9 +19,11 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A configuration tool has dropped the retention of 30 days from the brokers' files. */
+@Tag("full")
 class PendingEditsIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(4);

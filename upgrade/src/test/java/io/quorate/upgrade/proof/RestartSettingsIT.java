@@ -171,6 +171,7 @@ class RestartSettingsIT {
     }
 
     @Test
+    @Tag("full")
     void aRollbackRestoresAReferenceAndKeepsLaterEdits(@TempDir Path directory) throws Exception {
         String key = "num.replica.fetchers";
         String reference = "${file:" + Files.writeString(directory.resolve("site"), "fetchers=2\n") + ":fetchers}";

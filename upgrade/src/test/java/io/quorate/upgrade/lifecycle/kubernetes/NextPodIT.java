@@ -45,6 +45,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -308,6 +309,7 @@ class NextPodIT {
     }
 
     @Test
+    @Tag("full")
     void aPlanRefusesALostRetentionAnOldImageAndALogDirOutsideTheVolume() throws Exception {
         try (TestCluster cluster = TestCluster.builder()
                         .nodes(1)
