@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -628,5 +629,41 @@ class CopyIT {
             assertThat(quorate.topicOperations().latestOffsets("arriving").get(0))
                     .isPositive();
         }
+    }
+
+    @Test
+    void aCopyWhoseTargetIsRecreatedFailsAndContinuesAtTheLostRecords() {
+        String topic = "outlasting";
+        create(topic, 1, Map.of());
+        try (Quorate quorate = Quorate.connect(KAFKA.cluster().clientConfig())) {
+            String target = topic + "-target";
+            quorate.topicOperations().createIfMissing(new NewTopic(target, 1, (short) 1));
+            quorate.records()
+                    .send(Collections.nCopies(10, new ProducerRecord<>(topic, new byte[1], new byte[1])))
+                    .requireSuccess();
+            var source = RecordQuery.bytes(topic).fromOffsets(Map.of(0, 2L)).filter(record -> {
+                if (record.offset() == 6) {
+                    recreateOnceItEndsAt(quorate, target, 4);
+                }
+                return true;
+            });
+
+            CopyResult result = quorate.records().copy(source, target);
+
+            assertThat(result.isSuccess()).isFalse();
+            assertThat(result.describe()).contains("topic " + target, "recreated during the copy");
+            assertThat(result.nextOffsets()).isEqualTo(Map.of(0, 2L));
+        }
+    }
+
+    private static void recreateOnceItEndsAt(Quorate quorate, String topic, long end) {
+        Live.until(() -> quorate.topicOperations().latestOffsets(topic), ends -> ends.equals(Map.of(0, end)));
+        quorate.admin()
+                .deleteTopics(List.of(topic))
+                .all()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join();
+        quorate.topicOperations().createIfMissing(new NewTopic(topic, 1, (short) 1));
     }
 }

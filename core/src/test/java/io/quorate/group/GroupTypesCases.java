@@ -3,27 +3,20 @@ package io.quorate.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.cluster.Gap;
-import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.testkit.cluster.TestCluster;
-import io.quorate.testkit.junit.KafkaTest;
 import io.quorate.testkit.junit.KafkaTopic;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupType;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -31,15 +24,11 @@ import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.kstream.Consumed;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@KafkaTest(nodes = 1)
-class GroupTypesIT {
-    private static final int MANY = 5_000;
-    private static final int CHUNK = 250;
-
+/** A group of each type. The test looks only at groups that are named after its topic, so it can share a cluster. */
+abstract class GroupTypesCases {
     @Test
     void groupsOfEveryTypeAreSeenWithTheirMembersAndWhatTheyRead(
             TestCluster cluster, @KafkaTopic String topic, @TempDir Path state) throws Exception {
@@ -100,7 +89,7 @@ class GroupTypesIT {
     /** Their members are gone by now, and nothing was ever written. */
     private static void lagResetsAndDeletionKnowShareAndStreamsGroups(TestCluster cluster, String topic)
             throws Exception {
-        GroupChangesIT.write(cluster, topic, 10);
+        GroupChangesCases.write(cluster, topic, 10);
         TopicPartition partition = new TopicPartition(topic, 0);
         GroupChanges changes = GroupChanges.using(cluster.admin());
 
@@ -160,44 +149,6 @@ class GroupTypesIT {
                 .observe()
                 .value()
                 .orElseThrow();
-    }
-
-    @Test
-    @Tag("full")
-    void fiveThousandGroupsAreReadAndDeletedInChunks(TestCluster cluster, @KafkaTopic String topic) throws Exception {
-        TopicPartition partition = new TopicPartition(topic, 0);
-        for (int begin = 0; begin < MANY; begin += CHUNK) {
-            List<KafkaFuture<Void>> commits = new ArrayList<>();
-            for (int i = begin; i < begin + CHUNK; i++) {
-                commits.add(cluster.admin()
-                        .alterConsumerGroupOffsets(topic + "-" + i, Map.of(partition, new OffsetAndMetadata(0)))
-                        .all());
-            }
-            KafkaFuture.allOf(commits.toArray(KafkaFuture<?>[]::new)).get(120, TimeUnit.SECONDS);
-        }
-
-        Observed<Map<String, ConsumerGroup>> seen = ConsumerGroups.builder(cluster.admin())
-                .groups(id -> id.startsWith(topic))
-                .callTimeout(Duration.ofSeconds(60))
-                .build()
-                .observe();
-        assertThat(seen.gaps()).isEmpty();
-        assertThat(seen.value().orElseThrow())
-                .hasSize(MANY)
-                .allSatisfy((id, group) -> assertThat(group.lag()).hasValue(new LagSum(0, 0, 0, 0)));
-
-        List<Gap> left = GroupChanges.builder(cluster.admin())
-                .callTimeout(Duration.ofSeconds(60))
-                .build()
-                .deleteGroups(seen.value().orElseThrow().keySet());
-        assertThat(left).isEmpty();
-        assertThat(ConsumerGroups.builder(cluster.admin())
-                        .groups(id -> id.startsWith(topic))
-                        .build()
-                        .list()
-                        .value()
-                        .orElseThrow())
-                .isEmpty();
     }
 
     private static void assertType(Map<String, GroupDescription> seen, String group, GroupType type, String topic) {
