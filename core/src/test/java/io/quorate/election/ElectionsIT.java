@@ -45,6 +45,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.tools.LeaderElectionCommand;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and broker 3 has 90.
  */
 @CanIgnoreReturnValue
+@Tag("full")
 class ElectionsIT {
     private static final List<Integer> ORDER = List.of(4, 2, 3);
     private static final List<String> OFFLINE =

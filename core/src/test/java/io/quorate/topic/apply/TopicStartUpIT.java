@@ -25,9 +25,11 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An application that starts before its cluster, and one that may not see its topics. */
+@Tag("full")
 class TopicStartUpIT {
     private static final Duration QUICK = Duration.ofSeconds(2);
     private static final TopicPolicies POLICIES = TopicPolicies.builder()

@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Alone
+@Tag("full")
 class ParentDeathIT {
     /** Another JVM, which starts a cluster, hangs one of its nodes, tells the processes of both, and then hangs itself. */
     static final class Parent {

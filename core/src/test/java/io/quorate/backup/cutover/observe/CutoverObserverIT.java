@@ -26,10 +26,12 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What the observer learns about the ends of logs, and which consumers it refuses. Broker 1 leads every partition, and 2 follows. */
+@Tag("full")
 class CutoverObserverIT {
     @RegisterExtension
     static final TestClusterExtension KAFKA = TestClusterExtension.of(TestCluster.builder()
