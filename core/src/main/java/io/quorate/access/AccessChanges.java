@@ -160,11 +160,11 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
      * shown.
      */
     private static String resource(AccessStep step) {
-        String name = step instanceof AccessStep.CreateAcl create
-                ? create.acl().pattern().name()
-                : step instanceof AccessStep.RemoveAcl remove
-                        ? remove.acl().pattern().name()
-                        : "";
+        String name = switch (step) {
+            case AccessStep.CreateAcl create -> create.acl().pattern().name();
+            case AccessStep.RemoveAcl remove -> remove.acl().pattern().name();
+            case AccessStep.ChangeLimit _ -> "";
+        };
         return name.equals("*") ? "" : name;
     }
 
@@ -225,12 +225,11 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
     public SortedMap<String, String> facts() {
         PlanFacts facts = new PlanFacts("access", clusterId);
         for (AccessStep step : steps) {
-            if (step instanceof AccessStep.CreateAcl create) {
-                facts.putAcl(create.acl(), "create");
-            } else if (step instanceof AccessStep.RemoveAcl remove) {
-                facts.putAcl(remove.acl(), "remove");
-            } else if (step instanceof AccessStep.ChangeLimit limit) {
-                facts.putQuotaChange(limit.entity(), limit.key(), limit.from(), limit.to());
+            switch (step) {
+                case AccessStep.CreateAcl create -> facts.putAcl(create.acl(), "create");
+                case AccessStep.RemoveAcl remove -> facts.putAcl(remove.acl(), "remove");
+                case AccessStep.ChangeLimit limit ->
+                    facts.putQuotaChange(limit.entity(), limit.key(), limit.from(), limit.to());
             }
         }
         return facts.toMap();

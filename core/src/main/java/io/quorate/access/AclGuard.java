@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import io.quorate.access.AccessStep.ChangeLimit;
 import io.quorate.access.AccessStep.CreateAcl;
 import io.quorate.access.AccessStep.RemoveAcl;
 import io.quorate.error.ConsentRequiredException;
@@ -67,10 +68,10 @@ final class AclGuard {
     static Set<AclBinding> after(Collection<AclBinding> before, Collection<AccessStep> steps) {
         Set<AclBinding> acls = new LinkedHashSet<>(before);
         for (AccessStep step : steps) {
-            if (step instanceof CreateAcl created) {
-                acls.add(created.acl());
-            } else if (step instanceof RemoveAcl removed) {
-                acls.remove(removed.acl());
+            switch (step) {
+                case CreateAcl created -> acls.add(created.acl());
+                case RemoveAcl removed -> acls.remove(removed.acl());
+                case ChangeLimit _ -> {}
             }
         }
         return acls;
@@ -83,23 +84,26 @@ final class AclGuard {
 
     /** Why the step must wait; empty if it may be applied. */
     Optional<String> objection(AccessStep step) {
-        if (step instanceof CreateAcl created) {
-            AclBinding acl = created.acl();
-            Optional<String> reason = AclRules.allows(acl)
-                    ? waitsFor("the DENY ACL that restricts it", missing, acl, false)
-                    : Optional.empty();
-            return reason.or(() -> openByDefault.flatMap(brokers -> objectionToFirstAcl(acl, brokers)));
-        }
-        if (step instanceof RemoveAcl removed) {
-            AclBinding acl = removed.acl();
-            Optional<String> reason = AclRules.allows(acl)
-                    ? waitsFor("the ALLOW ACL that replaces it", missing, acl, true)
-                    : waitsFor("the DENY ACL that replaces it", missing, acl, false)
-                            .or(() -> waitsFor("the removal of the ALLOW ACL that it restricts", unwanted, acl, true));
-            return reason.or(
-                    () -> openByDefault.flatMap(brokers -> objectionToRemovingLastAcl(acl.pattern(), brokers)));
-        }
-        return Optional.empty();
+        return switch (step) {
+            case CreateAcl created -> objectionToCreating(created.acl());
+            case RemoveAcl removed -> objectionToRemoving(removed.acl());
+            case ChangeLimit _ -> Optional.empty();
+        };
+    }
+
+    private Optional<String> objectionToCreating(AclBinding acl) {
+        Optional<String> reason = AclRules.allows(acl)
+                ? waitsFor("the DENY ACL that restricts it", missing, acl, false)
+                : Optional.empty();
+        return reason.or(() -> openByDefault.flatMap(brokers -> objectionToFirstAcl(acl, brokers)));
+    }
+
+    private Optional<String> objectionToRemoving(AclBinding acl) {
+        Optional<String> reason = AclRules.allows(acl)
+                ? waitsFor("the ALLOW ACL that replaces it", missing, acl, true)
+                : waitsFor("the DENY ACL that replaces it", missing, acl, false)
+                        .or(() -> waitsFor("the removal of the ALLOW ACL that it restricts", unwanted, acl, true));
+        return reason.or(() -> openByDefault.flatMap(brokers -> objectionToRemovingLastAcl(acl.pattern(), brokers)));
     }
 
     /**

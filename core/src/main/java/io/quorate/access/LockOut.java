@@ -4,6 +4,7 @@ package io.quorate.access;
 import static io.quorate.access.AclIndex.ANYBODY;
 
 import io.quorate.access.AccessState.WithoutAcls;
+import io.quorate.access.AccessStep.ChangeLimit;
 import io.quorate.access.AccessStep.CreateAcl;
 import io.quorate.access.AccessStep.RemoveAcl;
 import io.quorate.internal.text.NearestName;
@@ -82,8 +83,11 @@ public record LockOut(Set<AccessStep> steps, String reason) {
     }
 
     private static boolean isOfCluster(AccessStep step) {
-        return (step instanceof CreateAcl created && isOfCluster(created.acl()))
-                || (step instanceof RemoveAcl removed && isOfCluster(removed.acl()));
+        return switch (step) {
+            case CreateAcl created -> isOfCluster(created.acl());
+            case RemoveAcl removed -> isOfCluster(removed.acl());
+            case ChangeLimit _ -> false;
+        };
     }
 
     private static boolean isOfCluster(AclBinding acl) {
@@ -91,9 +95,11 @@ public record LockOut(Set<AccessStep> steps, String reason) {
     }
 
     private static boolean revokesAccess(AccessStep step) {
-        return step instanceof CreateAcl created
-                ? !AclRules.allows(created.acl())
-                : step instanceof RemoveAcl removed && AclRules.allows(removed.acl());
+        return switch (step) {
+            case CreateAcl created -> !AclRules.allows(created.acl());
+            case RemoveAcl removed -> AclRules.allows(removed.acl());
+            case ChangeLimit _ -> false;
+        };
     }
 
     /**

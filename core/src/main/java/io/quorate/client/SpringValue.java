@@ -146,7 +146,7 @@ enum SpringValue {
         return switch (this) {
             case TEXT -> false;
             case CLASS, NUMBER, FLAG, FILE -> text.isBlank();
-            default -> text.isEmpty();
+            case SIZE, TIME, ISOLATION, ACK_MODE, LISTENER_TYPE, CONTROL_FLAG -> text.isEmpty();
         };
     }
 

@@ -72,22 +72,18 @@ final class GroupJson {
     private static JsonObject partition(TopicPartition name, GroupPartition partition) {
         JsonObject json =
                 JsonParts.partition(name).put("committed", partition.commit().map(CommittedOffset::offset));
-        PartitionLag lag = partition.lag();
-        if (lag instanceof PartitionLag.Lag known) {
-            return json.put("status", "LAG").put("lag", known.offsets());
-        }
-        if (lag instanceof PartitionLag.BelowLogStart below) {
-            return json.put("status", "BELOW_LOG_START")
-                    .put("lag", below.remaining())
-                    .put("lost", below.lost());
-        }
-        if (lag instanceof PartitionLag.BeyondLogEnd beyond) {
-            return json.put("status", "BEYOND_LOG_END").put("missing", beyond.missing());
-        }
-        if (lag instanceof PartitionLag.EndUnknown unknown) {
-            return json.put("status", "END_UNKNOWN").put("gaps", JsonParts.gaps(List.of(unknown.gap())));
-        }
-        return json.put("status", "NO_COMMIT");
+        return switch (partition.lag()) {
+            case PartitionLag.Lag known -> json.put("status", "LAG").put("lag", known.offsets());
+            case PartitionLag.BelowLogStart below ->
+                json.put("status", "BELOW_LOG_START")
+                        .put("lag", below.remaining())
+                        .put("lost", below.lost());
+            case PartitionLag.BeyondLogEnd beyond ->
+                json.put("status", "BEYOND_LOG_END").put("missing", beyond.missing());
+            case PartitionLag.EndUnknown unknown ->
+                json.put("status", "END_UNKNOWN").put("gaps", JsonParts.gaps(List.of(unknown.gap())));
+            case PartitionLag.NoCommit _ -> json.put("status", "NO_COMMIT");
+        };
     }
 
     static JsonObject change(OffsetChange change) {

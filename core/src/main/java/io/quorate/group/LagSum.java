@@ -50,7 +50,7 @@ public record LagSum(long offsets, long lost, int withoutCommit, int unknown, in
                 }
                 case PartitionLag.NoCommit _ -> withoutCommit++;
                 case PartitionLag.BeyondLogEnd _ -> beyondEnd++;
-                default -> unknown++;
+                case PartitionLag.EndUnknown _ -> unknown++;
             }
         }
         return new LagSum(offsets, lost, withoutCommit, unknown, beyondEnd);

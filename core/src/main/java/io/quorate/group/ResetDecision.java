@@ -43,9 +43,16 @@ final class ResetDecision {
     }
 
     static ResetPlan plan(ResetRequest request, ResetObservation observed, Instant now) {
-        boolean inFuture = (request.target() instanceof ResetTarget.Timestamp at
-                        && at.time().isAfter(now))
-                || (request.target() instanceof ResetTarget.Ago ago && ago.ago().isNegative());
+        boolean inFuture = switch (request.target()) {
+            case ResetTarget.Timestamp at -> at.time().isAfter(now);
+            case ResetTarget.Ago ago -> ago.ago().isNegative();
+            case ResetTarget.Earliest _,
+                    ResetTarget.Latest _,
+                    ResetTarget.Current _,
+                    ResetTarget.Offset _,
+                    ResetTarget.Offsets _,
+                    ResetTarget.Shift _ -> false;
+        };
         ResetDecision decision = new ResetDecision(request, observed, inFuture);
         decision.addGroupProblems();
         if (observed.commits().value().isEmpty()) {
@@ -242,15 +249,14 @@ final class ResetDecision {
 
     private void planPartition(TopicPartition partition) {
         OptionalLong from = optionalOffset(observed.commits().orElse(Map.of()).get(partition));
-        ResetTarget target = request.target();
         // The target offset if it is known without the log, and otherwise -1.
-        long given = target instanceof ResetTarget.Offset one
-                ? one.offset()
-                : target instanceof ResetTarget.Offsets each
-                        ? each.offsets().getOrDefault(partition, -1L)
-                        : target instanceof ResetTarget.Shift shift && from.isPresent()
-                                ? from.getAsLong() + shift.by()
-                                : target instanceof ResetTarget.Current ? from.orElse(-1) : -1;
+        long given = switch (request.target()) {
+            case ResetTarget.Offset one -> one.offset();
+            case ResetTarget.Offsets each -> each.offsets().getOrDefault(partition, -1L);
+            case ResetTarget.Shift shift -> from.isPresent() ? from.getAsLong() + shift.by() : -1;
+            case ResetTarget.Current _ -> from.orElse(-1);
+            case ResetTarget.Earliest _, ResetTarget.Latest _, ResetTarget.Timestamp _, ResetTarget.Ago _ -> -1;
+        };
         if (skipsRangeCheck(partition, from, given)) {
             // The log's start and end are unknown, which a change states as -1.
             changes.add(new OffsetChange(partition, from, given, -1, -1));
@@ -305,7 +311,7 @@ final class ResetDecision {
             case ResetTarget.Offsets each -> resolveListedOffset(partition, each);
             case ResetTarget.Shift shift -> resolveShift(partition, from, shift.by());
             case ResetTarget.Current _ -> resolveShift(partition, from, 0);
-            default -> resolveTime(partition, from, range);
+            case ResetTarget.Timestamp _, ResetTarget.Ago _ -> resolveTime(partition, from, range);
         };
     }
 

@@ -357,11 +357,16 @@ final class ResetReader {
 
     private Map<TopicPartition, Observed<Long>> readOffsetsAtTime(
             LeaderCalls leaders, ResetTarget target, Set<TopicPartition> partitions, PrecedingRecords preceding) {
-        Optional<Instant> instant = target instanceof ResetTarget.Timestamp at
-                ? Optional.of(at.time())
-                : target instanceof ResetTarget.Ago ago
-                        ? Optional.of(RecordTime.clampedMinus(time.now(), ago.ago()))
-                        : Optional.empty();
+        Optional<Instant> instant = switch (target) {
+            case ResetTarget.Timestamp at -> Optional.of(at.time());
+            case ResetTarget.Ago ago -> Optional.of(RecordTime.clampedMinus(time.now(), ago.ago()));
+            case ResetTarget.Earliest _,
+                    ResetTarget.Latest _,
+                    ResetTarget.Current _,
+                    ResetTarget.Offset _,
+                    ResetTarget.Offsets _,
+                    ResetTarget.Shift _ -> Optional.empty();
+        };
         return instant.map(then -> leaders.findFirstOffsetsNotOlderThan(
                         partitions, _ -> RecordTime.clampedMillis(then), preceding::timestamps))
                 .orElse(Map.of());

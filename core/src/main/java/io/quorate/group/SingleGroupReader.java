@@ -126,7 +126,7 @@ final class SingleGroupReader {
             case PartitionLag.BelowLogStart below -> below.remaining() + " (" + below.lost() + " lost)";
             case PartitionLag.BeyondLogEnd beyond -> "-" + beyond.missing();
             case PartitionLag.NoCommit _ -> "-";
-            default -> "?";
+            case PartitionLag.EndUnknown _ -> "?";
         };
     }
 }

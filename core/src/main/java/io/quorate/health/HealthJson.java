@@ -40,18 +40,20 @@ final class HealthJson {
     }
 
     private static List<Gap> gaps(HealthFinding finding) {
-        if (finding instanceof SightFinding.Unreachable unreachable) {
-            return List.of(unreachable.gap());
-        }
-        if (finding instanceof SightFinding.NotObserved notObserved) {
-            return notObserved.gaps();
-        }
-        if (finding instanceof SightFinding.NotVisible notVisible) {
-            return notVisible.gaps();
-        }
-        if (finding instanceof UnreadCertificates unread) {
-            return unread.gaps();
-        }
-        return finding instanceof QuorumFinding.Unreadable unreadable ? List.of(unreadable.gap()) : List.of();
+        return switch (finding) {
+            case SightFinding.Unreachable unreachable -> List.of(unreachable.gap());
+            case SightFinding.NotObserved notObserved -> notObserved.gaps();
+            case SightFinding.NotVisible notVisible -> notVisible.gaps();
+            case UnreadCertificates unread -> unread.gaps();
+            case QuorumFinding.Unreadable unreadable -> List.of(unreadable.gap());
+            case BrokerFinding _,
+                    LogDirFinding _,
+                    PartitionFinding _,
+                    PlacementFinding _,
+                    QuorumFinding _,
+                    SettingFinding _,
+                    TieredStorageFinding _,
+                    TransactionFinding _ -> List.of();
+        };
     }
 }

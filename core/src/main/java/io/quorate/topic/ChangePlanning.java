@@ -217,33 +217,44 @@ final class ChangePlanning {
      * one step.
      */
     private void addFix(TopicDrift drift) {
-        if (drift instanceof TopicDrift.Missing missing) {
-            TopicPolicy policy = missing.policy();
-            steps.add(new TopicStep.Create(
-                    drift.topic(),
-                    policy.partitions().orElseThrow().minimum(),
-                    policy.replicationFactor()
-                            .orElse(
-                                    policy.usesDefaultReplicationFactor()
-                                            ? TopicStep.Create.CLUSTER_DEFAULT
-                                            : TopicStep.Create.CHOSEN),
-                    policy.configs()));
-        } else if (drift instanceof TopicDrift.TooFewPartitions few) {
-            Topic topic = observedTopic(drift.topic());
-            steps.add(new TopicStep.GrowPartitions(
-                    topic.name(), topic.id(), few.seen(), few.declared().minimum()));
-            GrowthWarning warning = risks.growthWarning(drift);
-            warnings.put(topic.name(), warning);
-            addRiskTerms(risks.of(drift), "partitions", topic.name());
-            if (!warning.streams().isEmpty()) {
-                approvalTerms.add("risk to Kafka Streams of partitions of topic " + topic.name());
+        switch (drift) {
+            case TopicDrift.Missing missing -> {
+                TopicPolicy policy = missing.policy();
+                steps.add(new TopicStep.Create(
+                        drift.topic(),
+                        policy.partitions().orElseThrow().minimum(),
+                        policy.replicationFactor()
+                                .orElse(
+                                        policy.usesDefaultReplicationFactor()
+                                                ? TopicStep.Create.CLUSTER_DEFAULT
+                                                : TopicStep.Create.CHOSEN),
+                        policy.configs()));
             }
-            // Without that consent, the step holds only while the topic is not compacted. The run checks that again.
-            if (!isAccepted(topic.name(), Risk.DATA_LOSS)) {
-                assumedUncompacted.add(topic.name());
+            case TopicDrift.TooFewPartitions few -> {
+                Topic topic = observedTopic(drift.topic());
+                steps.add(new TopicStep.GrowPartitions(
+                        topic.name(), topic.id(), few.seen(), few.declared().minimum()));
+                GrowthWarning warning = risks.growthWarning(drift);
+                warnings.put(topic.name(), warning);
+                addRiskTerms(risks.of(drift), "partitions", topic.name());
+                if (!warning.streams().isEmpty()) {
+                    approvalTerms.add("risk to Kafka Streams of partitions of topic " + topic.name());
+                }
+                // Without that consent, the step holds only while the topic is not compacted. The run checks that
+                // again.
+                if (!isAccepted(topic.name(), Risk.DATA_LOSS)) {
+                    assumedUncompacted.add(topic.name());
+                }
             }
-        } else {
-            configDrifts.add(drift);
+            case TopicDrift.Config _, TopicDrift.Inherited _, TopicDrift.UndeclaredOverride _ ->
+                configDrifts.add(drift);
+            case TopicDrift.ReplicationFactor _ -> {} // planReplicationFactorChanges has planned its step
+            case TopicDrift.NotReadable _,
+                    TopicDrift.Recreated _,
+                    TopicDrift.NameCollision _,
+                    TopicDrift.TooManyPartitions _,
+                    TopicDrift.Undeclared _,
+                    TopicDrift.RuleBroken _ -> {}
         }
     }
 

@@ -45,29 +45,34 @@ final class KafkaLimits {
 
     Optional<String> rejection(TopicStep step) {
         List<String> problems = new ArrayList<>();
-        if (step instanceof TopicStep.Create creation) {
-            tooFewBrokersProblem(creation.replicationFactor()).ifPresent(problems::add);
-            problems.addAll(configProblems(creation.configs(), creation.configs()));
-        } else if (step instanceof TopicStep.GrowPartitions growth) {
-            int added = growth.to() - growth.from();
-            if (added > MAX_RECORDS_PER_OPERATION) {
-                problems.add("the controller adds at most " + MAX_RECORDS_PER_OPERATION
-                        + " partitions in one operation, not " + added);
+        switch (step) {
+            case TopicStep.Create creation -> {
+                tooFewBrokersProblem(creation.replicationFactor()).ifPresent(problems::add);
+                problems.addAll(configProblems(creation.configs(), creation.configs()));
             }
-            state.topic(step.topic())
-                    .map(KafkaLimits::replicationFactor)
-                    .flatMap(this::tooFewBrokersProblem)
-                    .ifPresent(problems::add);
-        } else if (step instanceof TopicStep.AlterConfigs alteration) {
-            Map<String, String> overrides = TopicOverrides.of(state, step.topic());
-            boolean wasTiered = EffectiveConfigs.of(overrides).isTiered();
-            overrides.keySet().removeAll(alteration.removed());
-            overrides.putAll(alteration.set());
-            problems.addAll(configProblems(alteration.set(), overrides));
-            EffectiveConfigs after = EffectiveConfigs.of(overrides);
-            if (wasTiered && !after.isTiered() && !after.is("remote.log.delete.on.disable", "true")) {
-                problems.add("disabling tiered storage needs remote.log.delete.on.disable=true");
+            case TopicStep.GrowPartitions growth -> {
+                int added = growth.to() - growth.from();
+                if (added > MAX_RECORDS_PER_OPERATION) {
+                    problems.add("the controller adds at most " + MAX_RECORDS_PER_OPERATION
+                            + " partitions in one operation, not " + added);
+                }
+                state.topic(step.topic())
+                        .map(KafkaLimits::replicationFactor)
+                        .flatMap(this::tooFewBrokersProblem)
+                        .ifPresent(problems::add);
             }
+            case TopicStep.AlterConfigs alteration -> {
+                Map<String, String> overrides = TopicOverrides.of(state, step.topic());
+                boolean wasTiered = EffectiveConfigs.of(overrides).isTiered();
+                overrides.keySet().removeAll(alteration.removed());
+                overrides.putAll(alteration.set());
+                problems.addAll(configProblems(alteration.set(), overrides));
+                EffectiveConfigs after = EffectiveConfigs.of(overrides);
+                if (wasTiered && !after.isTiered() && !after.is("remote.log.delete.on.disable", "true")) {
+                    problems.add("disabling tiered storage needs remote.log.delete.on.disable=true");
+                }
+            }
+            case TopicStep.ChangeReplicationFactor _ -> {}
         }
         return problems.isEmpty() ? Optional.empty() : Optional.of(Reasons.join("; ", problems));
     }

@@ -63,24 +63,38 @@ final class PlanEntries {
 
     /** Describes how the step fixes the drift; empty if the step is not about this drift. */
     private static Optional<String> describeFix(TopicStep step, TopicDrift drift) {
-        boolean isWhole = (step instanceof TopicStep.Create && drift instanceof TopicDrift.Missing)
-                || (step instanceof TopicStep.GrowPartitions && drift instanceof TopicDrift.TooFewPartitions)
-                || (step instanceof TopicStep.ChangeReplicationFactor && drift instanceof TopicDrift.ReplicationFactor);
-        if (isWhole) {
-            return Optional.of(step.describe());
-        }
-        if (!(step instanceof TopicStep.AlterConfigs alteration)) {
-            return Optional.empty();
-        }
-        if (drift instanceof TopicDrift.UndeclaredOverride override) {
-            return alteration.removed().contains(override.key())
-                    ? Optional.of("remove " + override.key())
-                    : Optional.empty();
-        }
-        Optional<String> key = drift instanceof TopicDrift.Config config
-                ? Optional.of(config.key())
-                : drift instanceof TopicDrift.Inherited inherited ? Optional.of(inherited.key()) : Optional.empty();
-        return key.filter(alteration.set()::containsKey)
-                .map(name -> "set " + name + " to " + alteration.set().get(name));
+        return switch (step) {
+            case TopicStep.Create _ ->
+                drift instanceof TopicDrift.Missing ? Optional.of(step.describe()) : Optional.empty();
+            case TopicStep.GrowPartitions _ ->
+                drift instanceof TopicDrift.TooFewPartitions ? Optional.of(step.describe()) : Optional.empty();
+            case TopicStep.ChangeReplicationFactor _ ->
+                drift instanceof TopicDrift.ReplicationFactor ? Optional.of(step.describe()) : Optional.empty();
+            case TopicStep.AlterConfigs alteration -> describeConfigFix(alteration, drift);
+        };
+    }
+
+    private static Optional<String> describeConfigFix(TopicStep.AlterConfigs alteration, TopicDrift drift) {
+        return switch (drift) {
+            case TopicDrift.Config config -> describeNewValue(alteration, config.key());
+            case TopicDrift.Inherited inherited -> describeNewValue(alteration, inherited.key());
+            case TopicDrift.UndeclaredOverride override ->
+                alteration.removed().contains(override.key())
+                        ? Optional.of("remove " + override.key())
+                        : Optional.empty();
+            case TopicDrift.Missing _,
+                    TopicDrift.NotReadable _,
+                    TopicDrift.Recreated _,
+                    TopicDrift.NameCollision _,
+                    TopicDrift.TooFewPartitions _,
+                    TopicDrift.TooManyPartitions _,
+                    TopicDrift.ReplicationFactor _,
+                    TopicDrift.Undeclared _,
+                    TopicDrift.RuleBroken _ -> Optional.empty();
+        };
+    }
+
+    private static Optional<String> describeNewValue(TopicStep.AlterConfigs alteration, String key) {
+        return Optional.ofNullable(alteration.set().get(key)).map(value -> "set " + key + " to " + value);
     }
 }

@@ -147,27 +147,31 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
         PlanFacts facts = new PlanFacts("topics", clusterId);
         for (TopicStep step : steps) {
             String of = " of topic " + step.topic();
-            if (step instanceof TopicStep.Create create) {
-                facts.putChange("partitions" + of, null, create.partitions())
-                        .putChange("replication factor" + of, null, create.replicationFactor());
-                create.configs().forEach((key, value) -> facts.putChange(key + of, null, value));
-            } else if (step instanceof TopicStep.GrowPartitions grow) {
-                facts.putTopicId(step.topic(), grow.id()).putChange("partitions" + of, grow.from(), grow.to());
-            } else if (step instanceof TopicStep.ChangeReplicationFactor factor) {
-                facts.putTopicId(step.topic(), factor.id())
-                        .putChange("replication factor" + of, factor.from(), factor.to());
-            } else if (step instanceof TopicStep.AlterConfigs alter) {
-                facts.putTopicId(step.topic(), alter.id());
-                alter.set()
-                        .forEach((key, value) ->
-                                facts.putChange(key + of, alter.before().get(key), value));
-                alter.removed()
-                        .forEach(key -> facts.putChange(
-                                key + of,
-                                alter.before().get(key),
-                                "default "
-                                        + alter.before()
-                                                .getOrDefault(InheritedConfigs.recordedDefaultName(key), "unknown")));
+            switch (step) {
+                case TopicStep.Create create -> {
+                    facts.putChange("partitions" + of, null, create.partitions())
+                            .putChange("replication factor" + of, null, create.replicationFactor());
+                    create.configs().forEach((key, value) -> facts.putChange(key + of, null, value));
+                }
+                case TopicStep.GrowPartitions grow ->
+                    facts.putTopicId(step.topic(), grow.id()).putChange("partitions" + of, grow.from(), grow.to());
+                case TopicStep.ChangeReplicationFactor factor ->
+                    facts.putTopicId(step.topic(), factor.id())
+                            .putChange("replication factor" + of, factor.from(), factor.to());
+                case TopicStep.AlterConfigs alter -> {
+                    facts.putTopicId(step.topic(), alter.id());
+                    alter.set()
+                            .forEach((key, value) ->
+                                    facts.putChange(key + of, alter.before().get(key), value));
+                    alter.removed()
+                            .forEach(key -> facts.putChange(
+                                    key + of,
+                                    alter.before().get(key),
+                                    "default "
+                                            + alter.before()
+                                                    .getOrDefault(
+                                                            InheritedConfigs.recordedDefaultName(key), "unknown")));
+                }
             }
         }
         return facts.toMap();

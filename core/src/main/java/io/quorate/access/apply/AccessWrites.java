@@ -83,14 +83,22 @@ final class AccessWrites {
     }
 
     private Map<AccessStep, KafkaException> send(List<AccessStep> steps) {
-        List<CreateAcl> created = only(CreateAcl.class, steps);
-        List<RemoveAcl> removed = only(RemoveAcl.class, steps);
+        List<CreateAcl> created = new ArrayList<>();
+        List<ChangeLimit> limits = new ArrayList<>();
+        List<RemoveAcl> removed = new ArrayList<>();
+        for (AccessStep step : steps) {
+            switch (step) {
+                case CreateAcl creation -> created.add(creation);
+                case ChangeLimit limit -> limits.add(limit);
+                case RemoveAcl removal -> removed.add(removal);
+            }
+        }
         Map<AccessStep, KafkaException> failures = new HashMap<>();
         failures.putAll(AdminCalls.failuresByStep(
                 created,
                 CreateAcl::acl,
                 calls.access().createAcls(created.stream().map(CreateAcl::acl).toList())));
-        failures.putAll(alter(only(ChangeLimit.class, steps), WriteMode.APPLY));
+        failures.putAll(alter(limits, WriteMode.APPLY));
         failures.putAll(AdminCalls.failuresByStep(
                 removed,
                 RemoveAcl::acl,

@@ -30,14 +30,19 @@ final class StepStates {
 
     /** Why the step's state could not be read. Check this before {@link #isApplied}, to which an unreadable ACL or quota looks removed. */
     Optional<Gap> gap(AccessStep step) {
-        Observed<?> section = step instanceof ChangeLimit ? access.quotas() : access.acls();
+        Observed<?> section = switch (step) {
+            case CreateAcl _, RemoveAcl _ -> access.acls();
+            case ChangeLimit _ -> access.quotas();
+        };
         return section.gaps().stream().findFirst();
     }
 
     boolean isApplied(AccessStep step) {
-        return (step instanceof CreateAcl created && acls.contains(created.acl()))
-                || (step instanceof RemoveAcl removed && !acls.contains(removed.acl()))
-                || (step instanceof ChangeLimit change && limit(change).equals(change.to()));
+        return switch (step) {
+            case CreateAcl created -> acls.contains(created.acl());
+            case RemoveAcl removed -> !acls.contains(removed.acl());
+            case ChangeLimit change -> limit(change).equals(change.to());
+        };
     }
 
     /** The value of a limit, if it is not the one that the step was planned from. */

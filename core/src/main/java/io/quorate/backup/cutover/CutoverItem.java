@@ -30,10 +30,12 @@ public sealed interface CutoverItem extends Finding {
 
     @Override
     default String message() {
-        return rule() + ": "
-                + (this instanceof Passed passed
-                        ? passed.seen()
-                        : findings().stream().map(CutoverFinding::message).collect(Collectors.joining("; ")));
+        String details = switch (this) {
+            case Passed passed -> passed.seen();
+            case Failed _, Unknown _, Accepted _ ->
+                findings().stream().map(CutoverFinding::message).collect(Collectors.joining("; "));
+        };
+        return rule() + ": " + details;
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.quorate.backup.plan.RestoreStep.SetQuota;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ShareOffsets;
 import io.quorate.internal.admin.WriteMode;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -39,20 +40,33 @@ final class RestoreWrites {
 
     /** Writes or validates the steps, and returns the failures. A validation leaves out ACLs and offsets, which brokers cannot validate. */
     Map<RestoreStep, KafkaException> write(List<RestoreStep> steps, WriteMode mode) {
+        List<CreateTopic> creations = new ArrayList<>();
+        List<AddPartitions> growths = new ArrayList<>();
+        List<SetConfigs> configs = new ArrayList<>();
+        List<SetQuota> quotas = new ArrayList<>();
+        List<CreateAcl> acls = new ArrayList<>();
+        List<CommitOffsets> commits = new ArrayList<>();
+        for (RestoreStep step : steps) {
+            switch (step) {
+                case CreateTopic creation -> creations.add(creation);
+                case AddPartitions growth -> growths.add(growth);
+                case SetConfigs config -> configs.add(config);
+                case SetQuota quota -> quotas.add(quota);
+                case CreateAcl acl -> acls.add(acl);
+                case CommitOffsets commit -> commits.add(commit);
+                case RestoreStep.Same _, RestoreStep.Refused _, RestoreStep.NotPossible _ -> {}
+            }
+        }
         Map<RestoreStep, KafkaException> failures = new LinkedHashMap<>();
-        failures.putAll(createTopics(only(CreateTopic.class, steps), mode));
-        failures.putAll(addPartitions(only(AddPartitions.class, steps), mode));
-        failures.putAll(alterConfigs(only(SetConfigs.class, steps), mode));
-        failures.putAll(alterQuotas(only(SetQuota.class, steps), mode));
+        failures.putAll(createTopics(creations, mode));
+        failures.putAll(addPartitions(growths, mode));
+        failures.putAll(alterConfigs(configs, mode));
+        failures.putAll(alterQuotas(quotas, mode));
         if (mode == WriteMode.APPLY) {
-            failures.putAll(createAcls(only(CreateAcl.class, steps)));
-            failures.putAll(commitOffsets(only(CommitOffsets.class, steps)));
+            failures.putAll(createAcls(acls));
+            failures.putAll(commitOffsets(commits));
         }
         return failures;
-    }
-
-    private static <S extends RestoreStep> List<S> only(Class<S> kind, List<RestoreStep> steps) {
-        return steps.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
     private Map<CreateTopic, KafkaException> createTopics(List<CreateTopic> steps, WriteMode mode) {

@@ -17,7 +17,10 @@ public sealed interface StepResult extends OperationResult {
 
     @Override
     default boolean isSuccess() {
-        return this instanceof Done || this instanceof AlreadyDone;
+        return switch (this) {
+            case Done _, AlreadyDone _ -> true;
+            case Failed _, NotTried _ -> false;
+        };
     }
 
     /**

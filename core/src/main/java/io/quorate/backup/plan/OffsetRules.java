@@ -129,33 +129,38 @@ final class OffsetRules {
             TopicPartition partition = entry.getKey();
             RestoreItem item = item(id, Optional.of(partition));
             CommittedOffset current = now.get(partition);
-            OffsetDecision decision = decideOffset(item, partition, entry.getValue(), current, share);
-            if (decision instanceof WithWarning doubted) {
-                steps.warn(item, doubted.warning());
-                steps.addAcceptedRisks(item, doubted.accepted());
-                decision = doubted.anyway();
-            }
-            if (decision instanceof Refusal not) {
-                steps.refuse(item, not.reason(), not.remedy());
-            } else if (decision instanceof Inapplicable not) {
-                steps.addNotPossible(item, not.reason() + "; " + not.remedy() + stalePositionWarning(partition, there));
-            } else if (decision instanceof Reached reached) {
-                anySame = true;
-                ahead += reached.passed() ? 1 : 0;
-                String stale = stalePositionWarning(partition, there);
-                if (reached.passed() && !stale.isEmpty()) {
-                    steps.warn(item, "it is ahead of the backup in a recreated topic" + stale);
+            OffsetAction action = switch (decideOffset(item, partition, entry.getValue(), current, share)) {
+                case OffsetAction plain -> plain;
+                case WithWarning doubted -> {
+                    steps.warn(item, doubted.warning());
+                    steps.addAcceptedRisks(item, doubted.accepted());
+                    yield doubted.anyway();
                 }
-            } else if (decision instanceof CommitAt at) {
-                if (current == null) {
-                    commits.put(partition, at.commit());
-                } else if (current.offset() == at.commit().offset() && (share || isActive(there))) {
-                    // Members commit an offset again with other metadata. A write erases a share group's
-                    // acknowledgements.
+            };
+            switch (action) {
+                case Refusal not -> steps.refuse(item, not.reason(), not.remedy());
+                case Inapplicable not ->
+                    steps.addNotPossible(
+                            item, not.reason() + "; " + not.remedy() + stalePositionWarning(partition, there));
+                case Reached reached -> {
                     anySame = true;
-                } else {
-                    commits.put(partition, at.commit());
-                    before.put(partition, current.offset());
+                    ahead += reached.passed() ? 1 : 0;
+                    String stale = stalePositionWarning(partition, there);
+                    if (reached.passed() && !stale.isEmpty()) {
+                        steps.warn(item, "it is ahead of the backup in a recreated topic" + stale);
+                    }
+                }
+                case CommitAt at -> {
+                    if (current == null) {
+                        commits.put(partition, at.commit());
+                    } else if (current.offset() == at.commit().offset() && (share || isActive(there))) {
+                        // Members commit an offset again with other metadata. A write erases a share group's
+                        // acknowledgements.
+                        anySame = true;
+                    } else {
+                        commits.put(partition, at.commit());
+                        before.put(partition, current.offset());
+                    }
                 }
             }
         }
@@ -209,20 +214,23 @@ final class OffsetRules {
     /** What the restore does with one saved offset. */
     private sealed interface OffsetDecision {}
 
+    /** A decision without a warning of its own. */
+    private sealed interface OffsetAction extends OffsetDecision {}
+
     /** The group should get this committed offset. */
-    private record CommitAt(CommittedOffset commit) implements OffsetDecision {}
+    private record CommitAt(CommittedOffset commit) implements OffsetAction {}
 
     /** The group is at the saved position, or has passed it. */
-    private record Reached(boolean passed) implements OffsetDecision {}
+    private record Reached(boolean passed) implements OffsetAction {}
 
     /** A decision that stands, but adds a warning to the plan, and the risks that the caller has accepted for it. */
-    private record WithWarning(OffsetDecision anyway, String warning, List<Risk> accepted) implements OffsetDecision {}
+    private record WithWarning(OffsetAction anyway, String warning, List<Risk> accepted) implements OffsetDecision {}
 
     /** A refusal: the saved position may exist at the target, but the restore cannot safely commit it. */
-    private record Refusal(String reason, String remedy) implements OffsetDecision {}
+    private record Refusal(String reason, String remedy) implements OffsetAction {}
 
     /** A warning: the target does not have the saved position. */
-    private record Inapplicable(String reason, String remedy) implements OffsetDecision {}
+    private record Inapplicable(String reason, String remedy) implements OffsetAction {}
 
     /**
      * Decides what to do with one saved offset. The offset itself is used if the topic is the one that was backed up. For any other topic,
@@ -364,7 +372,7 @@ final class OffsetRules {
                 ? range.end()
                 : Math.min(found.value().get(), bound.value().get());
         // The saved leader epoch is dropped, because it belongs to another log.
-        OffsetDecision decision = decideWithinLog(
+        OffsetAction decision = decideWithinLog(
                 new CommittedOffset(offset, Optional.empty(), saved.commit().metadata()), range, current);
         boolean forward = decision instanceof CommitAt && (current == null || current.offset() < offset);
         boolean accepted = options.acceptedRisks(item).containsAll(SKIPPING);
@@ -414,7 +422,7 @@ final class OffsetRules {
     }
 
     /** Compares the offset to restore with the group's current offset and the log's range. Never moves the group backwards. */
-    private static OffsetDecision decideWithinLog(
+    private static OffsetAction decideWithinLog(
             CommittedOffset commit, LogRange range, @Nullable CommittedOffset current) {
         String outside = " is outside the log range " + range.start() + " to " + range.end();
         if (current != null && current.offset() > commit.offset()) {

@@ -53,38 +53,42 @@ record RestoreFacts(
     }
 
     private void addStepFacts(RestoreStep step, PlanFacts facts) {
-        if (step instanceof RestoreStep.CreateTopic create) {
-            String of = " of topic " + create.topic();
-            facts.putChange("partitions" + of, null, create.replicas().size())
-                    .putChange(
-                            "replicas" + of,
-                            null,
-                            create.placement() == Placement.AS_IN_BACKUP
-                                    ? create.replicas()
-                                    : create.replicationFactor());
-            create.configs().forEach((key, value) -> facts.putChange(key + of, null, value));
-        } else if (step instanceof RestoreStep.AddPartitions grow) {
-            addTopicIdFact(grow.topic(), facts);
-            facts.putChange("partitions of topic " + grow.topic(), grow.from(), grow.to());
-        } else if (step instanceof RestoreStep.SetConfigs set) {
-            if (set.scope() == ConfigScope.TOPIC) {
-                addTopicIdFact(set.name(), facts);
+        switch (step) {
+            case RestoreStep.CreateTopic create -> {
+                String of = " of topic " + create.topic();
+                facts.putChange("partitions" + of, null, create.replicas().size())
+                        .putChange(
+                                "replicas" + of,
+                                null,
+                                create.placement() == Placement.AS_IN_BACKUP
+                                        ? create.replicas()
+                                        : create.replicationFactor());
+                create.configs().forEach((key, value) -> facts.putChange(key + of, null, value));
             }
-            set.values()
-                    .forEach((key, value) -> facts.putChange(
-                            key + " of " + set.scope() + " " + set.name(),
-                            set.before().get(key),
-                            value));
-        } else if (step instanceof RestoreStep.SetQuota set) {
-            set.quota()
-                    .limits()
-                    .forEach((key, limit) -> facts.putQuotaChange(
-                            set.quota().entity(), key, set.before().get(key), limit));
-        } else if (step instanceof RestoreStep.CreateAcl create) {
-            facts.putAcl(create.acl(), "create");
-        } else if (step instanceof RestoreStep.CommitOffsets group) {
-            addCommitFacts(
-                    group, partition -> Optional.ofNullable(group.before().get(partition)), facts);
+            case RestoreStep.AddPartitions grow -> {
+                addTopicIdFact(grow.topic(), facts);
+                facts.putChange("partitions of topic " + grow.topic(), grow.from(), grow.to());
+            }
+            case RestoreStep.SetConfigs set -> {
+                if (set.scope() == ConfigScope.TOPIC) {
+                    addTopicIdFact(set.name(), facts);
+                }
+                set.values()
+                        .forEach((key, value) -> facts.putChange(
+                                key + " of " + set.scope() + " " + set.name(),
+                                set.before().get(key),
+                                value));
+            }
+            case RestoreStep.SetQuota set ->
+                set.quota()
+                        .limits()
+                        .forEach((key, limit) -> facts.putQuotaChange(
+                                set.quota().entity(), key, set.before().get(key), limit));
+            case RestoreStep.CreateAcl create -> facts.putAcl(create.acl(), "create");
+            case RestoreStep.CommitOffsets group ->
+                addCommitFacts(
+                        group, partition -> Optional.ofNullable(group.before().get(partition)), facts);
+            case RestoreStep.Same _, RestoreStep.Refused _, RestoreStep.NotPossible _ -> {}
         }
     }
 

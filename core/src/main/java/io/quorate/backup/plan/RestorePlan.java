@@ -128,22 +128,27 @@ public record RestorePlan(
 
     /** Returns the topics on whose identity a step depends. */
     private Stream<String> topicsOf(RestoreStep step) {
-        if (step.item() instanceof RestoreItem.OfTopic topic) {
-            return Stream.of(topic.name());
-        }
-        if (step.item() instanceof RestoreItem.OfConfigs configs && configs.scope() == ConfigScope.TOPIC) {
-            return Stream.of(configs.name());
-        }
-        if (step.item() instanceof RestoreItem.OfGroup group && (step.isWrite() || step.outcome() == Outcome.SAME)) {
-            return Stream.ofNullable(backup.groups().orElse(Map.of()).get(group.groupId()))
-                    .flatMap(saved -> saved.offsets().orElse(Map.of()).keySet().stream())
-                    .map(TopicPartition::topic)
-                    .filter(name -> options.selection()
-                            .map(only -> only.groups().contains(group.groupId())
-                                    || only.topics().contains(name))
-                            .orElse(true));
-        }
-        return Stream.empty();
+        return switch (step.item()) {
+            case RestoreItem.OfTopic topic -> Stream.of(topic.name());
+            case RestoreItem.OfConfigs configs ->
+                configs.scope() == ConfigScope.TOPIC ? Stream.of(configs.name()) : Stream.empty();
+            case RestoreItem.OfGroup group ->
+                step.isWrite() || step.outcome() == Outcome.SAME
+                        ? selectedTopicsOfGroup(group.groupId())
+                        : Stream.empty();
+            case RestoreItem.OfQuota _, RestoreItem.OfAcl _, RestoreItem.OfScramUser _, RestoreItem.Other _ ->
+                Stream.empty();
+        };
+    }
+
+    private Stream<String> selectedTopicsOfGroup(String groupId) {
+        return Stream.ofNullable(backup.groups().orElse(Map.of()).get(groupId))
+                .flatMap(saved -> saved.offsets().orElse(Map.of()).keySet().stream())
+                .map(TopicPartition::topic)
+                .filter(name -> options.selection()
+                        .map(only ->
+                                only.groups().contains(groupId) || only.topics().contains(name))
+                        .orElse(true));
     }
 
     private Optional<Uuid> topicId(String name) {
@@ -271,13 +276,16 @@ public record RestorePlan(
 
     /** Returns the name in which steps that share a line may differ. For an ACL that is its resource name, unless it is the wildcard. */
     private static String name(RestoreStep step) {
-        if (step.item() instanceof RestoreItem.OfAcl item) {
-            String resource = item.acl().pattern().name();
-            return resource.equals("*") ? "" : resource;
-        }
-        return step.item() instanceof RestoreItem.OfConfigs configs
-                ? configs.name()
-                : step.item() instanceof RestoreItem.OfTopic topic ? topic.name() : step.subject();
+        return switch (step.item()) {
+            case RestoreItem.OfAcl item -> {
+                String resource = item.acl().pattern().name();
+                yield resource.equals("*") ? "" : resource;
+            }
+            case RestoreItem.OfConfigs configs -> configs.name();
+            case RestoreItem.OfTopic topic -> topic.name();
+            case RestoreItem.OfQuota _, RestoreItem.OfScramUser _, RestoreItem.OfGroup _, RestoreItem.Other _ ->
+                step.subject();
+        };
     }
 
     /**

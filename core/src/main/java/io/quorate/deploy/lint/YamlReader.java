@@ -41,14 +41,16 @@ final class YamlReader {
 
     private static Yaml convert(String file, YamlNode node, Function<YamlNode.Scalar, String> text) {
         Place place = new Place(file, node.line());
-        if (node instanceof YamlNode.Scalar scalar) {
-            return Yaml.scalar(place, text.apply(scalar));
-        }
-        if (node instanceof YamlNode.Sequence sequence) {
-            return Yaml.sequence(place, convert(file, sequence.items(), text));
-        }
+        return switch (node) {
+            case YamlNode.Scalar scalar -> Yaml.scalar(place, text.apply(scalar));
+            case YamlNode.Sequence sequence -> Yaml.sequence(place, convert(file, sequence.items(), text));
+            case YamlNode.Mapping mapping -> Yaml.mapping(place, convertEntries(file, mapping.entries(), text));
+        };
+    }
+
+    private static Map<String, Yaml> convertEntries(
+            String file, List<YamlNode.Entry> written, Function<YamlNode.Scalar, String> text) {
         Map<String, Yaml> entries = new LinkedHashMap<>();
-        List<YamlNode.Entry> written = ((YamlNode.Mapping) node).entries();
         // Strimzi gets its spec as kubectl converts it, which reads an unquoted 010 as 8 and yes as true.
         boolean isOfStrimzi = written.stream()
                 .anyMatch(entry -> entry.value() instanceof YamlNode.Scalar api
@@ -60,6 +62,6 @@ final class YamlReader {
                         convert(file, entry.value(), isOfStrimzi && key.text().equals("spec") ? Kubectl::sent : text));
             }
         }
-        return Yaml.mapping(place, entries);
+        return entries;
     }
 }

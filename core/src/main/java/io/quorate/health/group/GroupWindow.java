@@ -187,25 +187,31 @@ final class GroupWindow {
 
         void addPartition(TopicPartition partition, GroupPartition one) {
             counted.add(one);
-            if (one.lag() instanceof PartitionLag.EndUnknown unknown) {
-                unreadableEnd = unknown.gap();
-            } else if (one.lag() instanceof PartitionLag.BeyondLogEnd beyond) {
-                beyondEnd = new PartitionVerdict(
-                        GroupStatus.STALLED,
-                        "the log of " + partition + " ends " + Text.count(beyond.missing(), "offset")
-                                + " before the committed offset, so the group will skip new records up to that offset. Reset its"
-                                + " offsets");
-            } else if (one.commit().isEmpty()) {
-                partitions.remove(partition);
-                withoutCommit++;
-                addUncommittedPartition(partition);
-            } else {
-                uncommitted.remove(partition);
-                addCommittedPartition(partition, one, one.commit().get().offset());
+            switch (one.lag()) {
+                case PartitionLag.EndUnknown unknown -> unreadableEnd = unknown.gap();
+                case PartitionLag.BeyondLogEnd beyond ->
+                    beyondEnd = new PartitionVerdict(
+                            GroupStatus.STALLED,
+                            "the log of " + partition + " ends " + Text.count(beyond.missing(), "offset")
+                                    + " before the committed offset, so the group will skip new records up to that offset. Reset its"
+                                    + " offsets");
+                case PartitionLag.NoCommit _ -> addUncommittedPartition(partition);
+                case PartitionLag.Lag lag -> addPartitionWithLag(partition, one, lag.offsets(), 0);
+                case PartitionLag.BelowLogStart below ->
+                    addPartitionWithLag(partition, one, below.remaining(), below.lost());
             }
         }
 
+        private void addPartitionWithLag(TopicPartition partition, GroupPartition one, long lag, long lost) {
+            one.commit()
+                    .ifPresentOrElse(
+                            commit -> addCommittedPartition(partition, commit.offset(), lag, lost),
+                            () -> addUncommittedPartition(partition));
+        }
+
         private void addUncommittedPartition(TopicPartition partition) {
+            partitions.remove(partition);
+            withoutCommit++;
             Optional<UncommittedLog> log = evidence.uncommittedLog(group.groupId(), partition);
             if (log.filter(UncommittedLog::isEmpty).isEmpty()) {
                 mayHaveUncommittedRecords = true;
@@ -241,11 +247,8 @@ final class GroupWindow {
             return unreadableEnd != null || beyondEnd != null || mayHaveUncommittedRecords;
         }
 
-        private void addCommittedPartition(TopicPartition partition, GroupPartition one, long commit) {
-            long lost = one.lag() instanceof PartitionLag.BelowLogStart below ? below.lost() : 0;
-            long lag = one.lag() instanceof PartitionLag.BelowLogStart below
-                    ? below.remaining()
-                    : ((PartitionLag.Lag) one.lag()).offsets();
+        private void addCommittedPartition(TopicPartition partition, long commit, long lag, long lost) {
+            uncommitted.remove(partition);
             PartitionWindow window = partitions.computeIfAbsent(partition, _ -> new PartitionWindow());
             window.add(commit, lag, lost, millis);
             if (window.lostRecords()) {

@@ -55,28 +55,34 @@ final class YamlSettings {
     }
 
     private void add(String name, YamlNode node, boolean merged) {
-        if (node instanceof YamlNode.Mapping mapping) {
-            Set<String> children = new HashSet<>();
-            for (YamlNode.Entry entry : mapping.entries()) {
-                String child = child(name, entry.key());
-                if (!children.add(child) && repeatedKey == null) {
-                    repeatedKey = child;
+        switch (node) {
+            case YamlNode.Mapping mapping -> {
+                Set<String> children = new HashSet<>();
+                for (YamlNode.Entry entry : mapping.entries()) {
+                    String child = child(name, entry.key());
+                    if (!children.add(child) && repeatedKey == null) {
+                        repeatedKey = child;
+                    }
+                    add(child, entry.value(), merged || entry.merged());
                 }
-                add(child, entry.value(), merged || entry.merged());
             }
-        } else if (node instanceof YamlNode.Sequence sequence) {
-            if (sequence.items().isEmpty()) {
-                put(name, "", false, merged);
+            case YamlNode.Sequence sequence -> {
+                if (sequence.items().isEmpty()) {
+                    put(name, "", false, merged);
+                }
+                for (int i = 0; i < sequence.items().size(); i++) {
+                    add(name + "[" + i + "]", sequence.items().get(i), merged);
+                }
             }
-            for (int i = 0; i < sequence.items().size(); i++) {
-                add(name + "[" + i + "]", sequence.items().get(i), merged);
+            case YamlNode.Scalar scalar -> {
+                if (!name.isEmpty()) {
+                    put(
+                            name,
+                            scalar.plain() ? YamlScalar.text(scalar.text()) : scalar.text(),
+                            scalar.plain() && YamlScalar.isFloat(scalar.text()),
+                            merged);
+                }
             }
-        } else if (node instanceof YamlNode.Scalar scalar && !name.isEmpty()) {
-            put(
-                    name,
-                    scalar.plain() ? YamlScalar.text(scalar.text()) : scalar.text(),
-                    scalar.plain() && YamlScalar.isFloat(scalar.text()),
-                    merged);
         }
     }
 

@@ -99,11 +99,22 @@ final class StartUpRetry {
     }
 
     private boolean mayBeTemporary(TopicDrift drift, ReconcileResult result) {
-        if (drift instanceof TopicDrift.NotReadable unread) {
-            return unread.gap().kind() == Gap.Kind.UNREACHABLE || unread.gap().kind() == Gap.Kind.VANISHED;
-        }
-        return drift instanceof TopicDrift.Missing missing
-                && (mode == Mode.VALIDATE ? waitsForOthers : needsMoreBrokers(missing, result));
+        return switch (drift) {
+            case TopicDrift.NotReadable unread ->
+                unread.gap().kind() == Gap.Kind.UNREACHABLE || unread.gap().kind() == Gap.Kind.VANISHED;
+            case TopicDrift.Missing missing ->
+                mode == Mode.VALIDATE ? waitsForOthers : needsMoreBrokers(missing, result);
+            case TopicDrift.Recreated _,
+                    TopicDrift.NameCollision _,
+                    TopicDrift.TooFewPartitions _,
+                    TopicDrift.TooManyPartitions _,
+                    TopicDrift.ReplicationFactor _,
+                    TopicDrift.Config _,
+                    TopicDrift.Undeclared _,
+                    TopicDrift.UndeclaredOverride _,
+                    TopicDrift.Inherited _,
+                    TopicDrift.RuleBroken _ -> false;
+        };
     }
 
     /** Brokers reject a topic with more replicas than there are brokers; when all start at once, some come later. */

@@ -363,13 +363,12 @@ final class TopicReads {
         for (TopicStep step : steps) {
             // The configs that matter to the step. Adding partitions is worse for a compacted topic,
             // and a replication factor must fit the min ISR.
-            Set<String> own = step instanceof TopicStep.Create creation
-                    ? creation.configs().keySet()
-                    : step instanceof TopicStep.AlterConfigs alteration
-                            ? alteration.before().keySet()
-                            : step instanceof TopicStep.GrowPartitions
-                                    ? Set.of("cleanup.policy")
-                                    : Set.of(ReplicaChoice.MIN_ISR);
+            Set<String> own = switch (step) {
+                case TopicStep.Create creation -> creation.configs().keySet();
+                case TopicStep.AlterConfigs alteration -> alteration.before().keySet();
+                case TopicStep.GrowPartitions _ -> Set.of("cleanup.policy");
+                case TopicStep.ChangeReplicationFactor _ -> Set.of(ReplicaChoice.MIN_ISR);
+            };
             keys.addAll(own);
             if (!own.isEmpty() || scope == Scope.COMPLETE) {
                 withConfigs.add(step.topic());

@@ -393,11 +393,11 @@ public final class TopicReconciler {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public TopicStartUp start(TopicPolicies policies, Mode mode, StartUpPolicy startUp, TopicConsent... consents) {
-        TopicReads reads = startUp instanceof StartUpPolicy.WaitUpTo wait
-                ? startUpReads(mode, wait.timeout())
-                : TopicReads.atStartUp(
-                        startUp instanceof StartUpPolicy.FailFast ? calls().withQuotaWait(usableWithin) : calls(),
-                        time);
+        TopicReads reads = switch (startUp) {
+            case StartUpPolicy.FailFast _ -> TopicReads.atStartUp(calls().withQuotaWait(usableWithin), time);
+            case StartUpPolicy.WaitUpTo wait -> startUpReads(mode, wait.timeout());
+            case StartUpPolicy.ContinueAndRetry _ -> TopicReads.atStartUp(calls(), time);
+        };
         return startUp(
                 () -> run(reads).apply(policies, mode, Set.of(consents), Occasion.START_UP),
                 StartUpRetry.waitingForTopics(mode),
@@ -412,9 +412,11 @@ public final class TopicReconciler {
      * that blocks is diagnosed only after its last attempt, so that the attempts can use the whole timeout.
      */
     private TopicStartUp startUp(Supplier<ReconcileResult> attempt, StartUpRetry retry, StartUpPolicy policy) {
-        return policy instanceof StartUpPolicy.ContinueAndRetry
-                ? TopicStartUp.start(() -> diagnosed(attempt), retry, policy, time)
-                : diagnosed(() -> TopicStartUp.start(attempt, retry, policy, time));
+        return switch (policy) {
+            case StartUpPolicy.ContinueAndRetry _ -> TopicStartUp.start(() -> diagnosed(attempt), retry, policy, time);
+            case StartUpPolicy.FailFast _, StartUpPolicy.WaitUpTo _ ->
+                diagnosed(() -> TopicStartUp.start(attempt, retry, policy, time));
+        };
     }
 
     private <T> T diagnosed(Supplier<T> call) {

@@ -44,15 +44,17 @@ public final class TopicStartUp implements AutoCloseable {
 
     static TopicStartUp start(Supplier<ReconcileResult> attempt, StartUpRetry retry, StartUpPolicy policy, Time time) {
         TopicStartUp startUp = new TopicStartUp(attempt, retry, time);
-        if (policy instanceof StartUpPolicy.ContinueAndRetry background) {
-            Thread thread = new Thread(() -> startUp.tryInBackground(background.listener()), "quorate-topics-at-start");
-            thread.setDaemon(true);
-            startUp.background = thread;
-            thread.start();
-        } else if (policy instanceof StartUpPolicy.WaitUpTo wait) {
-            startUp.completion.complete(startUp.tryFor(wait.timeout(), (attempts, reason) -> {}));
-        } else {
-            startUp.completion.complete(attempt.get());
+        switch (policy) {
+            case StartUpPolicy.ContinueAndRetry background -> {
+                Thread thread =
+                        new Thread(() -> startUp.tryInBackground(background.listener()), "quorate-topics-at-start");
+                thread.setDaemon(true);
+                startUp.background = thread;
+                thread.start();
+            }
+            case StartUpPolicy.WaitUpTo wait ->
+                startUp.completion.complete(startUp.tryFor(wait.timeout(), (attempts, reason) -> {}));
+            case StartUpPolicy.FailFast _ -> startUp.completion.complete(attempt.get());
         }
         return startUp;
     }

@@ -26,18 +26,33 @@ final class TopicWrites {
 
     /** Returns the failures. Nothing is validated first: brokers accept or reject each topic separately, and validation spends mutation quota. */
     static Map<TopicStep, KafkaException> write(AdminCalls calls, TopicCreation creation, List<TopicStep> steps) {
+        List<TopicStep.AlterConfigs> alterations = new ArrayList<>();
+        List<TopicStep.GrowPartitions> growths = new ArrayList<>();
+        List<TopicStep.Create> creations = new ArrayList<>();
+        for (TopicStep step : steps) {
+            switch (step) {
+                case TopicStep.AlterConfigs alteration -> alterations.add(alteration);
+                case TopicStep.GrowPartitions growth -> growths.add(growth);
+                case TopicStep.Create create -> creations.add(create);
+                case TopicStep.ChangeReplicationFactor _ -> throw notAWrite(step);
+            }
+        }
         Map<TopicStep, KafkaException> failures = new HashMap<>();
         // Configs first: the others may wait for a quota, and the checks before a config change must be recent.
-        failures.putAll(alter(calls, stepsOfType(TopicStep.AlterConfigs.class, steps), WriteMode.APPLY));
+        failures.putAll(alter(calls, alterations, WriteMode.APPLY));
 
-        List<TopicStep.GrowPartitions> growths = stepsOfType(TopicStep.GrowPartitions.class, steps);
         Map<String, NewPartitions> partitions = new LinkedHashMap<>();
         growths.forEach(step -> partitions.put(step.topic(), NewPartitions.increaseTo(step.to())));
         failures.putAll(AdminCalls.failuresByStep(
                 growths, TopicStep::topic, calls.topics().addPartitions(partitions, WriteMode.APPLY)));
 
-        failures.putAll(creation.create(stepsOfType(TopicStep.Create.class, steps)));
+        failures.putAll(creation.create(creations));
         return failures;
+    }
+
+    /** For a change of the replication factor, which {@link TopicChangeRun} hands to a reassignment instead of writing it. */
+    static IllegalArgumentException notAWrite(TopicStep step) {
+        return new IllegalArgumentException("Expected a step that one request carries out, found: " + step.describe());
     }
 
     static Map<TopicStep.AlterConfigs, KafkaException> alter(

@@ -53,31 +53,36 @@ final class Usability {
     }
 
     private static Optional<String> reasonChangeNotVisible(ClusterState state, Topic topic, TopicStep step) {
-        if (step instanceof TopicStep.GrowPartitions growth && topic.partitionCount() < growth.to()) {
-            return Optional.of(
-                    "topic " + topic.name() + " still has " + Text.count(topic.partitionCount(), "partition"));
-        }
-        if (step instanceof TopicStep.ChangeReplicationFactor change) {
-            return IntStream.range(0, topic.partitionCount())
-                    .filter(index -> topic.replicationFactor(index) != change.to())
-                    .mapToObj(index -> topic.topicPartition(index) + " still has "
-                            + Text.count(topic.replicationFactor(index), "replica"))
-                    .findFirst();
-        }
-        if (step instanceof TopicStep.AlterConfigs alteration) {
-            Map<String, ConfigValue> seen = Optional.ofNullable(
-                            state.topicConfigs().orElse(Map.of()).get(topic.name()))
-                    .map(ConfigSet::values)
-                    .orElse(Map.of());
-            return alteration.set().keySet().stream()
-                    .filter(key -> isConfigChangePending(alteration, key, seen.get(key)))
-                    .findFirst()
-                    .or(() -> alteration.removed().stream()
-                            .filter(key -> isSetOnTopic(seen.get(key)))
-                            .findFirst())
-                    .map(key -> key + " of topic " + topic.name() + " does not show the change yet");
-        }
-        return Optional.empty();
+        return switch (step) {
+            case TopicStep.Create _ -> Optional.empty();
+            case TopicStep.GrowPartitions growth ->
+                topic.partitionCount() < growth.to()
+                        ? Optional.of("topic " + topic.name() + " still has "
+                                + Text.count(topic.partitionCount(), "partition"))
+                        : Optional.empty();
+            case TopicStep.ChangeReplicationFactor change ->
+                IntStream.range(0, topic.partitionCount())
+                        .filter(index -> topic.replicationFactor(index) != change.to())
+                        .mapToObj(index -> topic.topicPartition(index) + " still has "
+                                + Text.count(topic.replicationFactor(index), "replica"))
+                        .findFirst();
+            case TopicStep.AlterConfigs alteration -> reasonConfigsNotVisible(state, topic, alteration);
+        };
+    }
+
+    private static Optional<String> reasonConfigsNotVisible(
+            ClusterState state, Topic topic, TopicStep.AlterConfigs alteration) {
+        Map<String, ConfigValue> seen = Optional.ofNullable(
+                        state.topicConfigs().orElse(Map.of()).get(topic.name()))
+                .map(ConfigSet::values)
+                .orElse(Map.of());
+        return alteration.set().keySet().stream()
+                .filter(key -> isConfigChangePending(alteration, key, seen.get(key)))
+                .findFirst()
+                .or(() -> alteration.removed().stream()
+                        .filter(key -> isSetOnTopic(seen.get(key)))
+                        .findFirst())
+                .map(key -> key + " of topic " + topic.name() + " does not show the change yet");
     }
 
     /**

@@ -167,13 +167,14 @@ final class ValidatedPlan {
     }
 
     private static boolean fixes(TopicStep step, TopicDrift drift) {
-        if (step instanceof AlterConfigs) {
-            return drift instanceof TopicDrift.Config
-                    || drift instanceof TopicDrift.Inherited
-                    || drift instanceof TopicDrift.UndeclaredOverride;
-        }
-        return step instanceof Create
-                ? drift instanceof TopicDrift.Missing
-                : drift instanceof TopicDrift.TooFewPartitions;
+        return switch (step) {
+            case Create _ -> drift instanceof TopicDrift.Missing;
+            case TopicStep.GrowPartitions _ -> drift instanceof TopicDrift.TooFewPartitions;
+            case TopicStep.ChangeReplicationFactor _ -> drift instanceof TopicDrift.ReplicationFactor;
+            case AlterConfigs _ ->
+                drift instanceof TopicDrift.Config
+                        || drift instanceof TopicDrift.Inherited
+                        || drift instanceof TopicDrift.UndeclaredOverride;
+        };
     }
 }

@@ -27,19 +27,21 @@ public final class ProgressBar implements DurabilityListener {
 
     @Override
     public void onEvent(DurabilityEvent event) {
-        if (event instanceof DurabilityEvent.StepStarted started) {
-            draw(started.position(), 0);
-        } else if (event instanceof DurabilityEvent.StepAdvanced advanced) {
-            draw(advanced.position(), advanced.progress().fraction());
-        } else if (event instanceof DurabilityEvent.StepFinished finished) {
-            erase();
-            DurabilityEvent.Position at = finished.position();
-            out.printf(
-                    "  %s %3d %%  %s (%s)%n",
-                    bar(overall(at, 1)),
-                    Math.round(100 * overall(at, 1)),
-                    at.step().describe(),
-                    Text.duration(finished.took()));
+        switch (event) {
+            case DurabilityEvent.StepStarted started -> draw(started.position(), 0);
+            case DurabilityEvent.StepAdvanced advanced ->
+                draw(advanced.position(), advanced.progress().fraction());
+            case DurabilityEvent.StepFinished finished -> {
+                erase();
+                DurabilityEvent.Position at = finished.position();
+                out.printf(
+                        "  %s %3d %%  %s (%s)%n",
+                        bar(overall(at, 1)),
+                        Math.round(100 * overall(at, 1)),
+                        at.step().describe(),
+                        Text.duration(finished.took()));
+            }
+            case DurabilityEvent.StepWaiting _ -> {}
         }
     }
 

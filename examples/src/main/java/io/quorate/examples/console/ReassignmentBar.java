@@ -33,17 +33,22 @@ public final class ReassignmentBar implements ReassignmentListener {
 
     @Override
     public void onEvent(ReassignmentEvent event) {
-        if (event instanceof ReassignmentEvent.Advanced advanced) {
-            draw(advanced.progress());
-        } else if (event instanceof ReassignmentEvent.Holding
-                || event instanceof ReassignmentEvent.DestinationLost
-                || event instanceof ReassignmentEvent.Stalled
-                || event instanceof ReassignmentEvent.WedgeFound
-                || event instanceof ReassignmentEvent.ThrottleNoticed) {
-            erase();
-            out.println("  " + event.describe());
-        } else if (event instanceof ReassignmentEvent.Ended) {
-            erase();
+        switch (event) {
+            case ReassignmentEvent.Advanced advanced -> draw(advanced.progress());
+            case ReassignmentEvent.Holding _,
+                    ReassignmentEvent.DestinationLost _,
+                    ReassignmentEvent.Stalled _,
+                    ReassignmentEvent.WedgeFound _,
+                    ReassignmentEvent.ThrottleNoticed _ -> {
+                erase();
+                out.println("  " + event.describe());
+            }
+            case ReassignmentEvent.Ended _ -> erase();
+            case ReassignmentEvent.Started _,
+                    ReassignmentEvent.PhaseChanged _,
+                    ReassignmentEvent.MovesStarted _,
+                    ReassignmentEvent.MoveSettled _,
+                    ReassignmentEvent.Redirected _ -> {}
         }
     }
 

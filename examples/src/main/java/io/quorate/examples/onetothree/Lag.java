@@ -51,10 +51,12 @@ final class Lag {
                 return UNKNOWN;
             }
             for (GroupPartition partition : group.partitions().orElse(Map.of()).values()) {
-                if (partition.lag() instanceof PartitionLag.Lag lag) {
-                    sum += lag.offsets();
-                } else if (!(partition.lag() instanceof PartitionLag.NoCommit)) {
-                    return UNKNOWN;
+                switch (partition.lag()) {
+                    case PartitionLag.Lag lag -> sum += lag.offsets();
+                    case PartitionLag.NoCommit _ -> {}
+                    case PartitionLag.BelowLogStart _, PartitionLag.BeyondLogEnd _, PartitionLag.EndUnknown _ -> {
+                        return UNKNOWN;
+                    }
                 }
             }
         }
