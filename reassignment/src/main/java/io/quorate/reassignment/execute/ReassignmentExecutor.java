@@ -225,8 +225,7 @@ public final class ReassignmentExecutor {
 
     private ReassignmentExecution start(ReassignmentPlan plan, String planId, List<String> problemsUnlessResumed) {
         ClusterState state = checkPlanAndObserve(plan);
-        RunClaims own = new RunClaims(
-                gateway, "reassignment: " + plan.request().goal().getClass().getSimpleName());
+        RunClaims own = new RunClaims(gateway, "reassignment: " + StoredPlan.goalName(plan));
         try {
             own.pinTo(plan.clusterId());
             Set<Integer> brokers = StoredPlan.brokers(plan);

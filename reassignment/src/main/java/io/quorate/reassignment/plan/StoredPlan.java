@@ -265,6 +265,14 @@ public final class StoredPlan {
     }
 
     /**
+     * {@return the name of the plan's goal in tickets, journals and claims}
+     * @param plan the plan
+     */
+    public static String goalName(ReassignmentPlan plan) {
+        return StoredRequest.storedName(plan.request().goal());
+    }
+
+    /**
      * {@return the ids of all brokers that appear in the plan's moves or in its goal, such as the brokers to decommission}
      * @param plan the plan
      */

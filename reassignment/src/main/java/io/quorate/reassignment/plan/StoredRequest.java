@@ -8,6 +8,7 @@ import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.reassignment.plan.ReassignmentGoal.AddBrokers;
+import io.quorate.reassignment.plan.ReassignmentGoal.BalanceLeaders;
 import io.quorate.reassignment.plan.ReassignmentGoal.ChangeReplicationFactor;
 import io.quorate.reassignment.plan.ReassignmentGoal.Decommission;
 import io.quorate.reassignment.plan.ReassignmentGoal.EmptyLogDir;
@@ -15,8 +16,11 @@ import io.quorate.reassignment.plan.ReassignmentGoal.EvacuateLeadership;
 import io.quorate.reassignment.plan.ReassignmentGoal.EvenLogDirs;
 import io.quorate.reassignment.plan.ReassignmentGoal.ExplicitTarget;
 import io.quorate.reassignment.plan.ReassignmentGoal.MoveTopics;
+import io.quorate.reassignment.plan.ReassignmentGoal.Rebalance;
 import io.quorate.reassignment.plan.ReassignmentGoal.RelieveBrokers;
 import io.quorate.reassignment.plan.ReassignmentGoal.RelieveDisks;
+import io.quorate.reassignment.plan.ReassignmentGoal.RepairLogDirs;
+import io.quorate.reassignment.plan.ReassignmentGoal.RepairRacks;
 import io.quorate.reassignment.plan.ReassignmentGoal.ReplaceBroker;
 import java.util.AbstractList;
 import java.util.ArrayList;
@@ -77,26 +81,57 @@ final class StoredRequest {
                 .put("pinned", pinned);
     }
 
-    /** Returns the JSON of a goal, which is also a fact of the fingerprint. It omits an explicit target's placements, which may be many. */
+    /**
+     * Returns the JSON of a goal, which is also a fact of the fingerprint. It omits an explicit target's placements, which may be many. The
+     * names and keys are a stored format, and stay as they are if a goal is renamed.
+     */
     static Map<String, Object> writeGoal(ReassignmentGoal goal) {
-        // The class name is a safe stored type: the goals are released records, so their names do not change.
-        Map<String, Object> json = JsonWriter.object("type", goal.getClass().getSimpleName());
+        Map<String, Object> json = JsonWriter.object("type", storedName(goal));
         if (!namedBrokers(goal).isEmpty()) {
             json.put("brokers", namedBrokers(goal));
         }
-        if (goal instanceof MoveTopics move) {
-            json.put("topics", move.topics());
-        } else if (goal instanceof ChangeReplicationFactor change) {
-            json.put("factor", change.replicationFactor());
-            json.put("byTopic", new TreeMap<>(change.byTopic()));
-        } else if (goal instanceof RelieveBrokers relieve) {
-            json.put("limit", PlanFacts.formatDecimal(relieve.maxShare()));
-        } else if (goal instanceof RelieveDisks relieve) {
-            json.put("limit", PlanFacts.formatDecimal(relieve.maxDiskUsage()));
-        } else if (goal instanceof EmptyLogDir empty) {
-            json.put("logDir", empty.logDir());
+        switch (goal) {
+            case MoveTopics move -> json.put("topics", move.topics());
+            case ChangeReplicationFactor change -> {
+                json.put("factor", change.replicationFactor());
+                json.put("byTopic", new TreeMap<>(change.byTopic()));
+            }
+            case RelieveBrokers relieve -> json.put("limit", PlanFacts.formatDecimal(relieve.maxShare()));
+            case RelieveDisks relieve -> json.put("limit", PlanFacts.formatDecimal(relieve.maxDiskUsage()));
+            case EmptyLogDir empty -> json.put("logDir", empty.logDir());
+            case Rebalance _,
+                    AddBrokers _,
+                    Decommission _,
+                    ReplaceBroker _,
+                    EvenLogDirs _,
+                    RepairLogDirs _,
+                    RepairRacks _,
+                    BalanceLeaders _,
+                    EvacuateLeadership _,
+                    ExplicitTarget _ -> {}
         }
         return json;
+    }
+
+    /** The name under which {@link #readGoal} finds a goal again. */
+    static String storedName(ReassignmentGoal goal) {
+        return switch (goal) {
+            case Rebalance _ -> "Rebalance";
+            case AddBrokers _ -> "AddBrokers";
+            case Decommission _ -> "Decommission";
+            case ReplaceBroker _ -> "ReplaceBroker";
+            case MoveTopics _ -> "MoveTopics";
+            case ChangeReplicationFactor _ -> "ChangeReplicationFactor";
+            case RelieveBrokers _ -> "RelieveBrokers";
+            case RelieveDisks _ -> "RelieveDisks";
+            case EvenLogDirs _ -> "EvenLogDirs";
+            case EmptyLogDir _ -> "EmptyLogDir";
+            case RepairLogDirs _ -> "RepairLogDirs";
+            case RepairRacks _ -> "RepairRacks";
+            case BalanceLeaders _ -> "BalanceLeaders";
+            case EvacuateLeadership _ -> "EvacuateLeadership";
+            case ExplicitTarget _ -> "ExplicitTarget";
+        };
     }
 
     /** The brokers that a goal names. For {@code ReplaceBroker} the order is stored: the old broker, then its replacement. */
@@ -109,7 +144,14 @@ final class StoredRequest {
             case EvenLogDirs even -> even.brokers();
             case EvacuateLeadership evacuate -> evacuate.brokers();
             case EmptyLogDir empty -> List.of(empty.broker());
-            default -> List.of();
+            case Rebalance _,
+                    ChangeReplicationFactor _,
+                    RelieveBrokers _,
+                    RelieveDisks _,
+                    RepairLogDirs _,
+                    RepairRacks _,
+                    BalanceLeaders _,
+                    ExplicitTarget _ -> List.of();
         };
     }
 

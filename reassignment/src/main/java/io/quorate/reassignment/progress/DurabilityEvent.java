@@ -18,7 +18,13 @@ public sealed interface DurabilityEvent {
 
     /** {@return a JSON object with {@code event}, {@code step}, {@code steps} and {@code text}} */
     default String toJson() {
-        return JsonWriter.lines(JsonObject.of("event", getClass().getSimpleName())
+        String name = switch (this) {
+            case StepStarted _ -> "StepStarted";
+            case StepAdvanced _ -> "StepAdvanced";
+            case StepWaiting _ -> "StepWaiting";
+            case StepFinished _ -> "StepFinished";
+        };
+        return JsonWriter.lines(JsonObject.of("event", name)
                 .put("step", position().number())
                 .put("steps", position().of())
                 .put("text", describe()));
