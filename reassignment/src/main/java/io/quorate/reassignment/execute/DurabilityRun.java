@@ -394,7 +394,7 @@ final class DurabilityRun {
         if (result.hasOwnCleanup() && result.failure().orElse(null) instanceof JournalOwnershipException lost) {
             // Callers recognize a takeover by this type, so only the message gains what the step leaves.
             throw new JournalOwnershipException(
-                    lost.getMessage() + " Pending cleanup: " + String.join("; ", result.owed()) + ".", lost);
+                    lost.getMessage() + " Pending cleanup: " + String.join("; ", result.pendingCleanup()) + ".", lost);
         }
         // A durability run that continues does the step's pending cleanup at its end. One that ends here must report
         // it.

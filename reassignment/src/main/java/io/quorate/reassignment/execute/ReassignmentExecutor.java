@@ -641,18 +641,6 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets the time after which listeners are notified if a new replica's lag has not decreased.
-         *
-         * @param time the time without progress; must be positive
-         * @return this builder
-         * @deprecated use {@link #stallWarningAfter}
-         */
-        @Deprecated
-        public Builder tellStalledAfter(Duration time) {
-            return stallWarningAfter(time);
-        }
-
-        /**
          * Sets how long a broker may be offline before the run tries to redirect the moves that have this broker as their destination. To
          * redirect a move, the run cancels it and copies the replica to another broker instead. The default is 30 s. A move is redirected
          * only if the new placement satisfies the plan's rack constraints, limits and goal. Otherwise, the move waits for the offline

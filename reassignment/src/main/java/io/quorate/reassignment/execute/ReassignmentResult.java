@@ -27,7 +27,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * @param unfinished moves that are not done, at most 1,000 of them; {@link #progress()} has the total counts
  * @param facts observations of the cluster after the run, and warnings, for example that a broker has not confirmed a change to a throttle
  *     or a cordon ({@code cordoned.log.dirs})
- * @param owed the cleanup that remains to be done, such as removing a throttle from a broker that is down. The next run with the same
+ * @param pendingCleanup the cleanup that remains to be done, such as removing a throttle from a broker that is down. The next run with the same
  *     journal (the durable log of progress) does this cleanup, even if that run executes another plan
  * @param failure why the run failed or did not finish
  * @param timeline the progress over time, in at most 500 points
@@ -38,7 +38,7 @@ public record ReassignmentResult(
         ReassignmentProgress progress,
         List<Unfinished> unfinished,
         List<String> facts,
-        List<String> owed,
+        List<String> pendingCleanup,
         Optional<KafkaOperationException> failure,
         List<ReassignmentProgress> timeline,
         Duration took)
@@ -88,16 +88,8 @@ public record ReassignmentResult(
     public ReassignmentResult {
         unfinished = List.copyOf(unfinished);
         facts = List.copyOf(facts);
-        owed = owed instanceof PendingCleanup ? owed : List.copyOf(owed);
+        pendingCleanup = pendingCleanup instanceof PendingCleanup ? pendingCleanup : List.copyOf(pendingCleanup);
         timeline = List.copyOf(timeline);
-    }
-
-    /**
-     * {@return the cleanup that is pending, such as a throttle on a broker that is down} The next run with the same journal completes the
-     * cleanup. This list is the same as {@link #owed()}.
-     */
-    public List<String> pendingCleanup() {
-        return owed;
     }
 
     /**
@@ -113,7 +105,7 @@ public record ReassignmentResult(
     }
 
     boolean hasOwnCleanup() {
-        return !(owed instanceof PendingCleanup all ? all.own : owed).isEmpty();
+        return !(pendingCleanup instanceof PendingCleanup all ? all.own : pendingCleanup).isEmpty();
     }
 
     /**
@@ -150,7 +142,7 @@ public record ReassignmentResult(
         failure.ifPresent(e -> text.append('\n').append(e.getMessage()));
         facts.forEach(fact -> text.append('\n').append(fact));
         Text.lines(unfinished, 10, "\nNot done: ").forEach(text::append);
-        owed.forEach(item -> text.append("\nCleanup pending: ").append(item));
+        pendingCleanup.forEach(item -> text.append("\nCleanup pending: ").append(item));
         if (outcome == Outcome.DETACHED) {
             text.append("\nMoves in flight continue in Kafka, and any throttle stays set. To finish the run, call"
                     + " resume() with the same journal. Without a journal, plan again, and afterwards remove the"
@@ -181,7 +173,7 @@ public record ReassignmentResult(
                                         .put("state", move.state().name())
                                         .put("detail", move.detail())))
                 .put("facts", facts)
-                .put("owed", owed)
+                .put("owed", pendingCleanup)
                 .put("failure", failure.map(Throwable::getMessage)));
     }
 }

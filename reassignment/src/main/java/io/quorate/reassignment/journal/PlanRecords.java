@@ -33,25 +33,14 @@ public final class PlanRecords {
     private PlanRecords() {}
 
     /**
-     * Writes a plan, including the current replicas of each partition to be moved. The order of the replicas is preserved.
+     * Writes a plan, including the current replicas of each partition to be moved, in their order.
      *
      * @param session the journal session to write to
      * @param plan the plan
      * @param at when the run begins
+     * @param stored the details that another process needs to resume the plan, which {@link JournalState#storedPlan()} will return
      * @throws JournalException if the plan could not be written completely; see {@link JournalState#isWhole()}
      * @throws JournalOwnershipException if another run has taken over the journal
-     */
-    public static void write(JournalSession session, ReassignmentPlan plan, Instant at) {
-        write(session, plan, at, "");
-    }
-
-    /**
-     * Writes a plan, with the details that another process needs to resume it.
-     *
-     * @param session the journal session to write to
-     * @param plan the plan
-     * @param at when the run begins
-     * @param stored the details, which {@link JournalState#storedPlan()} will return
      */
     public static void write(JournalSession session, ReassignmentPlan plan, Instant at, String stored) {
         Map<String, Uuid> topicIds = new HashMap<>();

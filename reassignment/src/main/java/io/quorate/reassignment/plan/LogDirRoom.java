@@ -12,15 +12,4 @@ import java.util.OptionalLong;
  * @param cordoned {@code true} if the broker does not choose it for new replicas (KIP-1066)
  * @param totalBytes the size of its disk; empty if unknown
  */
-public record LogDirRoom(String path, OptionalLong usableBytes, boolean cordoned, OptionalLong totalBytes) {
-    /**
-     * Describes a log dir on a disk of unknown size.
-     *
-     * @param path its path on the broker
-     * @param usableBytes the free bytes
-     * @param cordoned {@code true} if the broker does not choose it for new replicas
-     */
-    public LogDirRoom(String path, OptionalLong usableBytes, boolean cordoned) {
-        this(path, usableBytes, cordoned, OptionalLong.empty());
-    }
-}
+public record LogDirRoom(String path, OptionalLong usableBytes, boolean cordoned, OptionalLong totalBytes) {}

@@ -155,25 +155,20 @@ public sealed interface ReassignmentGoal {
      * <p>If a plan warns that a broker stays above the limit, a second plan may move more off that broker, because the planner does not try
      * every placement of large replicas.
      *
-     * @param mostOfShare the largest multiple of its fair share that a broker may store, for example 1.2; shares are proportional to broker
+     * @param maxShare the largest multiple of its fair share that a broker may store, for example 1.2; shares are proportional to broker
      *     capacity
      */
-    record RelieveBrokers(double mostOfShare) implements ReassignmentGoal {
+    record RelieveBrokers(double maxShare) implements ReassignmentGoal {
         /**
          * Checks the multiple.
          *
          * @throws IllegalArgumentException if it is not a finite number of 1 or more
          */
         public RelieveBrokers {
-            if (!(mostOfShare >= 1) || Double.isInfinite(mostOfShare)) {
+            if (!(maxShare >= 1) || Double.isInfinite(maxShare)) {
                 throw new IllegalArgumentException(
-                        "maxShare must be at least 1 (1.2 for 20 % above the share), not " + mostOfShare);
+                        "maxShare must be at least 1 (1.2 for 20 % above the share), not " + maxShare);
             }
-        }
-
-        /** {@return the largest multiple of its fair share that a broker may store; the same as {@link #mostOfShare()}} */
-        public double maxShare() {
-            return mostOfShare;
         }
     }
 
@@ -187,24 +182,19 @@ public sealed interface ReassignmentGoal {
      * less: never more than halfway between the limit and a full disk. For example, a limit of 0.95 allows 0.975. If a disk is fuller than
      * the check allows, the run ends as {@code INCOMPLETE}.
      *
-     * @param mostUsed the highest allowed disk usage as a fraction, for example 0.8
+     * @param maxDiskUsage the highest allowed disk usage as a fraction, for example 0.8
      */
-    record RelieveDisks(double mostUsed) implements ReassignmentGoal {
+    record RelieveDisks(double maxDiskUsage) implements ReassignmentGoal {
         /**
          * Checks the limit.
          *
          * @throws IllegalArgumentException if it is not above 0 and below 1
          */
         public RelieveDisks {
-            if (!(mostUsed > 0 && mostUsed < 1)) {
+            if (!(maxDiskUsage > 0 && maxDiskUsage < 1)) {
                 throw new IllegalArgumentException(
-                        "maxDiskUsage must be above 0 and below 1 (0.8 for 80 % of a disk), not " + mostUsed);
+                        "maxDiskUsage must be above 0 and below 1 (0.8 for 80 % of a disk), not " + maxDiskUsage);
             }
-        }
-
-        /** {@return the highest allowed disk usage as a fraction; the same as {@link #mostUsed()}} */
-        public double maxDiskUsage() {
-            return mostUsed;
         }
     }
 
@@ -471,16 +461,6 @@ public sealed interface ReassignmentGoal {
                 || this instanceof RelieveDisks
                 || this instanceof EvenLogDirs
                 || this instanceof EmptyLogDir;
-    }
-
-    /**
-     * {@return whether the goal is refused if topics are hidden}
-     *
-     * @deprecated use {@link #requiresAllTopicsVisible()}
-     */
-    @Deprecated
-    default boolean isAboutWholeBrokers() {
-        return requiresAllTopicsVisible();
     }
 
     /** {@return whether the goal covers everything that a broker hosts, and is therefore refused if topics are hidden} */

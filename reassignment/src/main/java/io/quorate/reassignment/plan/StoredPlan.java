@@ -7,7 +7,6 @@ import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.planning.StoredPlanJson;
-import io.quorate.reassignment.plan.internal.retention.ReceiverRetention;
 import io.quorate.reassignment.plan.internal.stored.StoredMoves;
 import java.time.Instant;
 import java.util.Collections;
@@ -77,16 +76,7 @@ public final class StoredPlan {
     }
 
     /**
-     * {@return the plan that is rebuilt from the JSON} See {@code Reassignments.restorePlan}.
-     * @param json the JSON returned by {@link ReassignmentPlan#toJson()}
-     * @param state the cluster as it is now
-     */
-    public static ReassignmentPlan restore(String json, ClusterState state) {
-        return restore(json, state, ReceiverRetention::leaveRecordsToStart);
-    }
-
-    /**
-     * {@return the rebuilt plan} Brokers can have different defaults for retention and cleanup policy. The plan reports a problem if a
+     * {@return the plan rebuilt from the JSON} Brokers can have different defaults for retention and cleanup policy. The plan reports a problem if a
      * broker that receives a replica would, with its current defaults, delete records that the leader keeps. See
      * {@link ReassignmentPlanner#plan(ClusterState, ReassignmentRequest, Function)}.
      * @param json the JSON returned by {@link ReassignmentPlan#toJson()}

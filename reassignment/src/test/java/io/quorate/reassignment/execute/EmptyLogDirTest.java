@@ -11,7 +11,7 @@ import io.quorate.reassignment.plan.PlanWarning;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentRequest;
-import io.quorate.reassignment.plan.StoredPlan;
+import io.quorate.reassignment.plan.Tickets;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -55,7 +55,7 @@ class EmptyLogDirTest {
         var request = ReassignmentRequest.builder(plan().request().goal());
         ReassignmentPlan plan = Plans.observed(cluster, (keepsDisk ? request.keepDisk() : request).build());
 
-        assertThat(StoredPlan.restore(plan.toJson(), cluster.observe(Set.of(Section.values()), _ -> true))
+        assertThat(Tickets.restore(plan.toJson(), cluster.observe(Set.of(Section.values()), _ -> true))
                         .request()
                         .keepsDisk())
                 .isEqualTo(keepsDisk);

@@ -112,7 +112,7 @@ class OlderBrokersIT extends LiveReassignments {
                 run(builder().throttle(DataRate.ofMegabytesPerSecond(20)), drain(Set.of(4, 5), "twice|scratch"));
         assertThat(both.outcome()).as(both.describe()).isEqualTo(Outcome.INCOMPLETE);
         assertThat(both.unfinished()).singleElement().asString().startsWith("scratch-0 impossible");
-        assertThat(both.owed()).isEmpty();
+        assertThat(both.pendingCleanup()).isEmpty();
         Everywhere.await(admin(), ClusterConditions.everyIsrFull(name -> name.matches("orders|twice")));
         assertThrottles("twice", Map.of());
 

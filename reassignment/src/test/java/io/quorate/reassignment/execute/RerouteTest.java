@@ -17,7 +17,7 @@ import io.quorate.reassignment.plan.RackRule;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentRequest;
-import io.quorate.reassignment.plan.StoredPlan;
+import io.quorate.reassignment.plan.Tickets;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -167,7 +167,7 @@ class RerouteTest {
     /** The plan goes through its JSON, which must keep the constraints. */
     private void assertEndsOn(int receiver, ReassignmentRequest.Builder request) {
         String json = Plans.observed(cluster, request.build()).toJson();
-        assertEndsOn(receiver, StoredPlan.restore(json, cluster.observe(EnumSet.allOf(Section.class), name -> true)));
+        assertEndsOn(receiver, Tickets.restore(json, cluster.observe(EnumSet.allOf(Section.class), name -> true)));
     }
 
     /** Broker 3 is away for two minutes. */

@@ -187,7 +187,7 @@ class RestrictedClientTest {
     private void assertEndedCleanly(ReassignmentResult result, String reason) {
         assertThatThrownBy(result::throwIfFailed).hasMessageContaining(reason);
         assertThat(result.took()).isLessThan(Duration.ofSeconds(5));
-        assertThat(result.owed()).isEmpty();
+        assertThat(result.pendingCleanup()).isEmpty();
         assertThat(cluster.throttles.set()).isEmpty();
         assertThat(cluster.cordoned).isEmpty();
         assertThat(cluster.ongoing()).isEmpty();

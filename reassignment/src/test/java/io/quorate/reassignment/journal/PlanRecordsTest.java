@@ -27,7 +27,7 @@ class PlanRecordsTest {
     void writesAPlanInPartsWithTheOrderedOriginals() {
         ReassignmentPlan plan = plan("cluster", ID, List.of(3, 1), 1200);
         try (JournalSession session = journal.open("cluster", PlanId.of(plan))) {
-            PlanRecords.write(session, plan, Records.AT);
+            PlanRecords.write(session, plan, Records.AT, "");
 
             List<JournalRecord> records = Records.read(session);
             assertThat(records.getFirst())
@@ -50,7 +50,7 @@ class PlanRecordsTest {
         ReassignmentPlan plan = plan("cluster", ID, List.of(3, 1), 1200);
         JournalState state = new JournalState();
         try (JournalSession session = journal.open("cluster", "p")) {
-            PlanRecords.write(session, plan, Records.AT);
+            PlanRecords.write(session, plan, Records.AT, "");
             List<JournalRecord> records = Records.read(session);
             for (JournalRecord record : records) {
                 assertThat(state.isWhole()).isFalse();

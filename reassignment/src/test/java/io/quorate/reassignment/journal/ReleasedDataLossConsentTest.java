@@ -13,6 +13,7 @@ import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.States;
 import io.quorate.reassignment.plan.StoredPlan;
+import io.quorate.reassignment.plan.Tickets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ class ReleasedDataLossConsentTest {
     @Test
     void theTicketOfAMoveKeepsIt() throws IOException {
         String ticket = text("ticket-move.json");
-        ReassignmentPlan plan = StoredPlan.restore(ticket, state);
+        ReassignmentPlan plan = Tickets.restore(ticket, state);
 
         plan.requireSameAs(ticket);
         assertThat(plan.isExecutable()).as(plan.describe()).isTrue();
@@ -60,7 +61,7 @@ class ReleasedDataLossConsentTest {
                 .toList();
         JournalState journal = new JournalState();
         FileJournal.read(Files.write(directory.resolve("lines"), lines), journal);
-        ReassignmentPlan approved = StoredPlan.restore(text("ticket-move.json"), state);
+        ReassignmentPlan approved = Tickets.restore(text("ticket-move.json"), state);
 
         ReassignmentPlan resumed =
                 StoredPlan.resume(journal.storedPlan().orElseThrow(), approved.moves(), Map.of("audit", AUDIT), state);

@@ -12,7 +12,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.reassignment.internal.run.RunRates;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.States;
-import io.quorate.reassignment.plan.StoredPlan;
+import io.quorate.reassignment.plan.Tickets;
 import io.quorate.reassignment.throttle.DataRate;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,7 +51,7 @@ class ReleasedMoveTest {
                 .build();
 
         ReassignmentPlan plan =
-                StoredPlan.restore(ReleasedFile.of("bb4c173/ticket-factor.json").text(), state);
+                Tickets.restore(ReleasedFile.of("bb4c173/ticket-factor.json").text(), state);
 
         assertThat(plan.isExecutable()).as(plan.describe()).isTrue();
         assertThat(plan.toJson()).contains("\"maxReplicasPerBroker\": 500");

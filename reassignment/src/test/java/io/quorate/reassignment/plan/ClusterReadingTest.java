@@ -103,7 +103,7 @@ class ClusterReadingTest {
         ReplicaMap map = ReplicaMap.of(States.withLogDirs(healthy, 1, silent));
 
         assertThat(map.brokers().getFirst().logDirs())
-                .containsExactly(new LogDirRoom("/data", OptionalLong.empty(), false));
+                .containsExactly(new LogDirRoom("/data", OptionalLong.empty(), false, OptionalLong.empty()));
     }
 
     @Test

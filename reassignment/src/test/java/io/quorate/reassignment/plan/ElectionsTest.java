@@ -82,8 +82,8 @@ class ElectionsTest {
         ReassignmentPlan electing = plan(restarted, ReassignmentGoal.balanceLeaders());
 
         assertThat(electing.fingerprint()).isEqualTo(idle.fingerprint());
-        assertThat(StoredPlan.restore(idle.toJson(), restarted).elections()).isEqualTo(Map.of(SECOND, 2));
-        assertThat(StoredPlan.restore(electing.toJson(), even).isEmpty()).isTrue();
+        assertThat(Tickets.restore(idle.toJson(), restarted).elections()).isEqualTo(Map.of(SECOND, 2));
+        assertThat(Tickets.restore(electing.toJson(), even).isEmpty()).isTrue();
     }
 
     private static ReassignmentPlan plan(ClusterState state, ReassignmentGoal goal) {

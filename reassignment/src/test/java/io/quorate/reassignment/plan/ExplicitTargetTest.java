@@ -93,7 +93,7 @@ class ExplicitTargetTest {
 
     @Test
     void aReplicaIsInTheOnlyLogDirOfItsBroker() {
-        List<LogDirRoom> dirs = List.of(new LogDirRoom("/a", OptionalLong.of(GIB), false));
+        List<LogDirRoom> dirs = List.of(new LogDirRoom("/a", OptionalLong.of(GIB), false, OptionalLong.empty()));
         ReplicaMap cluster = ReplicaMap.builder(
                         List.of(new PlacementBroker(0, null, PlacementBroker.Status.AVAILABLE, 1, dirs)))
                 .topic("t", Uuid.ZERO_UUID, 1)

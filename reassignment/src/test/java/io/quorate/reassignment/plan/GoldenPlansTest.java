@@ -81,15 +81,6 @@ class GoldenPlansTest {
         });
     }
 
-    @Test
-    @SuppressWarnings("deprecation")
-    void aliasesAgreeWithTheOlderNames() {
-        assertThat(ReassignmentGoal.relieveDisks(0.8).maxDiskUsage()).isEqualTo(0.8);
-        assertThat(ReassignmentGoal.relieveBrokers(1.2).maxShare()).isEqualTo(1.2);
-        assertThat(ReassignmentGoal.decommission(1).isAboutWholeBrokers()).isTrue();
-        assertThat(ReassignmentGoal.rebalance().isAboutWholeBrokers()).isFalse();
-    }
-
     private ReassignmentPlan plan(ReassignmentGoal goal) {
         return ReassignmentPlanner.plan("cluster", cluster, ReassignmentRequest.of(goal));
     }

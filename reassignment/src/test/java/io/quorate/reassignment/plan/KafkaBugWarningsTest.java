@@ -105,10 +105,10 @@ class KafkaBugWarningsTest {
             ReassignmentPlan plain = plan(upgraded, broker, "/second");
 
             assertThat(warned.facts()).isEqualTo(plain.facts());
-            assertThat(bugs(StoredPlan.restore(plain.toJson(), old)))
+            assertThat(bugs(Tickets.restore(plain.toJson(), old)))
                     .isNotEmpty()
                     .isEqualTo(bugs(warned));
-            assertThat(bugs(StoredPlan.restore(warned.toJson(), upgraded))).isEmpty();
+            assertThat(bugs(Tickets.restore(warned.toJson(), upgraded))).isEmpty();
         }
     }
 

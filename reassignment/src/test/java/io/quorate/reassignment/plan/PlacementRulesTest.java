@@ -367,7 +367,7 @@ class PlacementRulesTest {
 
     private static PlacementBroker withRoom(int node, long bytes) {
         return new PlacementBroker(
-                node, null, Status.AVAILABLE, 1, List.of(new LogDirRoom("/d", OptionalLong.of(bytes), false)));
+                node, null, Status.AVAILABLE, 1, List.of(new LogDirRoom("/d", OptionalLong.of(bytes), false, OptionalLong.empty())));
     }
 
     @Test

@@ -85,7 +85,7 @@ class RequiredMovesTest {
 
         // An earlier release made this plan for BEST_EFFORT, and wrote no terms or checksums.
         String earlier = repairing.toJson().replaceAll("(?s),\\s*\"pending\".*", "}");
-        ReassignmentPlan restored = StoredPlan.restore(earlier.replace("STRICT", "BEST_EFFORT"), state);
+        ReassignmentPlan restored = Tickets.restore(earlier.replace("STRICT", "BEST_EFFORT"), state);
 
         assertThat(restored.request().racks()).isEqualTo(RackRule.BEST_EFFORT);
         assertThat(restored.moves()).hasSize(2);

@@ -81,7 +81,7 @@ class StoredPlanTest {
         assertThat(plan.problems()).isEmpty();
 
         ReassignmentPlan restored =
-                StoredPlan.restore(plan.toJson(), States.withSize(cluster, new TopicPartition("audit", 0), 3, 1 << 30));
+                Tickets.restore(plan.toJson(), States.withSize(cluster, new TopicPartition("audit", 0), 3, 1 << 30));
 
         assertThat(restored.request().goal()).isEqualTo(goal);
         assertThat(restored.moves()).isEqualTo(plan.moves());
@@ -99,7 +99,7 @@ class StoredPlanTest {
                 .exclude(Set.of(1))
                 .build();
 
-        ReassignmentRequest restored = StoredPlan.restore(
+        ReassignmentRequest restored = Tickets.restore(
                         ReassignmentPlanner.plan(CLUSTER, request).toJson(), CLUSTER)
                 .request();
 
@@ -108,7 +108,7 @@ class StoredPlanTest {
                 .containsExactly(0);
         assertThat(restored.excluded()).containsExactly(1);
         assertThat(restored.inScope("later")).isFalse();
-        assertThatThrownBy(() -> StoredPlan.restore(
+        assertThatThrownBy(() -> Tickets.restore(
                         ReassignmentPlanner.plan(CLUSTER, request).toJson(), withTopic(CLUSTER, "later", List.of(3))))
                 .as("the filter might match it")
                 .hasMessageContaining("goal for later-0");
@@ -131,10 +131,10 @@ class StoredPlanTest {
                 "now AVAILABLE in rack b",
                 States.withRack(CLUSTER, 4, "b"));
 
-        changes.forEach((text, cluster) -> assertThatThrownBy(() -> StoredPlan.restore(drain, cluster))
+        changes.forEach((text, cluster) -> assertThatThrownBy(() -> Tickets.restore(drain, cluster))
                 .isInstanceOf(PlanChangedException.class)
                 .hasMessageContaining(text));
-        assertThat(StoredPlan.restore(drain, withTopic(CLUSTER, "unrelated", List.of(1)))
+        assertThat(Tickets.restore(drain, withTopic(CLUSTER, "unrelated", List.of(1)))
                         .isExecutable())
                 .isTrue();
     }
@@ -145,7 +145,7 @@ class StoredPlanTest {
                 .toJson();
         ClusterState applied = withTopic(CLUSTER, "audit", List.of(4), List.of(3));
 
-        assertThatThrownBy(() -> StoredPlan.restore(move, applied))
+        assertThatThrownBy(() -> Tickets.restore(move, applied))
                 .isInstanceOfSatisfying(
                         PlanChangedException.class,
                         refusal -> assertThat(refusal.changes())
@@ -158,7 +158,7 @@ class StoredPlanTest {
         String lower = plan(new ReassignmentGoal.ChangeReplicationFactor(0, Map.of("orders", 1)))
                 .toJson();
 
-        assertThatThrownBy(() -> StoredPlan.restore(
+        assertThatThrownBy(() -> Tickets.restore(
                         lower, States.withMinIsr(CLUSTER, "orders", 2, ConfigValue.Source.DYNAMIC_TOPIC)))
                 .hasMessageContaining("min.insync.replicas of topic orders: approved 1, now 2");
     }
@@ -171,13 +171,13 @@ class StoredPlanTest {
                 .plan(CLUSTER)
                 .toJson();
 
-        assertThatThrownBy(() -> StoredPlan.restore(json.replaceFirst("(\"to\": \\[\\s*)4", "$11"), CLUSTER))
+        assertThatThrownBy(() -> Tickets.restore(json.replaceFirst("(\"to\": \\[\\s*)4", "$11"), CLUSTER))
                 .isInstanceOf(PlanChangedException.class);
-        assertThatThrownBy(() -> StoredPlan.restore(durability, CLUSTER)).hasMessageContaining("found 'durability'");
-        assertThatThrownBy(() -> StoredPlan.restore(json.replace("\"format\": 1", "\"format\": 2"), CLUSTER))
+        assertThatThrownBy(() -> Tickets.restore(durability, CLUSTER)).hasMessageContaining("found 'durability'");
+        assertThatThrownBy(() -> Tickets.restore(json.replace("\"format\": 1", "\"format\": 2"), CLUSTER))
                 .hasMessageContaining("newer release");
         assertThatThrownBy(() ->
-                        StoredPlan.restore(plan(ReassignmentGoal.addBrokers(9)).toJson(), CLUSTER))
+                        Tickets.restore(plan(ReassignmentGoal.addBrokers(9)).toJson(), CLUSTER))
                 .hasMessageContaining("had problems");
     }
 
@@ -188,7 +188,7 @@ class StoredPlanTest {
                         DurabilityPolicy.builder().replicationFactor(9).build())
                 .plan(CLUSTER);
 
-        assertThatThrownBy(() -> StoredPlan.restore(moves.toJson(), CLUSTER))
+        assertThatThrownBy(() -> Tickets.restore(moves.toJson(), CLUSTER))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll(
                         "plan again", moves.problems().getFirst().describe())
@@ -204,13 +204,13 @@ class StoredPlanTest {
             ReassignmentPlan plan = ReassignmentPlanner.plan(busier, ReassignmentRequest.of(goal));
             ClusterState later = withTopic(CLUSTER, "late", List.of(3));
 
-            ReassignmentPlan restored = StoredPlan.restore(plan.toJson(), later);
+            ReassignmentPlan restored = Tickets.restore(plan.toJson(), later);
 
             restored.requireSameAs(plan.toJson());
             assertThat(restored.moves()).hasSize(4).isSubsetOf(plan.moves());
-            assertThat(StoredPlan.restore(restored.toJson(), later).fingerprint())
+            assertThat(Tickets.restore(restored.toJson(), later).fingerprint())
                     .isEqualTo(plan.fingerprint());
-            assertThat(StoredPlan.restore(plan.toJson(), cluster(1, 2, 3, 4)).moves())
+            assertThat(Tickets.restore(plan.toJson(), cluster(1, 2, 3, 4)).moves())
                     .isEmpty();
         }
     }
@@ -221,10 +221,10 @@ class StoredPlanTest {
                 ReassignmentGoal.moveTopics(Set.of("audit"), 1),
                 ReassignmentGoal.explicitTarget(TargetReplicas.of("audit", 0, List.of(4))),
                 new ReassignmentGoal.ChangeReplicationFactor(0, Map.of("audit", 2)))) {
-            assertThatThrownBy(() -> StoredPlan.restore(plan(goal).toJson(), cluster(1, 2, 3, 4)))
+            assertThatThrownBy(() -> Tickets.restore(plan(goal).toJson(), cluster(1, 2, 3, 4)))
                     .hasMessageContaining("replicas of audit-0");
         }
-        assertThatThrownBy(() -> StoredPlan.restore(
+        assertThatThrownBy(() -> Tickets.restore(
                         plan(ReassignmentGoal.evacuateLeadership(1)).toJson(),
                         withTopic(CLUSTER, "late", List.of(1, 2))))
                 .hasMessageContaining("goal for late-0");
@@ -239,7 +239,7 @@ class StoredPlanTest {
                 holding.apply("scratch"), ReassignmentRequest.of(ReassignmentGoal.emptyLogDir(1, "/a")));
 
         assertThat(plan.logDirMoves()).hasSize(1);
-        assertThat(StoredPlan.restore(plan.toJson(), holding.apply("late")).describe())
+        assertThat(Tickets.restore(plan.toJson(), holding.apply("late")).describe())
                 .isNotBlank();
     }
 
@@ -248,7 +248,7 @@ class StoredPlanTest {
         String raise = plan(new ReassignmentGoal.ChangeReplicationFactor(0, Map.of("audit", 2)))
                 .toJson();
 
-        assertThatThrownBy(() -> StoredPlan.restore(
+        assertThatThrownBy(() -> Tickets.restore(
                         raise, States.withMinIsr(CLUSTER, "audit", 2, ConfigValue.Source.DYNAMIC_TOPIC)))
                 .hasMessageContaining("risk MIN_ISR");
     }
@@ -267,7 +267,7 @@ class StoredPlanTest {
 
         assertThat(JsonEdits.unnoticed(
                         ReassignmentPlanner.plan(CLUSTER, request).toJson(),
-                        json -> assertThat(StoredPlan.restore(json, CLUSTER)).isNotNull()))
+                        json -> assertThat(Tickets.restore(json, CLUSTER)).isNotNull()))
                 .containsOnly("text", "warnings", "checksums");
     }
 
@@ -296,7 +296,7 @@ class StoredPlanTest {
         String moves = Files.readString(Path.of("src/test/resources/stored/reassignment-1.json"));
         String durability = Files.readString(Path.of("src/test/resources/stored/durability-1.json"));
 
-        assertThat(moves).contains(StoredPlan.restore(moves, CLUSTER).fingerprint());
+        assertThat(moves).contains(Tickets.restore(moves, CLUSTER).fingerprint());
         assertThat(durability)
                 .contains(DurabilityPlanner.following(durability).plan(CLUSTER).fingerprint());
     }
