@@ -29,86 +29,6 @@ public sealed interface DurabilityStep
     String describe();
 
     /**
-     * Calls the handler's method for this type of step.
-     *
-     * @param handler the handler
-     * @param <R> the result type
-     * @return the handler's result
-     */
-    <R> R accept(Handler<R> handler);
-
-    /**
-     * A visitor with one method for each type of step.
-     *
-     * @param <R> the result type
-     */
-    interface Handler<R> extends NodeStepHandler<R> {
-        /**
-         * Waits until the brokers that will receive replicas are registered and not fenced.
-         *
-         * @param step the step
-         * @return the handler's result
-         */
-        R awaitBrokers(AwaitBrokers step);
-
-        /**
-         * Adds replicas to a topic.
-         *
-         * @param step the step
-         * @return the handler's result
-         */
-        R growReplicas(GrowReplicas step);
-
-        /**
-         * Waits until every replica of the step's topics is in the ISR.
-         *
-         * @param step the step
-         * @return the handler's result
-         */
-        R awaitFullIsr(AwaitFullIsr step);
-
-        /**
-         * Raises {@code min.insync.replicas} of a topic.
-         *
-         * @param step the step
-         * @return the handler's result
-         */
-        R raiseMinIsr(RaiseMinIsr step);
-
-        /**
-         * Raises the cluster-wide default of {@code min.insync.replicas}.
-         *
-         * @param step the step
-         * @return the handler's result
-         */
-        R raiseDefaultMinIsr(RaiseDefaultMinIsr step);
-
-        /**
-         * Lowers {@code min.insync.replicas} of a topic.
-         *
-         * @param step the step
-         * @return the handler's result
-         */
-        R lowerMinIsr(LowerMinIsr step);
-
-        /**
-         * Removes replicas from a topic.
-         *
-         * @param step the step
-         * @return the handler's result
-         */
-        R shrinkReplicas(ShrinkReplicas step);
-
-        /**
-         * Spreads partition leadership across the brokers.
-         *
-         * @param step the step
-         * @return the handler's result
-         */
-        R spreadLeaders(SpreadLeaders step);
-    }
-
-    /**
      * Waits until the brokers that will receive replicas are registered and not fenced. Changes nothing.
      *
      * @param nodeIds their node ids
@@ -122,11 +42,6 @@ public sealed interface DurabilityStep
         @Override
         public String describe() {
             return "Wait for " + Text.named("broker", new TreeSet<>(nodeIds)) + " to be online";
-        }
-
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.awaitBrokers(this);
         }
     }
 
@@ -147,11 +62,6 @@ public sealed interface DurabilityStep
         public String describe() {
             return "Add controller " + nodeId + " (" + endpoints.getFirst().endpoint()
                     + ") to the quorum once it has caught up";
-        }
-
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.addVoter(this);
         }
     }
 
@@ -192,11 +102,6 @@ public sealed interface DurabilityStep
             return "Raise the replication factor of " + topic + " from " + before + " to " + after + ": "
                     + Text.count(moves.size(), "partition") + ", copying " + Text.bytes(bytes);
         }
-
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.growReplicas(this);
-        }
     }
 
     /**
@@ -214,11 +119,6 @@ public sealed interface DurabilityStep
         public String describe() {
             return "Wait until every replica of " + Text.count(topics.size(), "topic") + " is in the ISR";
         }
-
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.awaitFullIsr(this);
-        }
     }
 
     /**
@@ -234,11 +134,6 @@ public sealed interface DurabilityStep
         public String describe() {
             return "Set min.insync.replicas=" + to + " on " + topic + " (now " + from + ")";
         }
-
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.raiseMinIsr(this);
-        }
     }
 
     /**
@@ -251,11 +146,6 @@ public sealed interface DurabilityStep
         @Override
         public String describe() {
             return "Set min.insync.replicas=" + to + " as the cluster default (now " + from + ")";
-        }
-
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.raiseDefaultMinIsr(this);
         }
     }
 
@@ -271,11 +161,6 @@ public sealed interface DurabilityStep
         @Override
         public String describe() {
             return "Lower min.insync.replicas of " + topic + " from " + from + " to " + to;
-        }
-
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.lowerMinIsr(this);
         }
     }
 
@@ -306,11 +191,6 @@ public sealed interface DurabilityStep
             return "Lower the replication factor of " + topic + " from " + before + " to " + after + ": "
                     + Text.count(moves.size(), "partition");
         }
-
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.shrinkReplicas(this);
-        }
     }
 
     /**
@@ -331,11 +211,6 @@ public sealed interface DurabilityStep
         public String describe() {
             return "Balance leaders: change the preferred leader of " + Text.count(reorders.size(), "partition")
                     + ", run elections for " + elections.size();
-        }
-
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.spreadLeaders(this);
         }
     }
 }

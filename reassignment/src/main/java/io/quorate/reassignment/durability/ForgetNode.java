@@ -17,9 +17,4 @@ public record ForgetNode(int nodeId, Optional<Uuid> voter) implements Durability
         return "Unregister retired node " + nodeId
                 + (voter.isPresent() ? ", and remove it from the quorum's voters" : "");
     }
-
-    @Override
-    public <R> R accept(Handler<R> handler) {
-        return handler.forgetNode(this);
-    }
 }

@@ -18,9 +18,4 @@ public record ReplaceVoter(DurabilityStep.AddVoter successor, Uuid replaced) imp
                 + " once its new disk has caught up: metadata log directory " + successor.directoryId() + " instead of "
                 + replaced;
     }
-
-    @Override
-    public <R> R accept(Handler<R> handler) {
-        return handler.replaceVoter(this);
-    }
 }

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The cluster after a step was done and everything has settled. */
-public final class AppliedPlan implements DurabilityStep.Handler<ClusterState> {
+public final class AppliedPlan {
     private final ClusterState state;
 
     private AppliedPlan(ClusterState state) {
@@ -24,18 +24,29 @@ public final class AppliedPlan implements DurabilityStep.Handler<ClusterState> {
     public static ClusterState to(ClusterState state, DurabilityPlan plan) {
         ClusterState after = state;
         for (DurabilityStep step : plan.steps()) {
-            after = step.accept(new AppliedPlan(after));
+            after = new AppliedPlan(after).after(step);
         }
         return after;
     }
 
-    @Override
-    public ClusterState awaitBrokers(DurabilityStep.AwaitBrokers step) {
-        return state;
+    private ClusterState after(DurabilityStep step) {
+        return switch (step) {
+            case DurabilityStep.AwaitBrokers _, DurabilityStep.AwaitFullIsr _ -> state;
+            case DurabilityStep.AddVoter add -> addVoter(add);
+            case ReplaceVoter replace -> addVoter(replace.successor());
+            case ForgetNode gone -> forgetNode(gone);
+            case DurabilityStep.GrowReplicas grow -> change(grow);
+            case DurabilityStep.ShrinkReplicas shrink -> shrinkReplicas(shrink);
+            case DurabilityStep.RaiseMinIsr raise ->
+                States.withMinIsr(state, raise.topic(), raise.to(), ConfigValue.Source.DYNAMIC_TOPIC);
+            case DurabilityStep.LowerMinIsr lower ->
+                States.withMinIsr(state, lower.topic(), lower.to(), ConfigValue.Source.DYNAMIC_TOPIC);
+            case DurabilityStep.RaiseDefaultMinIsr raise -> States.withDefaultMinIsr(state, raise.to());
+            case DurabilityStep.SpreadLeaders leaders -> spreadLeaders(leaders);
+        };
     }
 
-    @Override
-    public ClusterState addVoter(DurabilityStep.AddVoter step) {
+    private ClusterState addVoter(DurabilityStep.AddVoter step) {
         MetadataQuorum before = state.quorum().value().orElseThrow();
         List<QuorumReplica> voters = new ArrayList<>(before.voters());
         voters.removeIf(found -> found.nodeId() == step.nodeId());
@@ -48,8 +59,7 @@ public final class AppliedPlan implements DurabilityStep.Handler<ClusterState> {
         return States.withQuorum(state, new MetadataQuorum(before.leadership(), voters, observers, before.endpoints()));
     }
 
-    @Override
-    public ClusterState forgetNode(ForgetNode step) {
+    private ClusterState forgetNode(ForgetNode step) {
         MetadataQuorum before = state.quorum().value().orElseThrow();
         List<QuorumReplica> voters = new ArrayList<>(before.voters());
         voters.removeIf(found -> found.nodeId() == step.nodeId());
@@ -62,13 +72,7 @@ public final class AppliedPlan implements DurabilityStep.Handler<ClusterState> {
                 .build();
     }
 
-    @Override
-    public ClusterState growReplicas(DurabilityStep.GrowReplicas step) {
-        return change(step);
-    }
-
-    @Override
-    public ClusterState shrinkReplicas(DurabilityStep.ShrinkReplicas step) {
+    private ClusterState shrinkReplicas(DurabilityStep.ShrinkReplicas step) {
         step.moves()
                 .forEach(move -> assertThat(move.to())
                         .as("min.insync.replicas is lowered first")
@@ -90,28 +94,7 @@ public final class AppliedPlan implements DurabilityStep.Handler<ClusterState> {
         return after;
     }
 
-    @Override
-    public ClusterState awaitFullIsr(DurabilityStep.AwaitFullIsr step) {
-        return state;
-    }
-
-    @Override
-    public ClusterState raiseMinIsr(DurabilityStep.RaiseMinIsr step) {
-        return States.withMinIsr(state, step.topic(), step.to(), ConfigValue.Source.DYNAMIC_TOPIC);
-    }
-
-    @Override
-    public ClusterState lowerMinIsr(DurabilityStep.LowerMinIsr step) {
-        return States.withMinIsr(state, step.topic(), step.to(), ConfigValue.Source.DYNAMIC_TOPIC);
-    }
-
-    @Override
-    public ClusterState raiseDefaultMinIsr(DurabilityStep.RaiseDefaultMinIsr step) {
-        return States.withDefaultMinIsr(state, step.to());
-    }
-
-    @Override
-    public ClusterState spreadLeaders(DurabilityStep.SpreadLeaders step) {
+    private ClusterState spreadLeaders(DurabilityStep.SpreadLeaders step) {
         ClusterState after = state;
         for (var move : step.reorders()) {
             after = States.edit(after, move.partition(), found -> found.replicas(move.to()));
