@@ -3,7 +3,6 @@ package io.quorate.reassignment.throttle;
 
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.reassignment.plan.PartitionMove;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
@@ -43,18 +42,6 @@ public record InFlightMove(TopicPartition partition, Set<Integer> sources, Set<I
      */
     public static InFlightMove of(OngoingReassignment ongoing) {
         return new InFlightMove(ongoing.partition(), sources(ongoing), Set.copyOf(ongoing.adding()));
-    }
-
-    /**
-     * Returns the move of a partition whose reassignment is going to be replaced by another one. The original replicas remain the senders,
-     * because the ongoing reassignment's new replicas are not in the ISR.
-     *
-     * @param ongoing the partition's ongoing reassignment
-     * @param to the new target replicas
-     * @return its senders and receivers
-     */
-    public static InFlightMove overwriting(OngoingReassignment ongoing, List<Integer> to) {
-        return new InFlightMove(ongoing.partition(), sources(ongoing), Set.copyOf(to));
     }
 
     private static Set<Integer> sources(OngoingReassignment ongoing) {

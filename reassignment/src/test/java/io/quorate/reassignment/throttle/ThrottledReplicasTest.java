@@ -23,12 +23,12 @@ class ThrottledReplicasTest {
         OngoingReassignment foo4 = ongoing(4, List.of(1, 2, 3, 4), List.of(3, 4), List.of(1, 2));
         OngoingReassignment foo5 = ongoing(5, List.of(1, 2, 3, 4), List.of(3, 4), List.of(1, 2));
         List<InFlightMove> moves = List.of(
-                InFlightMove.overwriting(foo0, List.of(1, 2, 5)),
+                retargeted(foo0, List.of(1, 2, 5)),
                 InFlightMove.of(foo1),
-                InFlightMove.overwriting(foo2, List.of(3, 4)),
-                InFlightMove.overwriting(foo3, List.of(5, 6)),
-                InFlightMove.overwriting(foo4, List.of(3)),
-                InFlightMove.overwriting(foo5, List.of(3, 4, 5, 6)),
+                retargeted(foo2, List.of(3, 4)),
+                retargeted(foo3, List.of(5, 6)),
+                retargeted(foo4, List.of(3)),
+                retargeted(foo5, List.of(3, 4, 5, 6)),
                 InFlightMove.of(new PartitionMove(new TopicPartition("bar", 0), List.of(2, 3, 4), List.of(1, 2, 3))));
 
         Map<String, ThrottledReplicas> topics = ThrottledReplicas.of(moves);
@@ -67,5 +67,9 @@ class ThrottledReplicasTest {
         return topics.getOrDefault(topic, ThrottledReplicas.NONE).of(key).stream()
                 .map(String::valueOf)
                 .collect(Collectors.joining(","));
+    }
+
+    private static InFlightMove retargeted(OngoingReassignment ongoing, List<Integer> to) {
+        return new InFlightMove(ongoing.partition(), InFlightMove.of(ongoing).sources(), Set.copyOf(to));
     }
 }
