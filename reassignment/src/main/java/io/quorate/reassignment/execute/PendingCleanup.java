@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * The immutable list of pending cleanup in a {@link ReassignmentResult}: the run's own items, then those of earlier runs. Only its own keep
- * a run from being a success. The list tells them apart, because the released record cannot gain a component.
+ * a run from being a success. The list tells them apart.
  */
 final class PendingCleanup extends AbstractList<String> {
     final List<String> own;

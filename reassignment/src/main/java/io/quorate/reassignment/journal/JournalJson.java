@@ -17,8 +17,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Converts journal records to and from single-line JSON objects. The format is released, and must not change. Used by {@link FileJournal}
- * and {@link TopicJournal}.
+ * Converts journal records to and from single-line JSON objects. What any release wrote must stay readable. Used by
+ * {@link FileJournal} and {@link TopicJournal}.
  */
 final class JournalJson {
     private static final JsonFactory JSON = JsonTree.parserFactoryBuilder().build();

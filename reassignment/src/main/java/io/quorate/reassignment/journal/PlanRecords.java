@@ -21,8 +21,8 @@ public final class PlanRecords {
     /** The number of records in one append, which waits once for the disk or the brokers. */
     private static final int BATCH = 100;
 
-    // The kinds of record are released, and users' journals may reject a new one. So the stored plan goes into phases
-    // with these prefixes.
+    // The stored plan and these marks are written as phases, which users' own journals can store. The names and
+    // prefixes are a stored format.
     static final String PART = "plan+";
     static final String LAST_PART = "plan=";
     static final String INCOMPLETE = "plan incomplete";

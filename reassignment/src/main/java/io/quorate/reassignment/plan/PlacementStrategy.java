@@ -1,11 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-/**
- * Decides how a reassignment plan chooses among the replicas that it is allowed to move, and how it chooses leaders.
- *
- * <p>Later releases may add constants.
- */
+/** Decides how a reassignment plan chooses among the replicas that it is allowed to move, and how it chooses leaders. */
 public enum PlacementStrategy {
     /**
      * Spreads each topic's replicas and leaders over the brokers, so that every broker gets its share of busy and of idle topics. If you

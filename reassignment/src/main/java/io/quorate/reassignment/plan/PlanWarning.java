@@ -10,11 +10,7 @@ import io.quorate.result.Finding;
  * @param text one or two sentences that give the values involved and the remedy
  */
 public record PlanWarning(Kind kind, String text) implements Finding {
-    /**
-     * What a warning is about.
-     *
-     * <p>Later releases may add constants.
-     */
+    /** What a warning is about. */
     public enum Kind {
         /** Partitions are not spread over racks. */
         RACKS,

@@ -34,8 +34,6 @@ import java.util.stream.IntStream;
  * </ul>
  *
  * <p>Visibility is checked during planning, at the start of a run, and before a run reports success.
- *
- * <p>Later releases may add goals, so a switch over them needs a {@code default} case.
  */
 public sealed interface ReassignmentGoal {
     /** Gives every broker its share of replicas. Uses {@link MovementPolicy#FULL_BALANCE} by default. */
