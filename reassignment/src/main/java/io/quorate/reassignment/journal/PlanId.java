@@ -6,13 +6,14 @@ import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReplicaMap;
+import io.quorate.reassignment.plan.TargetReplicas;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -55,10 +56,16 @@ public final class PlanId {
                     digest,
                     "goal",
                     goal instanceof ReassignmentGoal.ExplicitTarget target
-                            ? List.copyOf(target.placements()).toString()
+                            ? target.placements().stream().map(PlanId::storedText).collect(Collectors.joining(", ", "[", "]"))
                             : String.valueOf(plan.facts().get("goal")));
         }
         return HexFormat.of().formatHex(digest.digest()).substring(0, LENGTH);
+    }
+
+    /** Journals are found by the id, so this text must stay as it is if the record or its components are renamed. */
+    private static String storedText(TargetReplicas target) {
+        return "TargetReplicas[topic=" + target.topic() + ", partition=" + target.partition() + ", replicas="
+                + target.replicas() + ", logDirs=" + target.logDirs() + "]";
     }
 
     private static void add(MessageDigest digest, String name, String value) {

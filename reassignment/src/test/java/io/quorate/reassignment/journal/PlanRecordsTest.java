@@ -75,6 +75,11 @@ class PlanRecordsTest {
     }
 
     @Test
+    void keepsTheIdThatEarlierReleasesGaveToATargetThatIsAlreadyMet() {
+        assertThat(PlanId.of(plan("cluster", ID, List.of(2, 1), 1))).isEqualTo("4b9a7fd40cca2e48165fccd47f6cab63");
+    }
+
+    @Test
     void keepsASecondOwnerOfAClusterOutOfMemoryToo() {
         JournalSession session = journal.open("cluster", "p");
 
