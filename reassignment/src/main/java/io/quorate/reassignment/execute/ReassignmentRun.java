@@ -38,6 +38,7 @@ import io.quorate.reassignment.journal.PlanRecords;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.StoredPlan;
+import io.quorate.reassignment.plan.internal.placement.GoalBrokers;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.progress.ReassignmentPhase;
@@ -115,7 +116,7 @@ final class ReassignmentRun {
         this.context = context;
         this.takeover = takeover;
         this.drain = new BrokerDrain(
-                context, ReplacementBrokers.leaving(context.plan().request().goal()));
+                context, GoalBrokers.of(context.plan().request().goal()).removed());
         this.cordons = new Cordons(context, drain.leaving(), before);
         // An explicit target is kept as it is, unless rerouting was allowed: no broker may replace one of its
         // receivers.

@@ -4,7 +4,6 @@ package io.quorate.reassignment.execute;
 import io.quorate.cluster.ClusterState;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.observe.Section;
-import io.quorate.reassignment.internal.admission.ReplacementBrokers;
 import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.moves.Adoption;
 import io.quorate.reassignment.internal.moves.MoveTable;
@@ -19,6 +18,7 @@ import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.ReassignmentPlan;
+import io.quorate.reassignment.plan.internal.placement.GoalBrokers;
 import io.quorate.reassignment.throttle.DataRate;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -181,7 +181,7 @@ final class Takeover {
             }
         });
         JournalState run = JournalState.of(session);
-        Set<Integer> leaving = ReplacementBrokers.leaving(plan.request().goal());
+        Set<Integer> leaving = GoalBrokers.of(plan.request().goal()).removed();
         // An online broker's rate is inherited only if the throttle stays. An offline broker's cannot be restored now,
         // so it is inherited from an interrupted run, which has not reported it.
         IntPredicate inheritsRate =

@@ -3,7 +3,23 @@ package io.quorate.reassignment.plan;
 
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
+import io.quorate.reassignment.plan.ReassignmentGoal.AddBrokers;
+import io.quorate.reassignment.plan.ReassignmentGoal.BalanceLeaders;
+import io.quorate.reassignment.plan.ReassignmentGoal.ChangeReplicationFactor;
+import io.quorate.reassignment.plan.ReassignmentGoal.Decommission;
+import io.quorate.reassignment.plan.ReassignmentGoal.EmptyLogDir;
+import io.quorate.reassignment.plan.ReassignmentGoal.EvacuateLeadership;
+import io.quorate.reassignment.plan.ReassignmentGoal.EvenLogDirs;
+import io.quorate.reassignment.plan.ReassignmentGoal.ExplicitTarget;
+import io.quorate.reassignment.plan.ReassignmentGoal.MoveTopics;
+import io.quorate.reassignment.plan.ReassignmentGoal.Rebalance;
+import io.quorate.reassignment.plan.ReassignmentGoal.RelieveBrokers;
+import io.quorate.reassignment.plan.ReassignmentGoal.RelieveDisks;
+import io.quorate.reassignment.plan.ReassignmentGoal.RepairLogDirs;
+import io.quorate.reassignment.plan.ReassignmentGoal.RepairRacks;
+import io.quorate.reassignment.plan.ReassignmentGoal.ReplaceBroker;
 import io.quorate.reassignment.plan.internal.placement.BrokerRoles;
+import io.quorate.reassignment.plan.internal.placement.GoalBrokers;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -14,7 +30,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
@@ -87,12 +105,12 @@ final class MoveFacts {
     }
 
     private static Collection<String> namedTopics(ReassignmentGoal goal) {
-        if (goal instanceof ReassignmentGoal.ExplicitTarget target) {
-            return target.placements().stream().map(TargetReplicas::topic).toList();
-        } else if (goal instanceof ReassignmentGoal.ChangeReplicationFactor change) {
-            return change.byTopic().keySet();
-        }
-        return goal instanceof ReassignmentGoal.MoveTopics move ? move.topics() : Set.of();
+        return switch (goal) {
+            case ExplicitTarget target -> target.placements().stream().map(TargetReplicas::topic).toList();
+            case ChangeReplicationFactor change -> change.byTopic().keySet();
+            case MoveTopics move -> move.topics();
+            case Rebalance _, AddBrokers _, Decommission _, ReplaceBroker _, RelieveBrokers _, RelieveDisks _, EvenLogDirs _, EmptyLogDir _, RepairLogDirs _, RepairRacks _, BalanceLeaders _, EvacuateLeadership _ -> Set.of();
+        };
     }
 
     /**
@@ -104,7 +122,7 @@ final class MoveFacts {
         ReassignmentRequest request = plan.request();
         ReplicaMap cluster = plan.before();
         Set<Integer> leaving = BrokerRoles.leavingNodeIds(cluster, request.goal());
-        boolean withinBroker = request.goal() instanceof ReassignmentGoal.EmptyLogDir;
+        boolean withinBroker = request.goal() instanceof EmptyLogDir;
         if (request.hasTopicFilter() || (leaving.isEmpty() && !withinBroker)) {
             return Set.of();
         }
@@ -171,46 +189,49 @@ final class MoveFacts {
                 : before.brokers().get(before.brokerAt(slot)).logDirs().get(dir).path();
     }
 
-    /**
-     * Adds a fact for each partition that is in scope and not pinned, and for which the goal does not hold after the plan: it keeps a
-     * replica on a leaving broker, differs from its explicit target, {@link #violatesGoal}, or stays in the log dir to be emptied. Balance
-     * and racks are not judged.
-     */
+    /** Adds a fact for each partition that is in scope and not pinned, and for which the goal does not hold after the plan. */
     private void addUnmetGoalFacts() {
         ReassignmentRequest request = plan.request();
-        ReassignmentGoal goal = request.goal();
-        Set<Integer> leaving = BrokerRoles.leavingNodeIds(before, goal);
-        Set<TopicPartition> changingLogDir = plan.logDirMoves().stream()
-                .map(move -> new TopicPartition(move.topic(), move.partition()))
-                .collect(Collectors.toSet());
-        Map<TopicPartition, List<Integer>> targets = new HashMap<>();
-        if (goal instanceof ReassignmentGoal.ExplicitTarget target) {
-            target.placements()
-                    .forEach(one -> targets.put(new TopicPartition(one.topic(), one.partition()), one.replicas()));
-        }
-        for (int partition = 0; partition < before.partitionCount(); partition++) {
+        IntStream.range(0, before.partitionCount()).filter(violatesGoal()).forEach(partition -> {
             TopicPartition name = before.name(partition);
-            List<Integer> replicas = plan.after().replicas(partition);
-            boolean unmet = !Collections.disjoint(replicas, leaving)
-                    || !targets.getOrDefault(name, replicas).equals(replicas)
-                    || violatesGoal(goal, name, replicas)
-                    || (goal instanceof ReassignmentGoal.EmptyLogDir empty
-                            && currentLogDir(partition, empty.broker()).equals(empty.logDir())
-                            && !changingLogDir.contains(name));
-            if (unmet && request.inScope(name.topic()) && !request.isPinned(name.topic(), name.partition())) {
-                facts.put("goal for " + name, "not met with replicas " + replicas);
+            if (request.inScope(name.topic()) && !request.isPinned(name.topic(), name.partition())) {
+                facts.put("goal for " + name, "not met with replicas " + plan.after().replicas(partition));
             }
-        }
+        });
     }
 
-    /** Whether the replicas have the wrong factor, an evacuated preferred leader, or a broker that {@code MoveTopics} does not name. */
-    private static boolean violatesGoal(ReassignmentGoal goal, TopicPartition name, List<Integer> replicas) {
-        if (goal instanceof ReassignmentGoal.ChangeReplicationFactor change) {
-            return change.factorOf(name.topic()) > 0 && change.factorOf(name.topic()) != replicas.size();
-        } else if (goal instanceof ReassignmentGoal.EvacuateLeadership evacuate) {
-            return evacuate.brokers().contains(replicas.getFirst());
-        }
-        return goal instanceof ReassignmentGoal.MoveTopics move
-                && !move.brokers().containsAll(replicas);
+    /** Selects, by index, the partitions for which the goal does not hold after the plan. Balance, racks and disks are not judged. */
+    private IntPredicate violatesGoal() {
+        ReassignmentGoal goal = plan.request().goal();
+        ReplicaMap after = plan.after();
+        return switch (goal) {
+            case Decommission _, ReplaceBroker _ -> {
+                Set<Integer> removed = GoalBrokers.of(goal).removed();
+                yield partition -> !Collections.disjoint(after.replicas(partition), removed);
+            }
+            case MoveTopics move -> partition -> !move.brokers().containsAll(after.replicas(partition));
+            case EvacuateLeadership evacuate -> partition -> evacuate.brokers().contains(after.replicas(partition).getFirst());
+            case ChangeReplicationFactor change -> partition -> {
+                int factor = change.factorOf(before.name(partition).topic());
+                return factor > 0 && factor != after.replicationFactor(partition);
+            };
+            case ExplicitTarget target -> {
+                Map<TopicPartition, List<Integer>> targets = new HashMap<>();
+                target.placements()
+                        .forEach(one -> targets.put(new TopicPartition(one.topic(), one.partition()), one.replicas()));
+                yield partition -> {
+                    List<Integer> wanted = targets.get(before.name(partition));
+                    return wanted != null && !wanted.equals(after.replicas(partition));
+                };
+            }
+            case EmptyLogDir empty -> {
+                Set<TopicPartition> changingLogDir = plan.logDirMoves().stream()
+                        .map(move -> new TopicPartition(move.topic(), move.partition()))
+                        .collect(Collectors.toSet());
+                yield partition -> currentLogDir(partition, empty.broker()).equals(empty.logDir())
+                        && !changingLogDir.contains(before.name(partition));
+            }
+            case Rebalance _, AddBrokers _, RelieveBrokers _, RelieveDisks _, EvenLogDirs _, RepairLogDirs _, RepairRacks _, BalanceLeaders _ -> _ -> false;
+        };
     }
 }

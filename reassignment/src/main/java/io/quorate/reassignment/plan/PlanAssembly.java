@@ -1,7 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-import io.quorate.reassignment.plan.internal.placement.BrokerRoles;
+import io.quorate.reassignment.plan.ReassignmentGoal.AddBrokers;
+import io.quorate.reassignment.plan.ReassignmentGoal.BalanceLeaders;
+import io.quorate.reassignment.plan.ReassignmentGoal.ChangeReplicationFactor;
+import io.quorate.reassignment.plan.ReassignmentGoal.Decommission;
+import io.quorate.reassignment.plan.ReassignmentGoal.EmptyLogDir;
+import io.quorate.reassignment.plan.ReassignmentGoal.EvacuateLeadership;
+import io.quorate.reassignment.plan.ReassignmentGoal.EvenLogDirs;
+import io.quorate.reassignment.plan.ReassignmentGoal.ExplicitTarget;
+import io.quorate.reassignment.plan.ReassignmentGoal.MoveTopics;
+import io.quorate.reassignment.plan.ReassignmentGoal.Rebalance;
+import io.quorate.reassignment.plan.ReassignmentGoal.RelieveBrokers;
+import io.quorate.reassignment.plan.ReassignmentGoal.RelieveDisks;
+import io.quorate.reassignment.plan.ReassignmentGoal.RepairLogDirs;
+import io.quorate.reassignment.plan.ReassignmentGoal.RepairRacks;
+import io.quorate.reassignment.plan.ReassignmentGoal.ReplaceBroker;
 import io.quorate.reassignment.plan.internal.placement.Placement;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,34 +69,23 @@ final class PlanAssembly {
         if (cluster.topics().stream().noneMatch(topic -> request.inScope(topic.name()))) {
             return "No topic is in scope.";
         }
-        ReassignmentGoal goal = request.goal();
-        if (goal instanceof ReassignmentGoal.ExplicitTarget) {
-            return "Every partition in the target already has these replicas in this order.";
-        } else if (goal instanceof ReassignmentGoal.ChangeReplicationFactor) {
-            return "Every partition in scope already has the requested replication factor.";
-        } else if (goal instanceof ReassignmentGoal.RepairRacks) {
-            return "No partition in scope can be spread better over racks.";
-        } else if (goal instanceof ReassignmentGoal.EvacuateLeadership) {
-            return "These brokers lead no partition in scope that another replica could lead.";
-        } else if (goal instanceof ReassignmentGoal.BalanceLeaders) {
-            return "No other order of replicas makes preferred leaders noticeably more even.";
-        } else if (goal instanceof ReassignmentGoal.EvenLogDirs) {
-            return placement.warnings().isEmpty()
+        return switch (request.goal()) {
+            case ExplicitTarget _ -> "Every partition in the target already has these replicas in this order.";
+            case ChangeReplicationFactor _ -> "Every partition in scope already has the requested replication factor.";
+            case RepairRacks _ -> "No partition in scope can be spread better over racks.";
+            case EvacuateLeadership _ -> "These brokers lead no partition in scope that another replica could lead.";
+            case BalanceLeaders _ -> "No other order of replicas makes preferred leaders noticeably more even.";
+            case EvenLogDirs _ -> placement.warnings().isEmpty()
                     ? "No broker has a log dir noticeably above its share: each has one log dir, or they are even."
                     : "No replica in a log dir that is above its share can be moved, or is worth moving.";
-        } else if (goal instanceof ReassignmentGoal.EmptyLogDir) {
-            return "The log dir holds no replica that may move.";
-        } else if (goal instanceof ReassignmentGoal.RepairLogDirs) {
-            return "No replica in scope is in a failed log dir and has an in-sync replica to copy from and a broker to copy to.";
-        } else if (goal.relieves()) {
-            return placement.bound().cut().isEmpty()
+            case EmptyLogDir _ -> "The log dir holds no replica that may move.";
+            case RepairLogDirs _ -> "No replica in scope is in a failed log dir and has an in-sync replica to copy from and a broker to copy to.";
+            case RelieveBrokers _, RelieveDisks _ -> placement.bound().cut().isEmpty()
                     ? "No broker and no disk is above the limit."
                     : "No replica that is above the limit can be moved, or is worth moving.";
-        } else if (goal instanceof ReassignmentGoal.MoveTopics) {
-            return "The topics are already on these brokers, and no move spreads them better.";
-        } else if (!BrokerRoles.leavingNodeIds(cluster, goal).isEmpty()) {
-            return "The brokers being removed host no replicas in scope, and nothing else has to move.";
-        }
-        return "No move that the request allows brings the brokers noticeably closer to their shares.";
+            case MoveTopics _ -> "The topics are already on these brokers, and no move spreads them better.";
+            case Decommission _, ReplaceBroker _ -> "The brokers being removed host no replicas in scope, and nothing else has to move.";
+            case Rebalance _, AddBrokers _ -> "No move that the request allows brings the brokers noticeably closer to their shares.";
+        };
     }
 }

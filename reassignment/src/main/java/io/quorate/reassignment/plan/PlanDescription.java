@@ -3,6 +3,7 @@ package io.quorate.reassignment.plan;
 
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
+import io.quorate.reassignment.plan.internal.placement.GoalKind;
 import io.quorate.reassignment.plan.internal.placement.PlacementTask;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,12 +102,11 @@ final class PlanDescription {
 
     /** Says what the plan balances, because its lower bound holds only for that balance. */
     private static Optional<String> describeBalance(ReassignmentRequest request) {
-        ReassignmentGoal goal = request.goal();
-        if (goal instanceof ReassignmentGoal.ExplicitTarget || goal.relieves()) {
+        GoalKind kind = GoalKind.of(request.goal());
+        if (!kind.usesStrategy()) {
             return Optional.empty();
         }
-        boolean onlyLeaders =
-                goal instanceof ReassignmentGoal.BalanceLeaders || goal instanceof ReassignmentGoal.EvacuateLeadership;
+        boolean onlyLeaders = kind == GoalKind.LEADERS;
         String totals = onlyLeaders
                 ? "leader counts"
                 : request.weight() == BalanceWeight.BYTES ? "disk usage" : "replica counts";

@@ -2,6 +2,7 @@
 package io.quorate.reassignment.plan;
 
 import io.quorate.internal.text.Text;
+import io.quorate.reassignment.plan.internal.placement.GoalKind;
 import io.quorate.reassignment.plan.internal.placement.IncomingBytes;
 import io.quorate.reassignment.plan.internal.placement.PlacementTask;
 import io.quorate.reassignment.plan.internal.placement.ReplicaHealth;
@@ -146,11 +147,8 @@ final class PlanNotes {
                             + Text.count(rates.rates().size(), "traffic rate")
                             + ". Check the topic names, and the age of the rates.");
         }
-        ReassignmentGoal goal = request.goal();
-        if (request.strategy() == PlacementStrategy.TOTALS_ONLY
-                || goal instanceof ReassignmentGoal.ExplicitTarget
-                || goal instanceof ReassignmentGoal.EmptyLogDir
-                || goal instanceof ReassignmentGoal.EvenLogDirs) {
+        GoalKind kind = GoalKind.of(request.goal());
+        if (request.strategy() == PlacementStrategy.TOTALS_ONLY || kind == GoalKind.EXPLICIT || kind == GoalKind.LOG_DIRS) {
             warn(PlanWarning.Kind.TRAFFIC, "The rates are only shown: this request does not balance traffic.");
         }
     }

@@ -443,10 +443,11 @@ public sealed interface ReassignmentGoal {
 
     /** {@return the movement policy that applies if the request sets none} */
     default MovementPolicy defaultMovement() {
-        if (this instanceof Rebalance || this instanceof MoveTopics) {
-            return MovementPolicy.FULL_BALANCE;
-        }
-        return this instanceof AddBrokers ? MovementPolicy.NEW_BROKERS_ONLY : MovementPolicy.FORCED_ONLY;
+        return switch (this) {
+            case Rebalance _, MoveTopics _ -> MovementPolicy.FULL_BALANCE;
+            case AddBrokers _ -> MovementPolicy.NEW_BROKERS_ONLY;
+            case Decommission _, ReplaceBroker _, ChangeReplicationFactor _, RelieveBrokers _, RelieveDisks _, EvenLogDirs _, EmptyLogDir _, RepairLogDirs _, RepairRacks _, BalanceLeaders _, EvacuateLeadership _, ExplicitTarget _ -> MovementPolicy.FORCED_ONLY;
+        };
     }
 
     /**
@@ -455,18 +456,18 @@ public sealed interface ReassignmentGoal {
      * @return {@code true} for {@link RelieveBrokers}, {@link RelieveDisks}, {@link EvenLogDirs} and {@link EmptyLogDir}
      */
     default boolean relieves() {
-        return this instanceof RelieveBrokers
-                || this instanceof RelieveDisks
-                || this instanceof EvenLogDirs
-                || this instanceof EmptyLogDir;
+        return switch (this) {
+            case RelieveBrokers _, RelieveDisks _, EvenLogDirs _, EmptyLogDir _ -> true;
+            case Rebalance _, AddBrokers _, Decommission _, ReplaceBroker _, MoveTopics _, ChangeReplicationFactor _, RepairLogDirs _, RepairRacks _, BalanceLeaders _, EvacuateLeadership _, ExplicitTarget _ -> false;
+        };
     }
 
     /** {@return whether the goal covers everything that a broker hosts, and is therefore refused if topics are hidden} */
     default boolean requiresAllTopicsVisible() {
-        return this instanceof Decommission
-                || this instanceof ReplaceBroker
-                || this instanceof EvacuateLeadership
-                || relieves();
+        return switch (this) {
+            case Decommission _, ReplaceBroker _, EvacuateLeadership _, RelieveBrokers _, RelieveDisks _, EvenLogDirs _, EmptyLogDir _ -> true;
+            case Rebalance _, AddBrokers _, MoveTopics _, ChangeReplicationFactor _, RepairLogDirs _, RepairRacks _, BalanceLeaders _, ExplicitTarget _ -> false;
+        };
     }
 
     private static Set<Integer> ids(int... brokers) {

@@ -2,6 +2,21 @@
 package io.quorate.reassignment.plan;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.reassignment.plan.ReassignmentGoal.AddBrokers;
+import io.quorate.reassignment.plan.ReassignmentGoal.BalanceLeaders;
+import io.quorate.reassignment.plan.ReassignmentGoal.ChangeReplicationFactor;
+import io.quorate.reassignment.plan.ReassignmentGoal.Decommission;
+import io.quorate.reassignment.plan.ReassignmentGoal.EmptyLogDir;
+import io.quorate.reassignment.plan.ReassignmentGoal.EvacuateLeadership;
+import io.quorate.reassignment.plan.ReassignmentGoal.EvenLogDirs;
+import io.quorate.reassignment.plan.ReassignmentGoal.ExplicitTarget;
+import io.quorate.reassignment.plan.ReassignmentGoal.MoveTopics;
+import io.quorate.reassignment.plan.ReassignmentGoal.Rebalance;
+import io.quorate.reassignment.plan.ReassignmentGoal.RelieveBrokers;
+import io.quorate.reassignment.plan.ReassignmentGoal.RelieveDisks;
+import io.quorate.reassignment.plan.ReassignmentGoal.RepairLogDirs;
+import io.quorate.reassignment.plan.ReassignmentGoal.RepairRacks;
+import io.quorate.reassignment.plan.ReassignmentGoal.ReplaceBroker;
 import io.quorate.reassignment.plan.internal.leaders.LeaderCorrection;
 import io.quorate.reassignment.plan.internal.leaders.LeaderGoals;
 import io.quorate.reassignment.plan.internal.placement.Placement;
@@ -111,27 +126,26 @@ public final class ReassignmentPlanner {
     }
 
     private static Placement place(ReplicaMap cluster, ReassignmentRequest request, IntUnaryOperator currentLeader) {
-        ReassignmentGoal goal = request.goal();
-        if (goal instanceof ReassignmentGoal.ExplicitTarget target) {
-            return TargetPlacement.place(cluster, request, target);
-        }
-        if (goal instanceof ReassignmentGoal.EvenLogDirs even) {
-            return LogDirBalance.evenLogDirs(cluster, request, even.brokers());
-        }
-        if (goal instanceof ReassignmentGoal.EmptyLogDir empty) {
-            return LogDirBalance.emptyLogDir(cluster, request, empty);
-        }
+        return switch (request.goal()) {
+            case ExplicitTarget target -> TargetPlacement.place(cluster, request, target);
+            case EvenLogDirs even -> LogDirBalance.evenLogDirs(cluster, request, even.brokers());
+            case EmptyLogDir empty -> LogDirBalance.emptyLogDir(cluster, request, empty);
+            case RelieveBrokers relieve -> placeOnBrokers(cluster, request, currentLeader, task -> Relief.place(task, relieve));
+            case RelieveDisks relieve -> placeOnBrokers(cluster, request, currentLeader, task -> Relief.place(task, relieve));
+            case Rebalance _, AddBrokers _, Decommission _, ReplaceBroker _, MoveTopics _, ChangeReplicationFactor _, RepairLogDirs _, RepairRacks _, BalanceLeaders _, EvacuateLeadership _ -> placeOnBrokers(cluster, request, currentLeader, ReassignmentPlanner::chooseBrokers);
+        };
+    }
+
+    private static Placement placeOnBrokers(
+            ReplicaMap cluster, ReassignmentRequest request, IntUnaryOperator currentLeader, Function<PlacementTask, Placement> algorithm) {
         PlacementTask task = new PlacementTask(cluster, request, cluster::with);
-        Placement placement = LeaderCorrection.apply(task, chooseBrokers(task), currentLeader);
+        Placement placement = LeaderCorrection.apply(task, algorithm.apply(task), currentLeader);
         return task.changesFactor ? LowerFactorRisks.refuseIfRecordsMayBeLost(cluster, placement) : placement;
     }
 
     private static Placement chooseBrokers(PlacementTask task) {
         ReplicaMap cluster = task.cluster;
         ReassignmentRequest request = task.request;
-        if (request.goal().relieves()) {
-            return Relief.place(task);
-        }
         if ((task.repairsLogDirs() || task.replacesFailedReplicas()) && cluster.partitionCount() > 0) {
             return SpreadPlacement.place(task);
         }

@@ -3,6 +3,21 @@ package io.quorate.reassignment.plan;
 
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.reassignment.plan.ReassignmentGoal.AddBrokers;
+import io.quorate.reassignment.plan.ReassignmentGoal.BalanceLeaders;
+import io.quorate.reassignment.plan.ReassignmentGoal.ChangeReplicationFactor;
+import io.quorate.reassignment.plan.ReassignmentGoal.Decommission;
+import io.quorate.reassignment.plan.ReassignmentGoal.EmptyLogDir;
+import io.quorate.reassignment.plan.ReassignmentGoal.EvacuateLeadership;
+import io.quorate.reassignment.plan.ReassignmentGoal.EvenLogDirs;
+import io.quorate.reassignment.plan.ReassignmentGoal.ExplicitTarget;
+import io.quorate.reassignment.plan.ReassignmentGoal.MoveTopics;
+import io.quorate.reassignment.plan.ReassignmentGoal.Rebalance;
+import io.quorate.reassignment.plan.ReassignmentGoal.RelieveBrokers;
+import io.quorate.reassignment.plan.ReassignmentGoal.RelieveDisks;
+import io.quorate.reassignment.plan.ReassignmentGoal.RepairLogDirs;
+import io.quorate.reassignment.plan.ReassignmentGoal.RepairRacks;
+import io.quorate.reassignment.plan.ReassignmentGoal.ReplaceBroker;
 import io.quorate.reassignment.plan.internal.placement.BrokerRoles;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,31 +54,29 @@ final class RequestCheck {
     }
 
     private void checkGoal() {
-        ReassignmentGoal goal = request.goal();
-        if (goal instanceof ReassignmentGoal.AddBrokers add) {
-            add.brokers().stream().sorted().forEach(this::checkCanReceive);
-        } else if (goal instanceof ReassignmentGoal.Decommission decommission) {
-            checkBrokersExist(decommission.brokers(), "decommissions it");
-        } else if (goal instanceof ReassignmentGoal.EvacuateLeadership evacuate) {
-            checkBrokersExist(evacuate.brokers(), "evacuates its leadership");
-        } else if (goal instanceof ReassignmentGoal.EvenLogDirs even) {
-            checkBrokersExist(even.brokers(), "balances its log dirs");
-        } else if (goal instanceof ReassignmentGoal.EmptyLogDir empty) {
-            checkBrokersExist(Set.of(empty.broker()), "empties one of its log dirs");
-        } else if (goal instanceof ReassignmentGoal.ReplaceBroker replace) {
-            checkBrokersExist(Set.of(replace.broker()), "replaces it");
-            checkCanReceive(replace.replacement());
-        } else if (goal instanceof ReassignmentGoal.ChangeReplicationFactor change) {
-            checkReplicationFactors(change);
-        } else if (goal instanceof ReassignmentGoal.MoveTopics move) {
-            move.brokers().forEach(this::checkCanReceive);
-            Set<String> unknown = new TreeSet<>(move.topics());
-            cluster.topics().forEach(topic -> unknown.remove(topic.name()));
-            unknown.forEach(topic -> problems.add(new PlanProblem.UnknownPartition(
-                    topic,
-                    Reasons.typed(
-                            "cannot move the topic, because it does not exist.",
-                            UnknownTopicOrPartitionException::new))));
+        switch (request.goal()) {
+            case AddBrokers add -> add.brokers().stream().sorted().forEach(this::checkCanReceive);
+            case Decommission decommission -> checkBrokersExist(decommission.brokers(), "decommissions it");
+            case EvacuateLeadership evacuate -> checkBrokersExist(evacuate.brokers(), "evacuates its leadership");
+            case EvenLogDirs even -> checkBrokersExist(even.brokers(), "balances its log dirs");
+            case EmptyLogDir empty -> checkBrokersExist(Set.of(empty.broker()), "empties one of its log dirs");
+            case ReplaceBroker replace -> {
+                checkBrokersExist(Set.of(replace.broker()), "replaces it");
+                checkCanReceive(replace.replacement());
+            }
+            case ChangeReplicationFactor change -> checkReplicationFactors(change);
+            case MoveTopics move -> {
+                move.brokers().forEach(this::checkCanReceive);
+                Set<String> unknown = new TreeSet<>(move.topics());
+                cluster.topics().forEach(topic -> unknown.remove(topic.name()));
+                unknown.forEach(topic -> problems.add(new PlanProblem.UnknownPartition(
+                        topic,
+                        Reasons.typed(
+                                "cannot move the topic, because it does not exist.",
+                                UnknownTopicOrPartitionException::new))));
+            }
+            // TargetPlacement checks an explicit target. The other goals name no broker and no topic.
+            case Rebalance _, RelieveBrokers _, RelieveDisks _, RepairLogDirs _, RepairRacks _, BalanceLeaders _, ExplicitTarget _ -> {}
         }
     }
 
@@ -147,7 +160,7 @@ final class RequestCheck {
                 .toList();
     }
 
-    private void checkReplicationFactors(ReassignmentGoal.ChangeReplicationFactor change) {
+    private void checkReplicationFactors(ChangeReplicationFactor change) {
         Set<String> unknown = new TreeSet<>(change.byTopic().keySet());
         for (ReplicaMap.Topic topic : cluster.topics()) {
             unknown.remove(topic.name());

@@ -4,6 +4,7 @@ package io.quorate.reassignment.plan;
 import io.quorate.cluster.ClusterState;
 import io.quorate.internal.config.BrokerRelease;
 import io.quorate.reassignment.plan.internal.placement.BrokerRoles;
+import io.quorate.reassignment.plan.internal.placement.GoalKind;
 import io.quorate.reassignment.plan.internal.placement.ReplicaHealth;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +30,7 @@ final class StuckMoves {
     static List<PlanProblem> findProblems(ReassignmentPlan plan, ClusterState state) {
         ReplicaMap before = plan.before();
         ReassignmentGoal goal = plan.request().goal();
-        boolean repairs =
-                goal instanceof ReassignmentGoal.RepairLogDirs || goal instanceof ReassignmentGoal.RepairRacks;
+        boolean repairs = GoalKind.of(goal) == GoalKind.REPAIR;
         if ((!repairs && BrokerRoles.leavingNodeIds(before, goal).isEmpty())
                 || BrokerRelease.finalizedMetadataVersion(state.features()) >= METADATA_VERSION_4_3) {
             return List.of();

@@ -5,8 +5,8 @@ import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.BalanceWeight;
 import io.quorate.reassignment.plan.MovementBound;
 import io.quorate.reassignment.plan.PlacementStrategy;
-import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
+import io.quorate.reassignment.plan.internal.placement.GoalKind;
 
 /**
  * Compares the amount that a plan copies with the lower bound, in the unit that the plan balances: replicas or bytes. Used by
@@ -24,16 +24,12 @@ record Optimum(boolean inBytes, long moved, long least, PlacementStrategy strate
     static Optimum of(ReassignmentPlan plan) {
         MovementBound bound = plan.bound();
         PlacementStrategy strategy =
-                usesStrategy(plan.request().goal()) ? plan.request().strategy() : PlacementStrategy.TOTALS_ONLY;
+                GoalKind.of(plan.request().goal()).usesStrategy() ? plan.request().strategy() : PlacementStrategy.TOTALS_ONLY;
         boolean inBytes = plan.request().weight() == BalanceWeight.BYTES
                 || (strategy == PlacementStrategy.TRAFFIC_ONLY && bound.bytes() > 0);
         return inBytes
                 ? new Optimum(true, bound.bytes(), bound.bytesLowerBound(), strategy)
                 : new Optimum(false, bound.moves(), bound.movesLowerBound(), strategy);
-    }
-
-    private static boolean usesStrategy(ReassignmentGoal goal) {
-        return !(goal instanceof ReassignmentGoal.ExplicitTarget || goal.relieves());
     }
 
     /**

@@ -4,7 +4,21 @@ package io.quorate.reassignment.report;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.MovementBound;
 import io.quorate.reassignment.plan.MovementPolicy;
-import io.quorate.reassignment.plan.ReassignmentGoal;
+import io.quorate.reassignment.plan.ReassignmentGoal.AddBrokers;
+import io.quorate.reassignment.plan.ReassignmentGoal.BalanceLeaders;
+import io.quorate.reassignment.plan.ReassignmentGoal.ChangeReplicationFactor;
+import io.quorate.reassignment.plan.ReassignmentGoal.Decommission;
+import io.quorate.reassignment.plan.ReassignmentGoal.EmptyLogDir;
+import io.quorate.reassignment.plan.ReassignmentGoal.EvacuateLeadership;
+import io.quorate.reassignment.plan.ReassignmentGoal.EvenLogDirs;
+import io.quorate.reassignment.plan.ReassignmentGoal.ExplicitTarget;
+import io.quorate.reassignment.plan.ReassignmentGoal.MoveTopics;
+import io.quorate.reassignment.plan.ReassignmentGoal.Rebalance;
+import io.quorate.reassignment.plan.ReassignmentGoal.RelieveBrokers;
+import io.quorate.reassignment.plan.ReassignmentGoal.RelieveDisks;
+import io.quorate.reassignment.plan.ReassignmentGoal.RepairLogDirs;
+import io.quorate.reassignment.plan.ReassignmentGoal.RepairRacks;
+import io.quorate.reassignment.plan.ReassignmentGoal.ReplaceBroker;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,52 +34,25 @@ final class PlanSummary {
 
     /** What the plan was asked for. */
     static String goal(ReassignmentPlan plan) {
-        ReassignmentGoal goal = plan.request().goal();
-        if (goal instanceof ReassignmentGoal.Rebalance) {
-            return "Rebalance all brokers";
-        }
-        if (goal instanceof ReassignmentGoal.AddBrokers add) {
-            return "Move replicas to new " + brokers(add.brokers());
-        }
-        if (goal instanceof ReassignmentGoal.Decommission gone) {
-            return "Move all replicas off " + brokers(gone.brokers());
-        }
-        if (goal instanceof ReassignmentGoal.ReplaceBroker replace) {
-            return "Replace broker " + replace.broker() + " with broker " + replace.replacement();
-        }
-        if (goal instanceof ReassignmentGoal.MoveTopics move) {
-            return "Move " + Numbers.counted(move.topics().size(), "topic") + " to " + brokers(move.brokers());
-        }
-        if (goal instanceof ReassignmentGoal.ChangeReplicationFactor change) {
-            return change.byTopic().isEmpty()
+        return switch (plan.request().goal()) {
+            case Rebalance _ -> "Rebalance all brokers";
+            case AddBrokers add -> "Move replicas to new " + brokers(add.brokers());
+            case Decommission gone -> "Move all replicas off " + brokers(gone.brokers());
+            case ReplaceBroker replace -> "Replace broker " + replace.broker() + " with broker " + replace.replacement();
+            case MoveTopics move -> "Move " + Numbers.counted(move.topics().size(), "topic") + " to " + brokers(move.brokers());
+            case ChangeReplicationFactor change -> change.byTopic().isEmpty()
                     ? "Change the replication factor to " + change.replicationFactor()
                     : "Change replication factors";
-        }
-        if (goal instanceof ReassignmentGoal.RelieveBrokers relieve) {
-            return "Leave no broker with more than " + Numbers.percent(relieve.maxShare()) + " of its share of bytes";
-        }
-        if (goal instanceof ReassignmentGoal.RelieveDisks relieve) {
-            return "Leave no disk more than " + Numbers.percent(relieve.maxDiskUsage()) + " full";
-        }
-        if (goal instanceof ReassignmentGoal.EvenLogDirs even) {
-            return "Balance the log dirs of " + (even.brokers().isEmpty() ? "each broker" : brokers(even.brokers()));
-        }
-        if (goal instanceof ReassignmentGoal.EmptyLogDir empty) {
-            return "Empty log dir " + empty.logDir() + " of broker " + empty.broker();
-        }
-        if (goal instanceof ReassignmentGoal.RepairLogDirs) {
-            return "Replace the replicas in failed log dirs";
-        }
-        if (goal instanceof ReassignmentGoal.RepairRacks) {
-            return "Spread replicas over racks";
-        }
-        if (goal instanceof ReassignmentGoal.BalanceLeaders) {
-            return "Balance preferred leaders";
-        }
-        if (goal instanceof ReassignmentGoal.EvacuateLeadership evacuate) {
-            return "Move leadership off " + brokers(evacuate.brokers());
-        }
-        return "Move partitions to the requested replicas";
+            case RelieveBrokers relieve -> "Leave no broker with more than " + Numbers.percent(relieve.maxShare()) + " of its share of bytes";
+            case RelieveDisks relieve -> "Leave no disk more than " + Numbers.percent(relieve.maxDiskUsage()) + " full";
+            case EvenLogDirs even -> "Balance the log dirs of " + (even.brokers().isEmpty() ? "each broker" : brokers(even.brokers()));
+            case EmptyLogDir empty -> "Empty log dir " + empty.logDir() + " of broker " + empty.broker();
+            case RepairLogDirs _ -> "Replace the replicas in failed log dirs";
+            case RepairRacks _ -> "Spread replicas over racks";
+            case BalanceLeaders _ -> "Balance preferred leaders";
+            case EvacuateLeadership evacuate -> "Move leadership off " + brokers(evacuate.brokers());
+            case ExplicitTarget _ -> "Move partitions to the requested replicas";
+        };
     }
 
     /** Says how much the plan copies. */

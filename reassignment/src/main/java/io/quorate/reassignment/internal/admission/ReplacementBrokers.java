@@ -78,14 +78,6 @@ public final class ReplacementBrokers {
         return allowed;
     }
 
-    /** Returns the brokers that a goal takes everything off. */
-    public static Set<Integer> leaving(ReassignmentGoal goal) {
-        if (goal instanceof ReassignmentGoal.Decommission drain) {
-            return drain.brokers();
-        }
-        return goal instanceof ReassignmentGoal.ReplaceBroker replace ? Set.of(replace.broker()) : Set.of();
-    }
-
     /** Books and returns a target without the lost brokers that is spread over racks as well as the planned one; empty if there is none. */
     Optional<List<Integer>> reroute(
             ObservedMove move, Set<Integer> lost, long bytes, ClusterState state, Predicate<Integer> receivesNow) {

@@ -12,11 +12,27 @@ import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.plan.BrokerLoad;
 import io.quorate.reassignment.plan.MoveReason;
 import io.quorate.reassignment.plan.ReassignmentGoal;
+import io.quorate.reassignment.plan.ReassignmentGoal.AddBrokers;
+import io.quorate.reassignment.plan.ReassignmentGoal.BalanceLeaders;
+import io.quorate.reassignment.plan.ReassignmentGoal.ChangeReplicationFactor;
+import io.quorate.reassignment.plan.ReassignmentGoal.Decommission;
+import io.quorate.reassignment.plan.ReassignmentGoal.EmptyLogDir;
+import io.quorate.reassignment.plan.ReassignmentGoal.EvacuateLeadership;
+import io.quorate.reassignment.plan.ReassignmentGoal.EvenLogDirs;
+import io.quorate.reassignment.plan.ReassignmentGoal.ExplicitTarget;
+import io.quorate.reassignment.plan.ReassignmentGoal.MoveTopics;
+import io.quorate.reassignment.plan.ReassignmentGoal.Rebalance;
+import io.quorate.reassignment.plan.ReassignmentGoal.RelieveBrokers;
+import io.quorate.reassignment.plan.ReassignmentGoal.RelieveDisks;
+import io.quorate.reassignment.plan.ReassignmentGoal.RepairLogDirs;
+import io.quorate.reassignment.plan.ReassignmentGoal.RepairRacks;
+import io.quorate.reassignment.plan.ReassignmentGoal.ReplaceBroker;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
 import io.quorate.reassignment.plan.internal.placement.BrokerRoles;
+import io.quorate.reassignment.plan.internal.placement.GoalKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,40 +47,42 @@ import org.apache.kafka.common.TopicPartition;
  */
 record GoalMeasurement(ReassignmentRequest request, ClusterState state) {
     static boolean appliesTo(ReassignmentGoal goal) {
-        return goal instanceof ReassignmentGoal.RepairRacks
-                || goal instanceof ReassignmentGoal.RepairLogDirs
-                || goal instanceof ReassignmentGoal.RelieveBrokers
-                || goal instanceof ReassignmentGoal.RelieveDisks;
+        return switch (GoalKind.of(goal)) {
+            case REPAIR, RELIEF -> true;
+            case BALANCE, REMOVAL, FACTOR, LOG_DIRS, LEADERS, EXPLICIT -> false;
+        };
     }
 
     /** Returns a sentence for each place where the goal does not hold. */
     List<String> violations() {
         ReplicaMap cluster = ReplicaMap.of(state);
-        if (request.goal() instanceof ReassignmentGoal.RepairRacks) {
-            return rackViolations(cluster);
+        List<String> found = new ArrayList<>();
+        if (!(request.goal() instanceof RepairRacks)) {
+            found.addAll(RunControl.describeGapsOrHalt(state.logDirs()));
         }
-        List<String> found = RunControl.describeGapsOrHalt(state.logDirs());
-        if (request.goal() instanceof ReassignmentGoal.RelieveDisks relieve) {
-            addDiskViolations(relieve.maxDiskUsage(), found);
-        } else if (request.goal() instanceof ReassignmentGoal.RelieveBrokers relieve) {
-            List<String> above = describeBrokersAboveShare(cluster, relieve.maxShare());
-            if (!above.isEmpty() && !nothingCanMove()) {
-                found.addAll(above);
+        switch (request.goal()) {
+            case RepairRacks _ -> found.addAll(rackViolations(cluster));
+            case RelieveDisks relieve -> addDiskViolations(relieve.maxDiskUsage(), found);
+            case RelieveBrokers relieve -> {
+                List<String> above = describeBrokersAboveShare(cluster, relieve.maxShare());
+                if (!above.isEmpty() && !nothingCanMove()) {
+                    found.addAll(above);
+                }
             }
-        } else {
-            IntStream.range(0, cluster.partitionCount())
+            case RepairLogDirs _ -> IntStream.range(0, cluster.partitionCount())
                     .filter(partition -> IntStream.range(cluster.firstSlot(partition), cluster.firstSlot(partition + 1))
                             .anyMatch(cluster::isInFailedLogDir))
                     .mapToObj(cluster::name)
                     .filter(this::mayMove)
                     .forEach(name -> found.add(describeFailedReplica(name)));
+            case Rebalance _, AddBrokers _, Decommission _, ReplaceBroker _, MoveTopics _, ChangeReplicationFactor _, EvenLogDirs _, EmptyLogDir _, BalanceLeaders _, EvacuateLeadership _, ExplicitTarget _ -> throw new IllegalStateException("This goal is not measured: " + request.goal());
         }
         return found;
     }
 
     /** Returns a warning for brokers that stay above their share because no move would help. A share is no hard limit. */
     List<String> warnings() {
-        List<String> above = request.goal() instanceof ReassignmentGoal.RelieveBrokers relieve
+        List<String> above = request.goal() instanceof RelieveBrokers relieve
                 ? describeBrokersAboveShare(ReplicaMap.of(state), relieve.maxShare())
                 : List.of();
         return above.isEmpty()
@@ -79,7 +97,7 @@ record GoalMeasurement(ReassignmentRequest request, ClusterState state) {
             return Optional.empty();
         }
         return Optional.of("A new plan would move nothing. "
-                + (request.goal() instanceof ReassignmentGoal.RelieveDisks
+                + (request.goal() instanceof RelieveDisks
                         ? "Delete other files, reduce retention, add disk space or brokers, let more topics move, or raise the limit."
                         : "Repair the disks, or add brokers."));
     }

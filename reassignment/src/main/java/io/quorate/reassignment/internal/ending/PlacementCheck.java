@@ -15,6 +15,21 @@ import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReassignmentGoal;
+import io.quorate.reassignment.plan.ReassignmentGoal.AddBrokers;
+import io.quorate.reassignment.plan.ReassignmentGoal.BalanceLeaders;
+import io.quorate.reassignment.plan.ReassignmentGoal.ChangeReplicationFactor;
+import io.quorate.reassignment.plan.ReassignmentGoal.Decommission;
+import io.quorate.reassignment.plan.ReassignmentGoal.EmptyLogDir;
+import io.quorate.reassignment.plan.ReassignmentGoal.EvacuateLeadership;
+import io.quorate.reassignment.plan.ReassignmentGoal.EvenLogDirs;
+import io.quorate.reassignment.plan.ReassignmentGoal.ExplicitTarget;
+import io.quorate.reassignment.plan.ReassignmentGoal.MoveTopics;
+import io.quorate.reassignment.plan.ReassignmentGoal.Rebalance;
+import io.quorate.reassignment.plan.ReassignmentGoal.RelieveBrokers;
+import io.quorate.reassignment.plan.ReassignmentGoal.RelieveDisks;
+import io.quorate.reassignment.plan.ReassignmentGoal.RepairLogDirs;
+import io.quorate.reassignment.plan.ReassignmentGoal.RepairRacks;
+import io.quorate.reassignment.plan.ReassignmentGoal.ReplaceBroker;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
 import io.quorate.reassignment.progress.MoveState;
@@ -68,36 +83,36 @@ public final class PlacementCheck {
         this.covered = Adoption.coveredBy(request)
                 .and(name -> request.inScope(name.topic()) && !request.isPinned(name.topic(), name.partition()));
         ReassignmentGoal goal = request.goal();
-        this.reliesOnMoves = goal instanceof ReassignmentGoal.AddBrokers
-                || goal instanceof ReassignmentGoal.Rebalance
-                || goal instanceof ReassignmentGoal.RepairRacks
-                || goal instanceof ReassignmentGoal.RepairLogDirs
-                || goal instanceof ReassignmentGoal.RelieveBrokers
-                || goal instanceof ReassignmentGoal.RelieveDisks;
+        this.reliesOnMoves = goal instanceof AddBrokers || goal instanceof Rebalance || GoalMeasurement.appliesTo(goal);
         if (reliesOnMoves) {
             table.topics().forEach(topic -> topicIds.put(topic.name(), topic.id()));
         }
-        if (goal instanceof ReassignmentGoal.ExplicitTarget target
-                && !context.limits().reroutesExplicitTargets()) {
-            target.placements()
-                    .forEach(each -> targets.put(new TopicPartition(each.topic(), each.partition()), each.replicas()));
-        } else if (goal instanceof ReassignmentGoal.AddBrokers add) {
-            receivers.addAll(add.brokers());
-            requireAssumedCopies(receivers::contains);
-            for (PartitionMove move : context.plan().moves()) {
-                String topic = move.partition().topic();
-                require(
-                        move.partition(),
-                        table.topic(topic).id(),
-                        move.to().stream().filter(receivers::contains).toList());
+        switch (goal) {
+            case ExplicitTarget target -> {
+                if (!context.limits().reroutesExplicitTargets()) {
+                    target.placements()
+                            .forEach(each -> targets.put(new TopicPartition(each.topic(), each.partition()), each.replicas()));
+                }
             }
-        } else if (goal instanceof ReassignmentGoal.Rebalance) {
-            context.plan().after().loads().stream()
-                    .filter(load -> load.replicas() > 0)
-                    .forEach(load -> receivers.add(load.broker()));
-            requireAssumedCopies(broker -> true);
-        } else if (reliesOnMoves) {
-            requireAssumedCopies(broker -> true);
+            case AddBrokers add -> {
+                receivers.addAll(add.brokers());
+                requireAssumedCopies(receivers::contains);
+                for (PartitionMove move : context.plan().moves()) {
+                    String topic = move.partition().topic();
+                    require(
+                            move.partition(),
+                            table.topic(topic).id(),
+                            move.to().stream().filter(receivers::contains).toList());
+                }
+            }
+            case Rebalance _ -> {
+                context.plan().after().loads().stream()
+                        .filter(load -> load.replicas() > 0)
+                        .forEach(load -> receivers.add(load.broker()));
+                requireAssumedCopies(_ -> true);
+            }
+            case RepairRacks _, RepairLogDirs _, RelieveBrokers _, RelieveDisks _ -> requireAssumedCopies(_ -> true);
+            case Decommission _, ReplaceBroker _, MoveTopics _, ChangeReplicationFactor _, EvenLogDirs _, EmptyLogDir _, BalanceLeaders _, EvacuateLeadership _ -> {}
         }
     }
 
@@ -139,7 +154,7 @@ public final class PlacementCheck {
         targets.keySet().forEach(name -> named.add(name.topic()));
         // Chooses the topics to read. If the goal depends on none, there is nothing to check.
         Predicate<String> topics;
-        if (request.goal() instanceof ReassignmentGoal.ChangeReplicationFactor change) {
+        if (request.goal() instanceof ChangeReplicationFactor change) {
             topics = topic -> request.inScope(topic) && change.factorOf(topic) > 0;
         } else if (!receivers.isEmpty() || GoalMeasurement.appliesTo(request.goal())) {
             topics = topic -> true;
@@ -149,7 +164,7 @@ public final class PlacementCheck {
             return List.of();
         }
         new OtherReassignments(context, found -> violation(found).isPresent()).await(ACTIVITY);
-        if (request.goal() instanceof ReassignmentGoal.RelieveDisks relieve) {
+        if (request.goal() instanceof RelieveDisks relieve) {
             new ReplicaDeletion(context, relieve.maxDiskUsage()).await(table);
         }
         RunControl control = context.control();
@@ -215,7 +230,7 @@ public final class PlacementCheck {
             return Optional.empty();
         }
         String expected;
-        if (request.goal() instanceof ReassignmentGoal.ChangeReplicationFactor change
+        if (request.goal() instanceof ChangeReplicationFactor change
                 && replicas.size() != change.factorOf(name.topic())) {
             expected = "replication factor " + change.factorOf(name.topic());
         } else if (!replicas.equals(targets.getOrDefault(name, replicas))) {

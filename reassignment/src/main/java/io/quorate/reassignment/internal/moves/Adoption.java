@@ -3,7 +3,21 @@ package io.quorate.reassignment.internal.moves;
 
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.reassignment.plan.PartitionMove;
-import io.quorate.reassignment.plan.ReassignmentGoal;
+import io.quorate.reassignment.plan.ReassignmentGoal.AddBrokers;
+import io.quorate.reassignment.plan.ReassignmentGoal.BalanceLeaders;
+import io.quorate.reassignment.plan.ReassignmentGoal.ChangeReplicationFactor;
+import io.quorate.reassignment.plan.ReassignmentGoal.Decommission;
+import io.quorate.reassignment.plan.ReassignmentGoal.EmptyLogDir;
+import io.quorate.reassignment.plan.ReassignmentGoal.EvacuateLeadership;
+import io.quorate.reassignment.plan.ReassignmentGoal.EvenLogDirs;
+import io.quorate.reassignment.plan.ReassignmentGoal.ExplicitTarget;
+import io.quorate.reassignment.plan.ReassignmentGoal.MoveTopics;
+import io.quorate.reassignment.plan.ReassignmentGoal.Rebalance;
+import io.quorate.reassignment.plan.ReassignmentGoal.RelieveBrokers;
+import io.quorate.reassignment.plan.ReassignmentGoal.RelieveDisks;
+import io.quorate.reassignment.plan.ReassignmentGoal.RepairLogDirs;
+import io.quorate.reassignment.plan.ReassignmentGoal.RepairRacks;
+import io.quorate.reassignment.plan.ReassignmentGoal.ReplaceBroker;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
@@ -89,17 +103,13 @@ public final class Adoption {
 
     /** Selects the partitions that a request is about. */
     public static Predicate<TopicPartition> coveredBy(ReassignmentRequest request) {
-        if (request.goal() instanceof ReassignmentGoal.MoveTopics move) {
-            return name -> request.inScope(name.topic()) && move.topics().contains(name.topic());
-        }
-        if (request.goal() instanceof ReassignmentGoal.ExplicitTarget target) {
-            return target.placements().stream()
+        return switch (request.goal()) {
+            case ExplicitTarget target -> target.placements().stream()
                     .map(placement -> new TopicPartition(placement.topic(), placement.partition()))
                     .collect(Collectors.toSet())::contains;
-        }
-        if (request.goal() instanceof ReassignmentGoal.ChangeReplicationFactor change) {
-            return name -> request.inScope(name.topic()) && change.factorOf(name.topic()) > 0;
-        }
-        return name -> request.inScope(name.topic());
+            case ChangeReplicationFactor change -> name -> request.inScope(name.topic()) && change.factorOf(name.topic()) > 0;
+            // For MoveTopics, only the topics that it names are in scope.
+            case Rebalance _, AddBrokers _, Decommission _, ReplaceBroker _, MoveTopics _, RelieveBrokers _, RelieveDisks _, EvenLogDirs _, EmptyLogDir _, RepairLogDirs _, RepairRacks _, BalanceLeaders _, EvacuateLeadership _ -> name -> request.inScope(name.topic());
+        };
     }
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan.internal.leaders;
 
-import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReplicaMap;
+import io.quorate.reassignment.plan.internal.placement.GoalBrokers;
 import io.quorate.reassignment.plan.internal.placement.Placement;
 import io.quorate.reassignment.plan.internal.placement.PlacementTask;
 import io.quorate.reassignment.plan.internal.placement.ReplicaHealth;
@@ -42,9 +42,7 @@ public final class LeaderCorrection {
         this.task = task;
         this.before = task.cluster;
         this.after = after;
-        this.evacuatedNodeIds = task.request.goal() instanceof ReassignmentGoal.EvacuateLeadership evacuate
-                ? evacuate.brokers()
-                : Set.of();
+        this.evacuatedNodeIds = GoalBrokers.of(task.request.goal()).evacuated();
         this.mayLead = new boolean[task.brokerCount()];
         for (int broker = 0; broker < mayLead.length; broker++) {
             mayLead[broker] = task.mayLead(broker)

@@ -125,19 +125,14 @@ public final class BrokerRoles {
                     .filter(id -> !move.brokers().contains(id))
                     .collect(Collectors.toSet());
         }
-        if (goal instanceof ReassignmentGoal.Decommission decommission) {
-            return decommission.brokers();
-        }
-        return goal instanceof ReassignmentGoal.ReplaceBroker replace ? Set.of(replace.broker()) : Set.of();
+        return GoalBrokers.of(goal).removed();
     }
 
     /** Returns the node ids of the brokers that the goal adds. For a goal that adds none, returns those that hold no replica. */
     public static Set<Integer> newNodeIds(ReplicaMap cluster, ReassignmentGoal goal) {
-        if (goal instanceof ReassignmentGoal.AddBrokers add) {
-            return add.brokers();
-        }
-        if (goal instanceof ReassignmentGoal.ReplaceBroker replace) {
-            return Set.of(replace.replacement());
+        Set<Integer> added = GoalBrokers.of(goal).added();
+        if (!added.isEmpty()) {
+            return added;
         }
         return cluster.loads().stream()
                 .filter(load -> load.replicas() == 0)

@@ -140,12 +140,15 @@ public final class PlacementTask {
      * do it only with a strict rack rule.
      */
     public boolean repairsRacks() {
-        ReassignmentGoal goal = request.goal();
-        boolean replacesReplicas = goal instanceof ReassignmentGoal.Decommission
-                || goal instanceof ReassignmentGoal.ReplaceBroker
-                || repairsLogDirs();
-        boolean goalSkipsRackRepair = changesFactor || (replacesReplicas && request.racks() != RackRule.STRICT);
-        return !goal.relieves() && !(goalSkipsRackRepair && request.movement() == MovementPolicy.FORCED_ONLY);
+        boolean forcedOnly = request.movement() == MovementPolicy.FORCED_ONLY;
+        boolean strict = request.racks() == RackRule.STRICT;
+        return switch (GoalKind.of(request.goal())) {
+            case RELIEF, LOG_DIRS -> false;
+            case FACTOR -> !forcedOnly;
+            case REMOVAL -> !forcedOnly || strict;
+            case REPAIR -> !forcedOnly || strict || !repairsLogDirs();
+            case BALANCE, LEADERS, EXPLICIT -> true;
+        };
     }
 
     /** Returns whether any replica is lost, that is, replaced because its log dir has failed. */
@@ -202,8 +205,7 @@ public final class PlacementTask {
 
     /** Returns whether the goal may copy replicas. The leader goals only reorder them. */
     public static boolean mayCopyReplicas(ReassignmentRequest request) {
-        return !(request.goal() instanceof ReassignmentGoal.BalanceLeaders
-                || request.goal() instanceof ReassignmentGoal.EvacuateLeadership);
+        return GoalKind.of(request.goal()) != GoalKind.LEADERS;
     }
 
     /**

@@ -4,6 +4,8 @@
  *
  * <h2>Which goal uses which algorithm</h2>
  *
+ * <p>{@code GoalKind} groups the goals that are treated alike, and {@code GoalBrokers} has the brokers to which a goal gives a role.
+ *
  * <p>{@code ReassignmentPlanner} checks the request, and then takes the first of these cases that applies. Each returns a
  * {@link Placement}.
  *

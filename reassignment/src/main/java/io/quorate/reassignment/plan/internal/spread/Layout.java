@@ -2,9 +2,9 @@
 package io.quorate.reassignment.plan.internal.spread;
 
 import io.quorate.reassignment.plan.MovementPolicy;
-import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReplicaMap;
 import io.quorate.reassignment.plan.internal.placement.FairShares;
+import io.quorate.reassignment.plan.internal.placement.GoalBrokers;
 import io.quorate.reassignment.plan.internal.placement.PlacementTask;
 import io.quorate.reassignment.plan.internal.placement.ReplicaSlots;
 import java.util.Arrays;
@@ -71,9 +71,7 @@ final class Layout {
         this.task = slots.task;
         this.leader = new int[task.cluster.partitionCount()];
         this.eligibleToLead = new boolean[task.brokerCount()];
-        ReassignmentGoal goal = task.request.goal();
-        Set<Integer> evacuated =
-                goal instanceof ReassignmentGoal.EvacuateLeadership evacuate ? evacuate.brokers() : Set.of();
+        Set<Integer> evacuated = GoalBrokers.of(task.request.goal()).evacuated();
         IntPredicate hostsReplicas =
                 broker -> task.keeps[broker] && (task.receives[broker] || slots.replicaCount(broker) > 0);
         for (int broker = 0; broker < eligibleToLead.length; broker++) {

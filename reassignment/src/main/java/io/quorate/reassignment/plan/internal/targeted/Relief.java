@@ -93,11 +93,12 @@ public final class Relief {
         this.excessBytes = new long[firstUnit[roomBytes.length]];
     }
 
-    public static Placement place(PlacementTask task) {
-        Relief relief = new Relief(task);
-        return task.request.goal() instanceof ReassignmentGoal.RelieveDisks disks
-                ? relief.relieveDisks(disks.maxDiskUsage())
-                : relief.relieveBrokers(((ReassignmentGoal.RelieveBrokers) task.request.goal()).maxShare());
+    public static Placement place(PlacementTask task, ReassignmentGoal.RelieveDisks goal) {
+        return new Relief(task).relieveDisks(goal.maxDiskUsage());
+    }
+
+    public static Placement place(PlacementTask task, ReassignmentGoal.RelieveBrokers goal) {
+        return new Relief(task).relieveBrokers(goal.maxShare());
     }
 
     private List<LogDirRoom> logDirsOf(int broker) {

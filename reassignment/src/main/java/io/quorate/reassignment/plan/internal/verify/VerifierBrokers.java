@@ -4,6 +4,21 @@ package io.quorate.reassignment.plan.internal.verify;
 import io.quorate.reassignment.plan.MovementPolicy;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReassignmentGoal;
+import io.quorate.reassignment.plan.ReassignmentGoal.AddBrokers;
+import io.quorate.reassignment.plan.ReassignmentGoal.BalanceLeaders;
+import io.quorate.reassignment.plan.ReassignmentGoal.ChangeReplicationFactor;
+import io.quorate.reassignment.plan.ReassignmentGoal.Decommission;
+import io.quorate.reassignment.plan.ReassignmentGoal.EmptyLogDir;
+import io.quorate.reassignment.plan.ReassignmentGoal.EvacuateLeadership;
+import io.quorate.reassignment.plan.ReassignmentGoal.EvenLogDirs;
+import io.quorate.reassignment.plan.ReassignmentGoal.ExplicitTarget;
+import io.quorate.reassignment.plan.ReassignmentGoal.MoveTopics;
+import io.quorate.reassignment.plan.ReassignmentGoal.Rebalance;
+import io.quorate.reassignment.plan.ReassignmentGoal.RelieveBrokers;
+import io.quorate.reassignment.plan.ReassignmentGoal.RelieveDisks;
+import io.quorate.reassignment.plan.ReassignmentGoal.RepairLogDirs;
+import io.quorate.reassignment.plan.ReassignmentGoal.RepairRacks;
+import io.quorate.reassignment.plan.ReassignmentGoal.ReplaceBroker;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.ReplicaMap;
 import java.util.HashMap;
@@ -36,22 +51,24 @@ final class VerifierBrokers {
         ReassignmentGoal goal = request.goal();
         // The new brokers, for NEW_BROKERS_ONLY: those that the goal adds or, if it adds none, those without replicas.
         Set<Integer> arriving = new HashSet<>();
-        if (goal instanceof ReassignmentGoal.Decommission decommission) {
-            leaving.addAll(decommission.brokers());
-        } else if (goal instanceof ReassignmentGoal.ReplaceBroker replace) {
-            leaving.add(replace.broker());
-            arriving.add(replace.replacement());
-        } else if (goal instanceof ReassignmentGoal.AddBrokers add) {
-            arriving.addAll(add.brokers());
-        } else if (goal instanceof ReassignmentGoal.MoveTopics move) {
-            before.brokers().forEach(broker -> leaving.add(broker.id()));
-            leaving.removeAll(move.brokers());
+        switch (goal) {
+            case Decommission decommission -> leaving.addAll(decommission.brokers());
+            case ReplaceBroker replace -> {
+                leaving.add(replace.broker());
+                arriving.add(replace.replacement());
+            }
+            case AddBrokers add -> arriving.addAll(add.brokers());
+            case MoveTopics move -> {
+                before.brokers().forEach(broker -> leaving.add(broker.id()));
+                leaving.removeAll(move.brokers());
+            }
+            case Rebalance _, ChangeReplicationFactor _, RelieveBrokers _, RelieveDisks _, EvenLogDirs _, EmptyLogDir _, RepairLogDirs _, RepairRacks _, BalanceLeaders _, EvacuateLeadership _, ExplicitTarget _ -> {}
         }
         if (arriving.isEmpty()) {
             before.loads().stream().filter(load -> load.replicas() == 0).forEach(load -> arriving.add(load.broker()));
         }
         boolean newBrokersOnly = request.movement() == MovementPolicy.NEW_BROKERS_ONLY;
-        this.maxDiskUsage = goal instanceof ReassignmentGoal.RelieveDisks relieve ? relieve.maxDiskUsage() : 1;
+        this.maxDiskUsage = goal instanceof RelieveDisks relieve ? relieve.maxDiskUsage() : 1;
         this.hasRacks = before.brokers().stream().anyMatch(broker -> broker.rack() != null);
         this.hasSeveralRacks = before.brokers().stream()
                         .map(PlacementBroker::rack)
@@ -61,8 +78,8 @@ final class VerifierBrokers {
                 > 1;
         this.offlineReplicasStay = request.movement() != MovementPolicy.FULL_BALANCE
                 || goal.relieves()
-                || goal instanceof ReassignmentGoal.ExplicitTarget
-                || goal instanceof ReassignmentGoal.ChangeReplicationFactor;
+                || goal instanceof ExplicitTarget
+                || goal instanceof ChangeReplicationFactor;
         for (PlacementBroker broker : before.brokers()) {
             brokersById.put(broker.id(), broker);
             // A receiver is available, not leaving, not excluded and, with NEW_BROKERS_ONLY, new. The last
@@ -71,7 +88,7 @@ final class VerifierBrokers {
                     && !leaving.contains(broker.id())
                     && !request.excluded().contains(broker.id())
                     && (!newBrokersOnly
-                            || goal instanceof ReassignmentGoal.ExplicitTarget
+                            || goal instanceof ExplicitTarget
                             || arriving.contains(broker.id()));
             if (receives) {
                 receiving.add(broker.id());
@@ -196,5 +213,13 @@ final class VerifierBrokers {
         String fallbackRack =
                 hasRacks && !isLive(node) && !mustGiveUpReplicas(node) ? "the unknown rack of " + node : NO_RACK;
         return broker == null || broker.rack() == null ? fallbackRack : broker.rack();
+    }
+
+    /** Whether the goal only reorders replicas, takes them from the caller, or chooses freely which ones relieve a broker or a disk. */
+    static boolean forcesNoReplicaOff(ReassignmentGoal goal) {
+        return switch (goal) {
+            case BalanceLeaders _, EvacuateLeadership _, ExplicitTarget _, RelieveBrokers _, RelieveDisks _, EvenLogDirs _, EmptyLogDir _ -> true;
+            case Rebalance _, AddBrokers _, Decommission _, ReplaceBroker _, MoveTopics _, ChangeReplicationFactor _, RepairLogDirs _, RepairRacks _ -> false;
+        };
     }
 }

@@ -101,7 +101,7 @@ final class VerifierFigures {
         ReassignmentGoal goal = plan.request().goal();
         boolean onlyFactor = goal instanceof ReassignmentGoal.ChangeReplicationFactor
                 && plan.request().movement() == MovementPolicy.FORCED_ONLY;
-        return plan.request().racks() != RackRule.IGNORE && !onlyFactor && !goalForcesNoReplicaOff();
+        return plan.request().racks() != RackRule.IGNORE && !onlyFactor && !VerifierBrokers.forcesNoReplicaOff(goal);
     }
 
     /**
@@ -123,15 +123,6 @@ final class VerifierFigures {
                 || (goal instanceof ReassignmentGoal.Rebalance
                         && plan.request().movement() == MovementPolicy.FULL_BALANCE
                         && plan.request().strategy() != PlacementStrategy.TOTALS_ONLY);
-    }
-
-    /** Whether the goal only reorders replicas, takes them from the caller, or chooses freely which ones relieve a broker or a disk. */
-    private boolean goalForcesNoReplicaOff() {
-        ReassignmentGoal goal = plan.request().goal();
-        return goal instanceof ReassignmentGoal.BalanceLeaders
-                || goal instanceof ReassignmentGoal.EvacuateLeadership
-                || goal instanceof ReassignmentGoal.ExplicitTarget
-                || goal.relieves();
     }
 
     /**
@@ -203,7 +194,7 @@ final class VerifierFigures {
             List<Integer> kept = new ArrayList<>(from);
             if (plan.request().goal() instanceof ReassignmentGoal.ExplicitTarget) {
                 kept.retainAll(to);
-            } else if (!isFixed && !goalForcesNoReplicaOff()) {
+            } else if (!isFixed && !VerifierBrokers.forcesNoReplicaOff(plan.request().goal())) {
                 kept.removeIf(brokers::mustGiveUpReplicas);
                 int firstSlot = before.firstSlot(partition);
                 // The replacement of a replica in a failed log dir counts as forced only if there is an in-sync replica

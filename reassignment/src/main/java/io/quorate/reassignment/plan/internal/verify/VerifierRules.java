@@ -42,10 +42,7 @@ final class VerifierRules {
         this.after = plan.after();
         this.request = plan.request();
         this.goal = request.goal();
-        this.isExemptFromRackRule = goal instanceof ReassignmentGoal.BalanceLeaders
-                || goal instanceof ReassignmentGoal.EvacuateLeadership
-                || goal instanceof ReassignmentGoal.ExplicitTarget
-                || goal.relieves();
+        this.isExemptFromRackRule = VerifierBrokers.forcesNoReplicaOff(goal);
         this.findings = findings;
         this.isExecutable = plan.problems().isEmpty();
         this.brokers = new VerifierBrokers(before, request);
