@@ -90,12 +90,11 @@ final class ReplicaSelection {
 
     /** The topic that a problem is about, if it is about one. */
     private static Optional<String> topic(PlanProblem problem) {
-        if (problem instanceof PlanProblem.TooFewBrokers few) {
-            return Optional.of(few.topic());
-        }
-        if (problem instanceof PlanProblem.BelowMinIsr below) {
-            return Optional.of(below.topic());
-        }
-        return problem instanceof PlanProblem.UnknownPartition unknown ? Optional.of(unknown.name()) : Optional.empty();
+        return switch (problem) {
+            case PlanProblem.TooFewBrokers few -> Optional.of(few.topic());
+            case PlanProblem.BelowMinIsr below -> Optional.of(below.topic());
+            case PlanProblem.UnknownPartition unknown -> Optional.of(unknown.name());
+            case PlanProblem.UnusableBroker _, PlanProblem.RacksNotSpread _, PlanProblem.NoRoom _, PlanProblem.NotSeen _ -> Optional.empty();
+        };
     }
 }

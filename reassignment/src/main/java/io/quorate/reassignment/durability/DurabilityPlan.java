@@ -11,6 +11,15 @@ import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.text.ReadableTimes;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
+import io.quorate.reassignment.durability.DurabilityStep.AddVoter;
+import io.quorate.reassignment.durability.DurabilityStep.AwaitBrokers;
+import io.quorate.reassignment.durability.DurabilityStep.AwaitFullIsr;
+import io.quorate.reassignment.durability.DurabilityStep.LowerMinIsr;
+import io.quorate.reassignment.durability.DurabilityStep.MinIsrChange;
+import io.quorate.reassignment.durability.DurabilityStep.RaiseDefaultMinIsr;
+import io.quorate.reassignment.durability.DurabilityStep.RaiseMinIsr;
+import io.quorate.reassignment.durability.DurabilityStep.ReplicaChange;
+import io.quorate.reassignment.durability.DurabilityStep.SpreadLeaders;
 import io.quorate.reassignment.durability.internal.VoterStatus;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.result.Finding;
@@ -145,8 +154,10 @@ public final class DurabilityPlan implements Plan {
     }
 
     static boolean needAllTopics(List<DurabilityStep> steps) {
-        return steps.stream()
-                .anyMatch(step -> step instanceof ForgetNode || step instanceof DurabilityStep.RaiseDefaultMinIsr);
+        return steps.stream().anyMatch(step -> switch (step) {
+            case ForgetNode _, RaiseDefaultMinIsr _ -> true;
+            case RaiseMinIsr _, LowerMinIsr _, AwaitBrokers _, AwaitFullIsr _, AddVoter _, ReplaceVoter _, ReplicaChange _, SpreadLeaders _ -> false;
+        });
     }
 
     /**
@@ -158,15 +169,11 @@ public final class DurabilityPlan implements Plan {
     }
 
     static List<PartitionMove> moves(List<DurabilityStep> steps) {
-        List<PartitionMove> moves = new ArrayList<>();
-        for (DurabilityStep step : steps) {
-            if (step instanceof DurabilityStep.ReplicaChange change) {
-                moves.addAll(change.moves());
-            } else if (step instanceof DurabilityStep.SpreadLeaders leaders) {
-                moves.addAll(leaders.reorders());
-            }
-        }
-        return List.copyOf(moves);
+        return steps.stream().flatMap(step -> switch (step) {
+            case ReplicaChange change -> change.moves().stream();
+            case SpreadLeaders leaders -> leaders.reorders().stream();
+            case AwaitBrokers _, AwaitFullIsr _, AddVoter _, ReplaceVoter _, ForgetNode _, MinIsrChange _ -> Stream.<PartitionMove>empty();
+        }).toList();
     }
 
     /** {@return the partitions whose preferred leader will be elected when the plan is executed} */
@@ -176,7 +183,7 @@ public final class DurabilityPlan implements Plan {
 
     static Set<TopicPartition> elections(List<DurabilityStep> steps) {
         return steps.stream()
-                .flatMap(step -> step instanceof DurabilityStep.SpreadLeaders leaders
+                .flatMap(step -> step instanceof SpreadLeaders leaders
                         ? leaders.elections().stream()
                         : Stream.empty())
                 .collect(Collectors.toUnmodifiableSet());
@@ -226,12 +233,12 @@ public final class DurabilityPlan implements Plan {
     }
 
     private static String topic(DurabilityStep step) {
-        if (step instanceof DurabilityStep.ReplicaChange change) {
-            return change.topic();
-        }
-        return step instanceof DurabilityStep.RaiseMinIsr raise
-                ? raise.topic()
-                : step instanceof DurabilityStep.LowerMinIsr lower ? lower.topic() : "";
+        return switch (step) {
+            case ReplicaChange change -> change.topic();
+            case RaiseMinIsr raise -> raise.topic();
+            case LowerMinIsr lower -> lower.topic();
+            case RaiseDefaultMinIsr _, AwaitBrokers _, AwaitFullIsr _, AddVoter _, ReplaceVoter _, ForgetNode _, SpreadLeaders _ -> "";
+        };
     }
 
     /** The JSON has the advice only as text, so its list of topics is shortened here. */
@@ -300,7 +307,7 @@ public final class DurabilityPlan implements Plan {
         boolean joined = voters.stream().anyMatch(voter -> isApproved.test(voter.nodeId(), voter.directoryId()));
         return (joined && !facts().containsKey(subject))
                 || steps.stream()
-                        .anyMatch(step -> step instanceof DurabilityStep.AddVoter add
+                        .anyMatch(step -> step instanceof AddVoter add
                                 && isApproved.test(add.nodeId(), add.directoryId()));
     }
 

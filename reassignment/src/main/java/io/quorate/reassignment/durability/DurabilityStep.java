@@ -21,9 +21,7 @@ public sealed interface DurabilityStep
                 ForgetNode,
                 DurabilityStep.ReplicaChange,
                 DurabilityStep.AwaitFullIsr,
-                DurabilityStep.RaiseMinIsr,
-                DurabilityStep.RaiseDefaultMinIsr,
-                DurabilityStep.LowerMinIsr,
+                DurabilityStep.MinIsrChange,
                 DurabilityStep.SpreadLeaders {
     /** {@return a one-line description of the step} */
     String describe();
@@ -121,6 +119,9 @@ public sealed interface DurabilityStep
         }
     }
 
+    /** Changes {@code min.insync.replicas}. A run applies consecutive steps of this type together. */
+    sealed interface MinIsrChange extends DurabilityStep permits RaiseMinIsr, RaiseDefaultMinIsr, LowerMinIsr {}
+
     /**
      * Raises a topic's {@code min.insync.replicas} after all of its replicas have joined the ISR.
      *
@@ -129,7 +130,7 @@ public sealed interface DurabilityStep
      * @param from the current value
      * @param to the new value
      */
-    record RaiseMinIsr(String topic, Uuid topicId, int from, int to) implements DurabilityStep {
+    record RaiseMinIsr(String topic, Uuid topicId, int from, int to) implements MinIsrChange {
         @Override
         public String describe() {
             return "Set min.insync.replicas=" + to + " on " + topic + " (now " + from + ")";
@@ -142,7 +143,7 @@ public sealed interface DurabilityStep
      * @param from the lowest current value among the brokers
      * @param to the new value
      */
-    record RaiseDefaultMinIsr(int from, int to) implements DurabilityStep {
+    record RaiseDefaultMinIsr(int from, int to) implements MinIsrChange {
         @Override
         public String describe() {
             return "Set min.insync.replicas=" + to + " as the cluster default (now " + from + ")";
@@ -157,7 +158,7 @@ public sealed interface DurabilityStep
      * @param from the current value
      * @param to the new value
      */
-    record LowerMinIsr(String topic, Uuid topicId, int from, int to) implements DurabilityStep {
+    record LowerMinIsr(String topic, Uuid topicId, int from, int to) implements MinIsrChange {
         @Override
         public String describe() {
             return "Lower min.insync.replicas of " + topic + " from " + from + " to " + to;

@@ -8,6 +8,15 @@ import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.planning.StoredPlanJson;
+import io.quorate.reassignment.durability.DurabilityStep.AddVoter;
+import io.quorate.reassignment.durability.DurabilityStep.AwaitBrokers;
+import io.quorate.reassignment.durability.DurabilityStep.AwaitFullIsr;
+import io.quorate.reassignment.durability.DurabilityStep.LowerMinIsr;
+import io.quorate.reassignment.durability.DurabilityStep.MinIsrChange;
+import io.quorate.reassignment.durability.DurabilityStep.RaiseDefaultMinIsr;
+import io.quorate.reassignment.durability.DurabilityStep.RaiseMinIsr;
+import io.quorate.reassignment.durability.DurabilityStep.ReplicaChange;
+import io.quorate.reassignment.durability.DurabilityStep.SpreadLeaders;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.internal.stored.StoredMoves;
 import java.util.ArrayList;
@@ -42,10 +51,11 @@ record StoredDurability(
         List<PartitionMove> moves = new ArrayList<>();
         List<PartitionMove> reorders = new ArrayList<>();
         for (DurabilityStep step : plan.steps()) {
-            if (step instanceof DurabilityStep.ReplicaChange change) {
-                moves.addAll(change.moves());
-            } else if (step instanceof DurabilityStep.SpreadLeaders leaders) {
-                reorders.addAll(leaders.reorders());
+            switch (step) {
+                case ReplicaChange change -> moves.addAll(change.moves());
+                case SpreadLeaders leaders -> reorders.addAll(leaders.reorders());
+                // The planner derives these from the policy and the cluster again.
+                case AwaitBrokers _, AwaitFullIsr _, AddVoter _, ReplaceVoter _, ForgetNode _, MinIsrChange _ -> {}
             }
         }
         Map<Integer, Object> endpoints = new TreeMap<>();
@@ -105,31 +115,27 @@ record StoredDurability(
     static SortedMap<String, String> facts(DurabilityPlan plan) {
         PlanFacts facts = new PlanFacts(KIND, plan.clusterId());
         for (DurabilityStep step : plan.steps()) {
-            if (step instanceof DurabilityStep.ReplicaChange change) {
+            switch (step) {
+case ReplicaChange change -> {
                 facts.putTopicId(change.topic(), change.topicId());
                 change.moves()
                         .forEach(move -> facts.putChange("replicas of " + move.partition(), move.from(), move.to()));
-            } else if (step instanceof DurabilityStep.SpreadLeaders leaders) {
-                leaders.reorders()
+}
+case SpreadLeaders leaders -> leaders.reorders()
                         .forEach(move -> facts.putChange("order of " + move.partition(), move.from(), move.to()));
-            } else if (step instanceof DurabilityStep.RaiseMinIsr raise) {
-                facts.putTopicId(raise.topic(), raise.topicId())
+case RaiseMinIsr raise -> facts.putTopicId(raise.topic(), raise.topicId())
                         .putChange("min.insync.replicas of topic " + raise.topic(), raise.from(), raise.to());
-            } else if (step instanceof DurabilityStep.LowerMinIsr lower) {
-                facts.putTopicId(lower.topic(), lower.topicId())
+case LowerMinIsr lower -> facts.putTopicId(lower.topic(), lower.topicId())
                         .putChange("min.insync.replicas of topic " + lower.topic(), lower.from(), lower.to());
-            } else if (step instanceof DurabilityStep.RaiseDefaultMinIsr raise) {
-                facts.putChange("default min.insync.replicas", raise.from(), raise.to());
-            } else if (step instanceof DurabilityStep.AddVoter add) {
-                facts.putChange("voter " + add.nodeId(), null, add.directoryId());
-            } else if (step instanceof ReplaceVoter replace) {
-                facts.putChange(
+case RaiseDefaultMinIsr raise -> facts.putChange("default min.insync.replicas", raise.from(), raise.to());
+case AddVoter add -> facts.putChange("voter " + add.nodeId(), null, add.directoryId());
+case ReplaceVoter replace -> facts.putChange(
                         "voter " + replace.successor().nodeId(),
                         replace.replaced(),
                         replace.successor().directoryId());
-            } else if (step instanceof ForgetNode gone) {
-                facts.put("node " + gone.nodeId(), "unregister")
+case ForgetNode gone -> facts.put("node " + gone.nodeId(), "unregister")
                         .putChange("voter " + gone.nodeId(), gone.voter(), null);
+case AwaitBrokers _, AwaitFullIsr _ -> {}
             }
         }
         return facts.toMap();

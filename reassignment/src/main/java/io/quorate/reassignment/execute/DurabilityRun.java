@@ -13,7 +13,12 @@ import io.quorate.reassignment.durability.DurabilityChecklist;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityStep;
+import io.quorate.reassignment.durability.DurabilityStep.AddVoter;
+import io.quorate.reassignment.durability.DurabilityStep.AwaitBrokers;
+import io.quorate.reassignment.durability.DurabilityStep.AwaitFullIsr;
+import io.quorate.reassignment.durability.DurabilityStep.MinIsrChange;
 import io.quorate.reassignment.durability.DurabilityStep.ReplicaChange;
+import io.quorate.reassignment.durability.DurabilityStep.SpreadLeaders;
 import io.quorate.reassignment.durability.ForgetNode;
 import io.quorate.reassignment.durability.ReplaceVoter;
 import io.quorate.reassignment.durability.internal.VoterStatus;
@@ -203,7 +208,7 @@ final class DurabilityRun {
 
     private boolean hasStoppedAtTwoVoters(ClusterState state) {
         return plan.steps().stream()
-                        .anyMatch(step -> step instanceof DurabilityStep.AddVoter || step instanceof ReplaceVoter)
+                        .anyMatch(step -> step instanceof AddVoter || step instanceof ReplaceVoter)
                 && state.quorum()
                         .value()
                         .filter(quorum -> quorum.voters().size() == 2)
@@ -260,14 +265,14 @@ final class DurabilityRun {
 
     private static boolean belongTogether(DurabilityStep one, DurabilityStep other) {
         return (one instanceof ReplicaChange && one.getClass() == other.getClass())
-                || (ClusterSteps.isMinIsr(one) && ClusterSteps.isMinIsr(other));
+                || (one instanceof MinIsrChange && other instanceof MinIsrChange);
     }
 
     /** Returns false if the run was asked to stop. */
     private boolean runGroup(List<Position> group) {
         current = Optional.of(group.getFirst());
         DurabilityStep step = group.getFirst().step();
-        mayBeResumed = wasResumed || step instanceof ReplicaChange || step instanceof DurabilityStep.SpreadLeaders;
+        mayBeResumed = wasResumed || step instanceof ReplicaChange || step instanceof SpreadLeaders;
         control.reportStallsTo(this::reportWaiting);
         awaitWindowAndClaim(group.getFirst());
         if (control.requested() != null) {
@@ -298,7 +303,7 @@ final class DurabilityRun {
     private void awaitWindowAndClaim(Position position) {
         // A replica change waits in its own loop, which also slows down the copies that it adopts.
         // The wait for its receivers, which comes before it, changes nothing.
-        if (position.step() instanceof ReplicaChange || position.step() instanceof DurabilityStep.AwaitBrokers) {
+        if (position.step() instanceof ReplicaChange || position.step() instanceof AwaitBrokers) {
             claimFor(position);
             return;
         }
@@ -311,11 +316,10 @@ final class DurabilityRun {
 
     /** Moves claim their own brokers, and a step that only waits needs no claim. */
     private void claimFor(Position position) {
-        DurabilityStep step = position.step();
-        if (step instanceof DurabilityStep.AwaitBrokers || step instanceof DurabilityStep.AwaitFullIsr) {
-            executor.claims().release();
-        } else if (!(step instanceof ReplicaChange || step instanceof DurabilityStep.SpreadLeaders)) {
-            executor.claims()
+        switch (position.step()) {
+            case AwaitBrokers _, AwaitFullIsr _ -> executor.claims().release();
+            case ReplicaChange _, SpreadLeaders _ -> {}
+            case AddVoter _, ReplaceVoter _, ForgetNode _, MinIsrChange _ -> executor.claims()
                     .awaitCluster(control, reasons -> report(new DurabilityEvent.StepWaiting(position, reasons)));
         }
     }
@@ -334,11 +338,11 @@ final class DurabilityRun {
     private boolean carryOut(List<Position> group, Position first) {
         DurabilityStep step = first.step();
         List<DurabilityStep> steps = group.stream().map(Position::step).toList();
-        if (step instanceof ReplicaChange) {
-            replicas.planChanges(steps.stream().map(ReplicaChange.class::cast).toList())
+        switch (step) {
+ case ReplicaChange _ -> replicas.planChanges(steps.stream().map(ReplicaChange.class::cast).toList())
                     .ifPresent(moves -> throwIfMovesFailed(
                             step, runReassignment(moves, new StepMeter(group, moves.plan(), this::report))));
-        } else if (step instanceof DurabilityStep.SpreadLeaders leaders) {
+case SpreadLeaders leaders -> {
             replicas.planReorder(leaders)
                     .ifPresent(moves -> runReassignment(moves, event -> {
                         if (event instanceof ReassignmentEvent.Holding holding) {
@@ -360,13 +364,15 @@ final class DurabilityRun {
                             ReplicaSteps.activity(step), left.stream().limit(10).toList());
                 }
             }
-        } else {
+}
+case AwaitBrokers _, AwaitFullIsr _, AddVoter _, ReplaceVoter _, ForgetNode _, MinIsrChange _ -> {
             List<DurabilityStep> later =
                     plan.steps().subList(first.number(), plan.steps().size());
             var poll = new ClusterSteps(plan.clusterId(), gateway).pollFor(steps, later);
             return control.until(
                     ReplicaSteps.activity(step), why -> report(new DurabilityEvent.StepWaiting(first, why)), poll);
         }
+}
         return control.requested() == null;
     }
 

@@ -51,7 +51,8 @@ public final class JournalState implements Consumer<JournalRecord> {
      */
     @Override
     public void accept(JournalRecord record) {
-        if (record instanceof JournalRecord.PlanBegun plan) {
+        switch (record) {
+case JournalRecord.PlanBegun plan -> {
             begun = Optional.of(plan);
             partitions = 0;
             stored.setLength(0);
@@ -60,26 +61,29 @@ public final class JournalState implements Consumer<JournalRecord> {
             changedRates = Optional.empty();
             phase = Optional.empty();
             outcome = Optional.empty();
-        } else if (record instanceof JournalRecord.PlannedMoves part && !isWhole()) {
-            partitions += part.moves().size();
-        } else if (record instanceof JournalRecord.ThrottlePreImage image) {
-            throttles.put(new Config(image.resource(), image.key()), image);
-        } else if (record instanceof JournalRecord.ThrottleRestored restored) {
-            throttles.remove(new Config(restored.resource(), restored.key()));
-        } else if (record instanceof JournalRecord.CordonPreImage image) {
+}
+case JournalRecord.PlannedMoves part -> {
+            if (!isWhole()) {
+ partitions += part.moves().size();
+            }
+}
+case JournalRecord.ThrottlePreImage image -> throttles.put(new Config(image.resource(), image.key()), image);
+case JournalRecord.ThrottleRestored restored -> throttles.remove(new Config(restored.resource(), restored.key()));
+case JournalRecord.CordonPreImage image -> {
             // Keep the first pre-image: a later one shows the cordon that the run itself has set.
             cordons.putIfAbsent(image.nodeId(), image);
-        } else if (record instanceof JournalRecord.CordonRestored restored) {
-            cordons.remove(restored.nodeId());
-        } else if (record instanceof JournalRecord.PhaseEntered entered) {
-            applyPhaseRecord(entered.phase());
-        } else if (record instanceof JournalRecord.Ended ended) {
+}
+case JournalRecord.CordonRestored restored -> cordons.remove(restored.nodeId());
+case JournalRecord.PhaseEntered entered -> applyPhaseRecord(entered.phase());
+case JournalRecord.Ended ended -> {
             outcome = Optional.of(ended.outcome());
             if (ended.outcome() == JournalRecord.Ended.Outcome.FINISHED) {
                 // A finished run keeps its cordons. One record must both end the run and clear them: a run that died
                 // between two records would be resumed without knowing that it had cordoned.
                 cordons.clear();
             }
+}
+case JournalRecord.Intent _, JournalRecord.ThrottleRate _, JournalRecord.ThrottleListed _, JournalRecord.ThrottleWidened _ -> {}
         }
     }
 

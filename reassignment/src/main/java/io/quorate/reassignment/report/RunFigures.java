@@ -74,7 +74,7 @@ final class RunFigures {
                 .orElseGet(() -> switch (result.outcome()) {
                     case CANCELLED -> "The original replicas are restored, in their original order.";
                     case DRAINED, DETACHED, INCOMPLETE -> "Start the same plan again to finish it.";
-                    default -> "See below.";
+                    case COMPLETED, FAILED -> "See below.";
                 });
     }
 

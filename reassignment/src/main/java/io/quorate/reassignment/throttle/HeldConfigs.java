@@ -34,12 +34,11 @@ final class HeldConfigs {
             put(image.resource(), image.key(), image.before()).resume();
         }
         journal.replay(record -> {
-            if (record instanceof JournalRecord.ThrottleRate rate) {
-                rates.markJournalled(rate.bytesPerSecond());
-            } else if (record instanceof JournalRecord.ThrottleWidened widened) {
-                findList(widened.resource(), widened.key()).ifPresent(HeldList::markWidened);
-            } else if (record instanceof JournalRecord.ThrottleListed listed) {
-                findList(listed.resource(), listed.key()).ifPresent(list -> list.remember(listed.replicas()));
+            switch (record) {
+case JournalRecord.ThrottleRate rate -> rates.markJournalled(rate.bytesPerSecond());
+case JournalRecord.ThrottleWidened widened -> findList(widened.resource(), widened.key()).ifPresent(HeldList::markWidened);
+case JournalRecord.ThrottleListed listed -> findList(listed.resource(), listed.key()).ifPresent(list -> list.remember(listed.replicas()));
+case JournalRecord.PlanBegun _, JournalRecord.PlannedMoves _, JournalRecord.Intent _, JournalRecord.ThrottlePreImage _, JournalRecord.ThrottleRestored _, JournalRecord.CordonPreImage _, JournalRecord.CordonRestored _, JournalRecord.PhaseEntered _, JournalRecord.Ended _ -> {}
             }
         });
     }

@@ -17,7 +17,6 @@ import io.quorate.reassignment.durability.DurabilityPolicy;
 import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.execute.DurabilityResult.Outcome;
 import io.quorate.reassignment.internal.run.RunControl;
-import io.quorate.reassignment.internal.steps.ClusterSteps;
 import io.quorate.reassignment.plan.States;
 import io.quorate.reassignment.progress.DurabilityEvent;
 import io.quorate.time.ManualTime;
@@ -110,7 +109,7 @@ class DurabilityRunTest {
         SimulatedCluster cluster = new SimulatedCluster(
                 withTopic(state, "payments", List.of(1, 2, 3), List.of(2, 3, 1), List.of(3, 1, 2)));
         DurabilityPlan plan = plan(cluster);
-        assertThat(plan.steps()).filteredOn(ClusterSteps::isMinIsr).hasSize(3);
+        assertThat(plan.steps()).filteredOn(DurabilityStep.MinIsrChange.class::isInstance).hasSize(3);
 
         DurabilityResult result = run(cluster, control(), plan);
 

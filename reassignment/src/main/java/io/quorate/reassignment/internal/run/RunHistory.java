@@ -53,11 +53,13 @@ public final class RunHistory {
     }
 
     private void accept(JournalRecord record) {
-        if (record instanceof JournalRecord.PlanBegun) {
+        switch (record) {
+case JournalRecord.PlanBegun _ -> {
             Stream.of(planned, plannedTopicIds, amended, topicIds).forEach(Map::clear);
             requests.clear();
             incompleteRollbacks = 0;
-        } else if (record instanceof JournalRecord.PlannedMoves part) {
+}
+case JournalRecord.PlannedMoves part -> {
             if (!part.topicId().equals(topicIds.put(part.topic(), part.topicId()))) {
                 amended.keySet().removeIf(name -> name.topic().equals(part.topic()));
             }
@@ -74,11 +76,17 @@ public final class RunHistory {
                 plannedTopicIds.put(part.topic(), part.topicId());
                 part.moves().forEach(move -> planned.put(move.partition(), move));
             }
-        } else if (record instanceof JournalRecord.Intent intent) {
+}
+case JournalRecord.Intent intent -> {
             intent.moves().forEach(step -> route(step.partition()).ifPresent(route -> amendRouteFromStep(route, step)));
             intent.moves().forEach(step -> recordRequest(intent.action(), step));
-        } else if (PlanRecords.endsCopies(record)) {
-            requests.recordThatNothingIsInFlight();
+}
+case JournalRecord.PhaseEntered _ -> {
+            if (PlanRecords.endsCopies(record)) {
+ requests.recordThatNothingIsInFlight();
+            }
+}
+case JournalRecord.ThrottlePreImage _, JournalRecord.ThrottleRate _, JournalRecord.ThrottleListed _, JournalRecord.ThrottleWidened _, JournalRecord.ThrottleRestored _, JournalRecord.CordonPreImage _, JournalRecord.CordonRestored _, JournalRecord.Ended _ -> {}
         }
         boolean wasIncomplete = state.isIncomplete();
         state.accept(record);

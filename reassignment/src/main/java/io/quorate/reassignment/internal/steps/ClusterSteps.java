@@ -14,6 +14,15 @@ import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityStep;
+import io.quorate.reassignment.durability.DurabilityStep.AddVoter;
+import io.quorate.reassignment.durability.DurabilityStep.AwaitBrokers;
+import io.quorate.reassignment.durability.DurabilityStep.AwaitFullIsr;
+import io.quorate.reassignment.durability.DurabilityStep.LowerMinIsr;
+import io.quorate.reassignment.durability.DurabilityStep.MinIsrChange;
+import io.quorate.reassignment.durability.DurabilityStep.RaiseDefaultMinIsr;
+import io.quorate.reassignment.durability.DurabilityStep.RaiseMinIsr;
+import io.quorate.reassignment.durability.DurabilityStep.ReplicaChange;
+import io.quorate.reassignment.durability.DurabilityStep.SpreadLeaders;
 import io.quorate.reassignment.durability.ForgetNode;
 import io.quorate.reassignment.durability.ReplaceVoter;
 import io.quorate.reassignment.durability.internal.DefaultMinIsr;
@@ -48,22 +57,16 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
     private static final Set<Section> MIN_ISR_SECTIONS =
             Set.of(Section.TOPICS, Section.TOPIC_CONFIGS, Section.BROKER_CONFIGS, Section.FEATURES);
 
-    /** Whether a step changes {@code min.insync.replicas}: consecutive steps of this kind are applied together. */
-    public static boolean isMinIsr(DurabilityStep step) {
-        return step instanceof DurabilityStep.RaiseMinIsr
-                || step instanceof DurabilityStep.RaiseDefaultMinIsr
-                || step instanceof DurabilityStep.LowerMinIsr;
-    }
-
-    /** Returns the poll to repeat until nothing is missing: for one step, or for several for which {@link #isMinIsr} holds. {@code later} are the steps of the plan that follow the first of them. */
+    /**
+     * Returns the poll to repeat until nothing is missing: for one step, or for several of the type {@link MinIsrChange}. {@code later} are
+     * the steps of the plan that follow the first of them.
+     */
     public Supplier<PollResult> pollFor(List<DurabilityStep> together, List<DurabilityStep> later) {
         DurabilityStep step = together.getFirst();
-        if (step instanceof DurabilityStep.AwaitBrokers brokers) {
-            return () -> new PollResult(ClusterConditions.brokersOnline(brokers.nodeIds())
-                    .missing(gateway.observe(Set.of(), name -> false)));
-        }
-        if (step instanceof DurabilityStep.AwaitFullIsr full) {
-            return () -> {
+        return switch (step) {
+            case AwaitBrokers brokers -> () -> new PollResult(ClusterConditions.brokersOnline(brokers.nodeIds())
+                    .missing(gateway.observe(Set.of(), _ -> false)));
+            case AwaitFullIsr full -> () -> {
                 ClusterState state = gateway.observe(Set.of(Section.TOPICS), full.topics()::contains);
                 List<String> unseen = RunControl.describeGapsOrHalt(state.topics());
                 return new PollResult(
@@ -72,28 +75,23 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
                                         .missing(state)
                                 : unseen);
             };
-        }
-        if (step instanceof DurabilityStep.AddVoter voter) {
-            return () -> addVoter(voter, Optional.empty(), later);
-        }
-        if (step instanceof ReplaceVoter replace) {
-            return () -> addVoter(replace.successor(), Optional.of(replace.replaced()), List.of());
-        }
-        if (step instanceof ForgetNode gone) {
-            return () -> forgetNode(gone);
-        }
-        if (isMinIsr(step)) {
-            Set<ConfigResource> written = new HashSet<>();
-            return () -> changeMinIsr(together, written);
-        }
-        throw new IllegalStateException("Unsupported step: " + step.describe());
+            case AddVoter voter -> () -> addVoter(voter, Optional.empty(), later);
+            case ReplaceVoter replace -> () -> addVoter(replace.successor(), Optional.of(replace.replaced()), List.of());
+            case ForgetNode gone -> () -> forgetNode(gone);
+            case MinIsrChange _ -> {
+                List<MinIsrChange> changes = together.stream().map(MinIsrChange.class::cast).toList();
+                Set<ConfigResource> written = new HashSet<>();
+                yield () -> changeMinIsr(changes, written);
+            }
+            case ReplicaChange _, SpreadLeaders _ -> throw new IllegalStateException("Unsupported step: " + step.describe());
+        };
     }
 
     /**
      * Adds a voter once it has caught up as an observer. If it has a new disk, the voter with the {@code replaced} directory is removed
      * first. The first voter of a pair also waits for the second, which is among the {@code later} steps.
      */
-    private PollResult addVoter(DurabilityStep.AddVoter step, Optional<Uuid> replaced, List<DurabilityStep> later) {
+    private PollResult addVoter(AddVoter step, Optional<Uuid> replaced, List<DurabilityStep> later) {
         ClusterState state = gateway.observe(Set.of(Section.QUORUM), name -> false);
         Optional<MetadataQuorum> quorum = state.quorum().value();
         if (quorum.isEmpty()) {
@@ -146,7 +144,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
      * Returns the voter that must follow the next one, because that one makes the number of voters even. Voters that the plan removes do
      * not count, so the replacement of a lost voter waits for no other.
      */
-    private static Optional<DurabilityStep.AddVoter> findPartner(MetadataQuorum quorum, List<DurabilityStep> later) {
+    private static Optional<AddVoter> findPartner(MetadataQuorum quorum, List<DurabilityStep> later) {
         Set<Integer> staying = new HashSet<>();
         quorum.voters().forEach(voter -> staying.add(voter.nodeId()));
         for (DurabilityStep step : later) {
@@ -158,14 +156,14 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
             return Optional.empty();
         }
         return later.stream()
-                .filter(DurabilityStep.AddVoter.class::isInstance)
-                .map(DurabilityStep.AddVoter.class::cast)
+                .filter(AddVoter.class::isInstance)
+                .map(AddVoter.class::cast)
                 .filter(add -> !staying.contains(add.nodeId()))
                 .findFirst();
     }
 
     /** Returns why a controller cannot become a voter yet. Halts if it has another disk than the plan names. */
-    private static Optional<String> whyNotReadyToVote(MetadataQuorum quorum, DurabilityStep.AddVoter step) {
+    private static Optional<String> whyNotReadyToVote(MetadataQuorum quorum, AddVoter step) {
         // If the node is listed more than once, prefer the entry with the planned directory.
         Optional<QuorumReplica> observer = quorum.observers().stream()
                 .filter(found -> found.nodeId() == step.nodeId())
@@ -234,16 +232,14 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
      *
      * @param written the resources whose write Kafka has confirmed; this method adds to it
      */
-    private PollResult changeMinIsr(List<DurabilityStep> steps, Set<ConfigResource> written) {
+    private PollResult changeMinIsr(List<MinIsrChange> steps, Set<ConfigResource> written) {
         Set<String> topics = new HashSet<>();
         boolean raisesDefault = false;
-        for (DurabilityStep step : steps) {
-            if (step instanceof DurabilityStep.RaiseMinIsr raise) {
-                topics.add(raise.topic());
-            } else if (step instanceof DurabilityStep.LowerMinIsr lower) {
-                topics.add(lower.topic());
-            } else {
-                raisesDefault = true;
+        for (MinIsrChange step : steps) {
+            switch (step) {
+case RaiseMinIsr raise -> topics.add(raise.topic());
+case LowerMinIsr lower -> topics.add(lower.topic());
+case RaiseDefaultMinIsr _ -> raisesDefault = true;
             }
         }
         ClusterState state = gateway.observe(MIN_ISR_SECTIONS, raisesDefault ? name -> true : topics::contains);
@@ -255,17 +251,20 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
             return new PollResult(missing);
         }
         Map<ConfigResource, Integer> changes = new HashMap<>();
-        for (DurabilityStep step : steps) {
-            if (step instanceof DurabilityStep.RaiseMinIsr raise) {
+        for (MinIsrChange step : steps) {
+            switch (step) {
+case RaiseMinIsr raise -> {
                 refuseTooFewReplicas(requireSameTopic(state, raise.topic(), raise.topicId()), raise);
                 int currentMinIsr = state.minIsr().lowest(raise.topic()).orElse(0);
                 addTopicChange(raise.topic(), currentMinIsr, Math.max(currentMinIsr, raise.to()), changes, missing);
-            } else if (step instanceof DurabilityStep.LowerMinIsr lower) {
+}
+case LowerMinIsr lower -> {
                 requireSameTopic(state, lower.topic(), lower.topicId());
                 int currentMinIsr = state.minIsr().highest(lower.topic()).orElse(0);
                 addTopicChange(lower.topic(), currentMinIsr, Math.min(currentMinIsr, lower.to()), changes, missing);
-            } else if (step instanceof DurabilityStep.RaiseDefaultMinIsr raise) {
-                addDefaultChanges(state, raise.to(), changes, missing);
+}
+case RaiseDefaultMinIsr raise -> addDefaultChanges(state, raise.to(), changes, missing);
+
             }
         }
         changes.keySet().removeAll(written);
@@ -311,9 +310,9 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
      * value of their own. Returns what must be read first: without the features, a harmless topic with one replica looks harmed.
      */
     private static List<String> requireNoHarmedTopics(
-            ClusterState state, List<DurabilityStep> steps, Set<String> planned) {
+            ClusterState state, List<MinIsrChange> steps, Set<String> planned) {
         int to = steps.stream()
-                .mapToInt(step -> step instanceof DurabilityStep.RaiseDefaultMinIsr raise ? raise.to() : 0)
+                .mapToInt(step -> step instanceof RaiseDefaultMinIsr raise ? raise.to() : 0)
                 .max()
                 .orElseThrow();
         List<String> harmed = state.topics().orElse(Map.of()).values().stream()
@@ -363,7 +362,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
     }
 
     /** Before Kafka 3.7 a partition with fewer replicas, added since the plan was made, would refuse every acks=all. */
-    private static void refuseTooFewReplicas(Topic topic, DurabilityStep.RaiseMinIsr step) {
+    private static void refuseTooFewReplicas(Topic topic, RaiseMinIsr step) {
         List<String> changes = topic.partitions().stream()
                 .filter(partition -> partition.replicas().size() <= step.to())
                 .map(partition -> step.topic() + "-" + partition.index() + " has replicas " + partition.replicas()
