@@ -94,7 +94,10 @@ final class ReplicaSelection {
             case PlanProblem.TooFewBrokers few -> Optional.of(few.topic());
             case PlanProblem.BelowMinIsr below -> Optional.of(below.topic());
             case PlanProblem.UnknownPartition unknown -> Optional.of(unknown.name());
-            case PlanProblem.UnusableBroker _, PlanProblem.RacksNotSpread _, PlanProblem.NoRoom _, PlanProblem.NotSeen _ -> Optional.empty();
+            case PlanProblem.UnusableBroker _,
+                    PlanProblem.RacksNotSpread _,
+                    PlanProblem.NoRoom _,
+                    PlanProblem.NotSeen _ -> Optional.empty();
         };
     }
 }

@@ -156,7 +156,14 @@ public final class DurabilityPlan implements Plan {
     static boolean needAllTopics(List<DurabilityStep> steps) {
         return steps.stream().anyMatch(step -> switch (step) {
             case ForgetNode _, RaiseDefaultMinIsr _ -> true;
-            case RaiseMinIsr _, LowerMinIsr _, AwaitBrokers _, AwaitFullIsr _, AddVoter _, ReplaceVoter _, ReplicaChange _, SpreadLeaders _ -> false;
+            case RaiseMinIsr _,
+                    LowerMinIsr _,
+                    AwaitBrokers _,
+                    AwaitFullIsr _,
+                    AddVoter _,
+                    ReplaceVoter _,
+                    ReplicaChange _,
+                    SpreadLeaders _ -> false;
         });
     }
 
@@ -169,11 +176,14 @@ public final class DurabilityPlan implements Plan {
     }
 
     static List<PartitionMove> moves(List<DurabilityStep> steps) {
-        return steps.stream().flatMap(step -> switch (step) {
-            case ReplicaChange change -> change.moves().stream();
-            case SpreadLeaders leaders -> leaders.reorders().stream();
-            case AwaitBrokers _, AwaitFullIsr _, AddVoter _, ReplaceVoter _, ForgetNode _, MinIsrChange _ -> Stream.<PartitionMove>empty();
-        }).toList();
+        return steps.stream()
+                .flatMap(step -> switch (step) {
+                    case ReplicaChange change -> change.moves().stream();
+                    case SpreadLeaders leaders -> leaders.reorders().stream();
+                    case AwaitBrokers _, AwaitFullIsr _, AddVoter _, ReplaceVoter _, ForgetNode _, MinIsrChange _ ->
+                        Stream.<PartitionMove>empty();
+                })
+                .toList();
     }
 
     /** {@return the partitions whose preferred leader will be elected when the plan is executed} */
@@ -183,9 +193,7 @@ public final class DurabilityPlan implements Plan {
 
     static Set<TopicPartition> elections(List<DurabilityStep> steps) {
         return steps.stream()
-                .flatMap(step -> step instanceof SpreadLeaders leaders
-                        ? leaders.elections().stream()
-                        : Stream.empty())
+                .flatMap(step -> step instanceof SpreadLeaders leaders ? leaders.elections().stream() : Stream.empty())
                 .collect(Collectors.toUnmodifiableSet());
     }
 
@@ -237,7 +245,13 @@ public final class DurabilityPlan implements Plan {
             case ReplicaChange change -> change.topic();
             case RaiseMinIsr raise -> raise.topic();
             case LowerMinIsr lower -> lower.topic();
-            case RaiseDefaultMinIsr _, AwaitBrokers _, AwaitFullIsr _, AddVoter _, ReplaceVoter _, ForgetNode _, SpreadLeaders _ -> "";
+            case RaiseDefaultMinIsr _,
+                    AwaitBrokers _,
+                    AwaitFullIsr _,
+                    AddVoter _,
+                    ReplaceVoter _,
+                    ForgetNode _,
+                    SpreadLeaders _ -> "";
         };
     }
 
@@ -307,8 +321,8 @@ public final class DurabilityPlan implements Plan {
         boolean joined = voters.stream().anyMatch(voter -> isApproved.test(voter.nodeId(), voter.directoryId()));
         return (joined && !facts().containsKey(subject))
                 || steps.stream()
-                        .anyMatch(step -> step instanceof AddVoter add
-                                && isApproved.test(add.nodeId(), add.directoryId()));
+                        .anyMatch(step ->
+                                step instanceof AddVoter add && isApproved.test(add.nodeId(), add.directoryId()));
     }
 
     @Override

@@ -116,26 +116,33 @@ record StoredDurability(
         PlanFacts facts = new PlanFacts(KIND, plan.clusterId());
         for (DurabilityStep step : plan.steps()) {
             switch (step) {
-case ReplicaChange change -> {
-                facts.putTopicId(change.topic(), change.topicId());
-                change.moves()
-                        .forEach(move -> facts.putChange("replicas of " + move.partition(), move.from(), move.to()));
-}
-case SpreadLeaders leaders -> leaders.reorders()
-                        .forEach(move -> facts.putChange("order of " + move.partition(), move.from(), move.to()));
-case RaiseMinIsr raise -> facts.putTopicId(raise.topic(), raise.topicId())
-                        .putChange("min.insync.replicas of topic " + raise.topic(), raise.from(), raise.to());
-case LowerMinIsr lower -> facts.putTopicId(lower.topic(), lower.topicId())
-                        .putChange("min.insync.replicas of topic " + lower.topic(), lower.from(), lower.to());
-case RaiseDefaultMinIsr raise -> facts.putChange("default min.insync.replicas", raise.from(), raise.to());
-case AddVoter add -> facts.putChange("voter " + add.nodeId(), null, add.directoryId());
-case ReplaceVoter replace -> facts.putChange(
-                        "voter " + replace.successor().nodeId(),
-                        replace.replaced(),
-                        replace.successor().directoryId());
-case ForgetNode gone -> facts.put("node " + gone.nodeId(), "unregister")
-                        .putChange("voter " + gone.nodeId(), gone.voter(), null);
-case AwaitBrokers _, AwaitFullIsr _ -> {}
+                case ReplicaChange change -> {
+                    facts.putTopicId(change.topic(), change.topicId());
+                    change.moves()
+                            .forEach(
+                                    move -> facts.putChange("replicas of " + move.partition(), move.from(), move.to()));
+                }
+                case SpreadLeaders leaders ->
+                    leaders.reorders()
+                            .forEach(move -> facts.putChange("order of " + move.partition(), move.from(), move.to()));
+                case RaiseMinIsr raise ->
+                    facts.putTopicId(raise.topic(), raise.topicId())
+                            .putChange("min.insync.replicas of topic " + raise.topic(), raise.from(), raise.to());
+                case LowerMinIsr lower ->
+                    facts.putTopicId(lower.topic(), lower.topicId())
+                            .putChange("min.insync.replicas of topic " + lower.topic(), lower.from(), lower.to());
+                case RaiseDefaultMinIsr raise ->
+                    facts.putChange("default min.insync.replicas", raise.from(), raise.to());
+                case AddVoter add -> facts.putChange("voter " + add.nodeId(), null, add.directoryId());
+                case ReplaceVoter replace ->
+                    facts.putChange(
+                            "voter " + replace.successor().nodeId(),
+                            replace.replaced(),
+                            replace.successor().directoryId());
+                case ForgetNode gone ->
+                    facts.put("node " + gone.nodeId(), "unregister")
+                            .putChange("voter " + gone.nodeId(), gone.voter(), null);
+                case AwaitBrokers _, AwaitFullIsr _ -> {}
             }
         }
         return facts.toMap();

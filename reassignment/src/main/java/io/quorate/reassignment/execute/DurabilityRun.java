@@ -207,8 +207,7 @@ final class DurabilityRun {
     }
 
     private boolean hasStoppedAtTwoVoters(ClusterState state) {
-        return plan.steps().stream()
-                        .anyMatch(step -> step instanceof AddVoter || step instanceof ReplaceVoter)
+        return plan.steps().stream().anyMatch(step -> step instanceof AddVoter || step instanceof ReplaceVoter)
                 && state.quorum()
                         .value()
                         .filter(quorum -> quorum.voters().size() == 2)
@@ -319,8 +318,9 @@ final class DurabilityRun {
         switch (position.step()) {
             case AwaitBrokers _, AwaitFullIsr _ -> executor.claims().release();
             case ReplicaChange _, SpreadLeaders _ -> {}
-            case AddVoter _, ReplaceVoter _, ForgetNode _, MinIsrChange _ -> executor.claims()
-                    .awaitCluster(control, reasons -> report(new DurabilityEvent.StepWaiting(position, reasons)));
+            case AddVoter _, ReplaceVoter _, ForgetNode _, MinIsrChange _ ->
+                executor.claims()
+                        .awaitCluster(control, reasons -> report(new DurabilityEvent.StepWaiting(position, reasons)));
         }
     }
 
@@ -339,40 +339,43 @@ final class DurabilityRun {
         DurabilityStep step = first.step();
         List<DurabilityStep> steps = group.stream().map(Position::step).toList();
         switch (step) {
- case ReplicaChange _ -> replicas.planChanges(steps.stream().map(ReplicaChange.class::cast).toList())
-                    .ifPresent(moves -> throwIfMovesFailed(
-                            step, runReassignment(moves, new StepMeter(group, moves.plan(), this::report))));
-case SpreadLeaders leaders -> {
-            replicas.planReorder(leaders)
-                    .ifPresent(moves -> runReassignment(moves, event -> {
-                        if (event instanceof ReassignmentEvent.Holding holding) {
-                            reportWaiting(holding.reasons());
-                        }
-                    }));
-            awaitWindow(first);
-            if (control.requested() == null) {
-                var receivers =
-                        new ReceiverGuard(gateway, control.time(), plan.policy().dataLossAllowedOn());
-                List<String> left = new LeaderElection(
-                                gateway, control, receivers::checkElections, receivers::reasonToDelay)
-                        .run(leaders.elections());
-                int all = leaders.elections().size();
-                report(new DurabilityEvent.StepAdvanced(
-                        first, new StepProgress(Math.max(0, all - left.size()), all, 0, 0)));
-                if (!left.isEmpty() && control.requested() == null) {
-                    throw new HaltException(
-                            ReplicaSteps.activity(step), left.stream().limit(10).toList());
+            case ReplicaChange _ ->
+                replicas.planChanges(
+                                steps.stream().map(ReplicaChange.class::cast).toList())
+                        .ifPresent(moves -> throwIfMovesFailed(
+                                step, runReassignment(moves, new StepMeter(group, moves.plan(), this::report))));
+            case SpreadLeaders leaders -> {
+                replicas.planReorder(leaders)
+                        .ifPresent(moves -> runReassignment(moves, event -> {
+                            if (event instanceof ReassignmentEvent.Holding holding) {
+                                reportWaiting(holding.reasons());
+                            }
+                        }));
+                awaitWindow(first);
+                if (control.requested() == null) {
+                    var receivers = new ReceiverGuard(
+                            gateway, control.time(), plan.policy().dataLossAllowedOn());
+                    List<String> left = new LeaderElection(
+                                    gateway, control, receivers::checkElections, receivers::reasonToDelay)
+                            .run(leaders.elections());
+                    int all = leaders.elections().size();
+                    report(new DurabilityEvent.StepAdvanced(
+                            first, new StepProgress(Math.max(0, all - left.size()), all, 0, 0)));
+                    if (!left.isEmpty() && control.requested() == null) {
+                        throw new HaltException(
+                                ReplicaSteps.activity(step),
+                                left.stream().limit(10).toList());
+                    }
                 }
             }
-}
-case AwaitBrokers _, AwaitFullIsr _, AddVoter _, ReplaceVoter _, ForgetNode _, MinIsrChange _ -> {
-            List<DurabilityStep> later =
-                    plan.steps().subList(first.number(), plan.steps().size());
-            var poll = new ClusterSteps(plan.clusterId(), gateway).pollFor(steps, later);
-            return control.until(
-                    ReplicaSteps.activity(step), why -> report(new DurabilityEvent.StepWaiting(first, why)), poll);
+            case AwaitBrokers _, AwaitFullIsr _, AddVoter _, ReplaceVoter _, ForgetNode _, MinIsrChange _ -> {
+                List<DurabilityStep> later =
+                        plan.steps().subList(first.number(), plan.steps().size());
+                var poll = new ClusterSteps(plan.clusterId(), gateway).pollFor(steps, later);
+                return control.until(
+                        ReplicaSteps.activity(step), why -> report(new DurabilityEvent.StepWaiting(first, why)), poll);
+            }
         }
-}
         return control.requested() == null;
     }
 

@@ -52,38 +52,44 @@ public final class JournalState implements Consumer<JournalRecord> {
     @Override
     public void accept(JournalRecord record) {
         switch (record) {
-case JournalRecord.PlanBegun plan -> {
-            begun = Optional.of(plan);
-            partitions = 0;
-            stored.setLength(0);
-            isStored = false;
-            incomplete = false;
-            changedRates = Optional.empty();
-            phase = Optional.empty();
-            outcome = Optional.empty();
-}
-case JournalRecord.PlannedMoves part -> {
-            if (!isWhole()) {
- partitions += part.moves().size();
+            case JournalRecord.PlanBegun plan -> {
+                begun = Optional.of(plan);
+                partitions = 0;
+                stored.setLength(0);
+                isStored = false;
+                incomplete = false;
+                changedRates = Optional.empty();
+                phase = Optional.empty();
+                outcome = Optional.empty();
             }
-}
-case JournalRecord.ThrottlePreImage image -> throttles.put(new Config(image.resource(), image.key()), image);
-case JournalRecord.ThrottleRestored restored -> throttles.remove(new Config(restored.resource(), restored.key()));
-case JournalRecord.CordonPreImage image -> {
-            // Keep the first pre-image: a later one shows the cordon that the run itself has set.
-            cordons.putIfAbsent(image.nodeId(), image);
-}
-case JournalRecord.CordonRestored restored -> cordons.remove(restored.nodeId());
-case JournalRecord.PhaseEntered entered -> applyPhaseRecord(entered.phase());
-case JournalRecord.Ended ended -> {
-            outcome = Optional.of(ended.outcome());
-            if (ended.outcome() == JournalRecord.Ended.Outcome.FINISHED) {
-                // A finished run keeps its cordons. One record must both end the run and clear them: a run that died
-                // between two records would be resumed without knowing that it had cordoned.
-                cordons.clear();
+            case JournalRecord.PlannedMoves part -> {
+                if (!isWhole()) {
+                    partitions += part.moves().size();
+                }
             }
-}
-case JournalRecord.Intent _, JournalRecord.ThrottleRate _, JournalRecord.ThrottleListed _, JournalRecord.ThrottleWidened _ -> {}
+            case JournalRecord.ThrottlePreImage image ->
+                throttles.put(new Config(image.resource(), image.key()), image);
+            case JournalRecord.ThrottleRestored restored ->
+                throttles.remove(new Config(restored.resource(), restored.key()));
+            case JournalRecord.CordonPreImage image -> {
+                // Keep the first pre-image: a later one shows the cordon that the run itself has set.
+                cordons.putIfAbsent(image.nodeId(), image);
+            }
+            case JournalRecord.CordonRestored restored -> cordons.remove(restored.nodeId());
+            case JournalRecord.PhaseEntered entered -> applyPhaseRecord(entered.phase());
+            case JournalRecord.Ended ended -> {
+                outcome = Optional.of(ended.outcome());
+                if (ended.outcome() == JournalRecord.Ended.Outcome.FINISHED) {
+                    // A finished run keeps its cordons. One record must both end the run and clear them: a run that
+                    // died
+                    // between two records would be resumed without knowing that it had cordoned.
+                    cordons.clear();
+                }
+            }
+            case JournalRecord.Intent _,
+                    JournalRecord.ThrottleRate _,
+                    JournalRecord.ThrottleListed _,
+                    JournalRecord.ThrottleWidened _ -> {}
         }
     }
 

@@ -56,7 +56,9 @@ public final class PlanId {
                     digest,
                     "goal",
                     goal instanceof ReassignmentGoal.ExplicitTarget target
-                            ? target.placements().stream().map(PlanId::storedText).collect(Collectors.joining(", ", "[", "]"))
+                            ? target.placements().stream()
+                                    .map(PlanId::storedText)
+                                    .collect(Collectors.joining(", ", "[", "]"))
                             : String.valueOf(plan.facts().get("goal")));
         }
         return HexFormat.of().formatHex(digest.digest()).substring(0, LENGTH);

@@ -106,10 +106,22 @@ final class MoveFacts {
 
     private static Collection<String> namedTopics(ReassignmentGoal goal) {
         return switch (goal) {
-            case ExplicitTarget target -> target.placements().stream().map(TargetReplicas::topic).toList();
+            case ExplicitTarget target ->
+                target.placements().stream().map(TargetReplicas::topic).toList();
             case ChangeReplicationFactor change -> change.byTopic().keySet();
             case MoveTopics move -> move.topics();
-            case Rebalance _, AddBrokers _, Decommission _, ReplaceBroker _, RelieveBrokers _, RelieveDisks _, EvenLogDirs _, EmptyLogDir _, RepairLogDirs _, RepairRacks _, BalanceLeaders _, EvacuateLeadership _ -> Set.of();
+            case Rebalance _,
+                    AddBrokers _,
+                    Decommission _,
+                    ReplaceBroker _,
+                    RelieveBrokers _,
+                    RelieveDisks _,
+                    EvenLogDirs _,
+                    EmptyLogDir _,
+                    RepairLogDirs _,
+                    RepairRacks _,
+                    BalanceLeaders _,
+                    EvacuateLeadership _ -> Set.of();
         };
     }
 
@@ -195,7 +207,9 @@ final class MoveFacts {
         IntStream.range(0, before.partitionCount()).filter(violatesGoal()).forEach(partition -> {
             TopicPartition name = before.name(partition);
             if (request.inScope(name.topic()) && !request.isPinned(name.topic(), name.partition())) {
-                facts.put("goal for " + name, "not met with replicas " + plan.after().replicas(partition));
+                facts.put(
+                        "goal for " + name,
+                        "not met with replicas " + plan.after().replicas(partition));
             }
         });
     }
@@ -210,11 +224,14 @@ final class MoveFacts {
                 yield partition -> !Collections.disjoint(after.replicas(partition), removed);
             }
             case MoveTopics move -> partition -> !move.brokers().containsAll(after.replicas(partition));
-            case EvacuateLeadership evacuate -> partition -> evacuate.brokers().contains(after.replicas(partition).getFirst());
-            case ChangeReplicationFactor change -> partition -> {
-                int factor = change.factorOf(before.name(partition).topic());
-                return factor > 0 && factor != after.replicationFactor(partition);
-            };
+            case EvacuateLeadership evacuate ->
+                partition ->
+                        evacuate.brokers().contains(after.replicas(partition).getFirst());
+            case ChangeReplicationFactor change ->
+                partition -> {
+                    int factor = change.factorOf(before.name(partition).topic());
+                    return factor > 0 && factor != after.replicationFactor(partition);
+                };
             case ExplicitTarget target -> {
                 Map<TopicPartition, List<Integer>> targets = new HashMap<>();
                 target.placements()
@@ -231,7 +248,14 @@ final class MoveFacts {
                 yield partition -> currentLogDir(partition, empty.broker()).equals(empty.logDir())
                         && !changingLogDir.contains(before.name(partition));
             }
-            case Rebalance _, AddBrokers _, RelieveBrokers _, RelieveDisks _, EvenLogDirs _, RepairLogDirs _, RepairRacks _, BalanceLeaders _ -> _ -> false;
+            case Rebalance _,
+                    AddBrokers _,
+                    RelieveBrokers _,
+                    RelieveDisks _,
+                    EvenLogDirs _,
+                    RepairLogDirs _,
+                    RepairRacks _,
+                    BalanceLeaders _ -> _ -> false;
         };
     }
 }

@@ -75,17 +75,22 @@ final class PlanAssembly {
             case RepairRacks _ -> "No partition in scope can be spread better over racks.";
             case EvacuateLeadership _ -> "These brokers lead no partition in scope that another replica could lead.";
             case BalanceLeaders _ -> "No other order of replicas makes preferred leaders noticeably more even.";
-            case EvenLogDirs _ -> placement.warnings().isEmpty()
-                    ? "No broker has a log dir noticeably above its share: each has one log dir, or they are even."
-                    : "No replica in a log dir that is above its share can be moved, or is worth moving.";
+            case EvenLogDirs _ ->
+                placement.warnings().isEmpty()
+                        ? "No broker has a log dir noticeably above its share: each has one log dir, or they are even."
+                        : "No replica in a log dir that is above its share can be moved, or is worth moving.";
             case EmptyLogDir _ -> "The log dir holds no replica that may move.";
-            case RepairLogDirs _ -> "No replica in scope is in a failed log dir and has an in-sync replica to copy from and a broker to copy to.";
-            case RelieveBrokers _, RelieveDisks _ -> placement.bound().cut().isEmpty()
-                    ? "No broker and no disk is above the limit."
-                    : "No replica that is above the limit can be moved, or is worth moving.";
+            case RepairLogDirs _ ->
+                "No replica in scope is in a failed log dir and has an in-sync replica to copy from and a broker to copy to.";
+            case RelieveBrokers _, RelieveDisks _ ->
+                placement.bound().cut().isEmpty()
+                        ? "No broker and no disk is above the limit."
+                        : "No replica that is above the limit can be moved, or is worth moving.";
             case MoveTopics _ -> "The topics are already on these brokers, and no move spreads them better.";
-            case Decommission _, ReplaceBroker _ -> "The brokers being removed host no replicas in scope, and nothing else has to move.";
-            case Rebalance _, AddBrokers _ -> "No move that the request allows brings the brokers noticeably closer to their shares.";
+            case Decommission _, ReplaceBroker _ ->
+                "The brokers being removed host no replicas in scope, and nothing else has to move.";
+            case Rebalance _, AddBrokers _ ->
+                "No move that the request allows brings the brokers noticeably closer to their shares.";
         };
     }
 }

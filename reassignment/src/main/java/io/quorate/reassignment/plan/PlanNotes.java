@@ -148,7 +148,9 @@ final class PlanNotes {
                             + ". Check the topic names, and the age of the rates.");
         }
         GoalKind kind = GoalKind.of(request.goal());
-        if (request.strategy() == PlacementStrategy.TOTALS_ONLY || kind == GoalKind.EXPLICIT || kind == GoalKind.LOG_DIRS) {
+        if (request.strategy() == PlacementStrategy.TOTALS_ONLY
+                || kind == GoalKind.EXPLICIT
+                || kind == GoalKind.LOG_DIRS) {
             warn(PlanWarning.Kind.TRAFFIC, "The rates are only shown: this request does not balance traffic.");
         }
     }

@@ -446,7 +446,18 @@ public sealed interface ReassignmentGoal {
         return switch (this) {
             case Rebalance _, MoveTopics _ -> MovementPolicy.FULL_BALANCE;
             case AddBrokers _ -> MovementPolicy.NEW_BROKERS_ONLY;
-            case Decommission _, ReplaceBroker _, ChangeReplicationFactor _, RelieveBrokers _, RelieveDisks _, EvenLogDirs _, EmptyLogDir _, RepairLogDirs _, RepairRacks _, BalanceLeaders _, EvacuateLeadership _, ExplicitTarget _ -> MovementPolicy.FORCED_ONLY;
+            case Decommission _,
+                    ReplaceBroker _,
+                    ChangeReplicationFactor _,
+                    RelieveBrokers _,
+                    RelieveDisks _,
+                    EvenLogDirs _,
+                    EmptyLogDir _,
+                    RepairLogDirs _,
+                    RepairRacks _,
+                    BalanceLeaders _,
+                    EvacuateLeadership _,
+                    ExplicitTarget _ -> MovementPolicy.FORCED_ONLY;
         };
     }
 
@@ -458,15 +469,38 @@ public sealed interface ReassignmentGoal {
     default boolean relieves() {
         return switch (this) {
             case RelieveBrokers _, RelieveDisks _, EvenLogDirs _, EmptyLogDir _ -> true;
-            case Rebalance _, AddBrokers _, Decommission _, ReplaceBroker _, MoveTopics _, ChangeReplicationFactor _, RepairLogDirs _, RepairRacks _, BalanceLeaders _, EvacuateLeadership _, ExplicitTarget _ -> false;
+            case Rebalance _,
+                    AddBrokers _,
+                    Decommission _,
+                    ReplaceBroker _,
+                    MoveTopics _,
+                    ChangeReplicationFactor _,
+                    RepairLogDirs _,
+                    RepairRacks _,
+                    BalanceLeaders _,
+                    EvacuateLeadership _,
+                    ExplicitTarget _ -> false;
         };
     }
 
     /** {@return whether the goal covers everything that a broker hosts, and is therefore refused if topics are hidden} */
     default boolean requiresAllTopicsVisible() {
         return switch (this) {
-            case Decommission _, ReplaceBroker _, EvacuateLeadership _, RelieveBrokers _, RelieveDisks _, EvenLogDirs _, EmptyLogDir _ -> true;
-            case Rebalance _, AddBrokers _, MoveTopics _, ChangeReplicationFactor _, RepairLogDirs _, RepairRacks _, BalanceLeaders _, ExplicitTarget _ -> false;
+            case Decommission _,
+                    ReplaceBroker _,
+                    EvacuateLeadership _,
+                    RelieveBrokers _,
+                    RelieveDisks _,
+                    EvenLogDirs _,
+                    EmptyLogDir _ -> true;
+            case Rebalance _,
+                    AddBrokers _,
+                    MoveTopics _,
+                    ChangeReplicationFactor _,
+                    RepairLogDirs _,
+                    RepairRacks _,
+                    BalanceLeaders _,
+                    ExplicitTarget _ -> false;
         };
     }
 

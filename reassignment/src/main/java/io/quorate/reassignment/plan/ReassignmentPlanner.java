@@ -130,14 +130,29 @@ public final class ReassignmentPlanner {
             case ExplicitTarget target -> TargetPlacement.place(cluster, request, target);
             case EvenLogDirs even -> LogDirBalance.evenLogDirs(cluster, request, even.brokers());
             case EmptyLogDir empty -> LogDirBalance.emptyLogDir(cluster, request, empty);
-            case RelieveBrokers relieve -> placeOnBrokers(cluster, request, currentLeader, task -> Relief.place(task, relieve));
-            case RelieveDisks relieve -> placeOnBrokers(cluster, request, currentLeader, task -> Relief.place(task, relieve));
-            case Rebalance _, AddBrokers _, Decommission _, ReplaceBroker _, MoveTopics _, ChangeReplicationFactor _, RepairLogDirs _, RepairRacks _, BalanceLeaders _, EvacuateLeadership _ -> placeOnBrokers(cluster, request, currentLeader, ReassignmentPlanner::chooseBrokers);
+            case RelieveBrokers relieve ->
+                placeOnBrokers(cluster, request, currentLeader, task -> Relief.place(task, relieve));
+            case RelieveDisks relieve ->
+                placeOnBrokers(cluster, request, currentLeader, task -> Relief.place(task, relieve));
+            case Rebalance _,
+                    AddBrokers _,
+                    Decommission _,
+                    ReplaceBroker _,
+                    MoveTopics _,
+                    ChangeReplicationFactor _,
+                    RepairLogDirs _,
+                    RepairRacks _,
+                    BalanceLeaders _,
+                    EvacuateLeadership _ ->
+                placeOnBrokers(cluster, request, currentLeader, ReassignmentPlanner::chooseBrokers);
         };
     }
 
     private static Placement placeOnBrokers(
-            ReplicaMap cluster, ReassignmentRequest request, IntUnaryOperator currentLeader, Function<PlacementTask, Placement> algorithm) {
+            ReplicaMap cluster,
+            ReassignmentRequest request,
+            IntUnaryOperator currentLeader,
+            Function<PlacementTask, Placement> algorithm) {
         PlacementTask task = new PlacementTask(cluster, request, cluster::with);
         Placement placement = LeaderCorrection.apply(task, algorithm.apply(task), currentLeader);
         return task.changesFactor ? LowerFactorRisks.refuseIfRecordsMayBeLost(cluster, placement) : placement;

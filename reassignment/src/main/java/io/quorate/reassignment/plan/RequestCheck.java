@@ -76,7 +76,13 @@ final class RequestCheck {
                                 UnknownTopicOrPartitionException::new))));
             }
             // TargetPlacement checks an explicit target. The other goals name no broker and no topic.
-            case Rebalance _, RelieveBrokers _, RelieveDisks _, RepairLogDirs _, RepairRacks _, BalanceLeaders _, ExplicitTarget _ -> {}
+            case Rebalance _,
+                    RelieveBrokers _,
+                    RelieveDisks _,
+                    RepairLogDirs _,
+                    RepairRacks _,
+                    BalanceLeaders _,
+                    ExplicitTarget _ -> {}
         }
     }
 

@@ -23,8 +23,9 @@ record Optimum(boolean inBytes, long moved, long least, PlacementStrategy strate
 
     static Optimum of(ReassignmentPlan plan) {
         MovementBound bound = plan.bound();
-        PlacementStrategy strategy =
-                GoalKind.of(plan.request().goal()).usesStrategy() ? plan.request().strategy() : PlacementStrategy.TOTALS_ONLY;
+        PlacementStrategy strategy = GoalKind.of(plan.request().goal()).usesStrategy()
+                ? plan.request().strategy()
+                : PlacementStrategy.TOTALS_ONLY;
         boolean inBytes = plan.request().weight() == BalanceWeight.BYTES
                 || (strategy == PlacementStrategy.TRAFFIC_ONLY && bound.bytes() > 0);
         return inBytes

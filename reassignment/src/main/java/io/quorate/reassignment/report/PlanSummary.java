@@ -38,14 +38,19 @@ final class PlanSummary {
             case Rebalance _ -> "Rebalance all brokers";
             case AddBrokers add -> "Move replicas to new " + brokers(add.brokers());
             case Decommission gone -> "Move all replicas off " + brokers(gone.brokers());
-            case ReplaceBroker replace -> "Replace broker " + replace.broker() + " with broker " + replace.replacement();
-            case MoveTopics move -> "Move " + Numbers.counted(move.topics().size(), "topic") + " to " + brokers(move.brokers());
-            case ChangeReplicationFactor change -> change.byTopic().isEmpty()
-                    ? "Change the replication factor to " + change.replicationFactor()
-                    : "Change replication factors";
-            case RelieveBrokers relieve -> "Leave no broker with more than " + Numbers.percent(relieve.maxShare()) + " of its share of bytes";
+            case ReplaceBroker replace ->
+                "Replace broker " + replace.broker() + " with broker " + replace.replacement();
+            case MoveTopics move ->
+                "Move " + Numbers.counted(move.topics().size(), "topic") + " to " + brokers(move.brokers());
+            case ChangeReplicationFactor change ->
+                change.byTopic().isEmpty()
+                        ? "Change the replication factor to " + change.replicationFactor()
+                        : "Change replication factors";
+            case RelieveBrokers relieve ->
+                "Leave no broker with more than " + Numbers.percent(relieve.maxShare()) + " of its share of bytes";
             case RelieveDisks relieve -> "Leave no disk more than " + Numbers.percent(relieve.maxDiskUsage()) + " full";
-            case EvenLogDirs even -> "Balance the log dirs of " + (even.brokers().isEmpty() ? "each broker" : brokers(even.brokers()));
+            case EvenLogDirs even ->
+                "Balance the log dirs of " + (even.brokers().isEmpty() ? "each broker" : brokers(even.brokers()));
             case EmptyLogDir empty -> "Empty log dir " + empty.logDir() + " of broker " + empty.broker();
             case RepairLogDirs _ -> "Replace the replicas in failed log dirs";
             case RepairRacks _ -> "Spread replicas over racks";

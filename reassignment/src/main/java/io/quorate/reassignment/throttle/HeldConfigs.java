@@ -35,10 +35,20 @@ final class HeldConfigs {
         }
         journal.replay(record -> {
             switch (record) {
-case JournalRecord.ThrottleRate rate -> rates.markJournalled(rate.bytesPerSecond());
-case JournalRecord.ThrottleWidened widened -> findList(widened.resource(), widened.key()).ifPresent(HeldList::markWidened);
-case JournalRecord.ThrottleListed listed -> findList(listed.resource(), listed.key()).ifPresent(list -> list.remember(listed.replicas()));
-case JournalRecord.PlanBegun _, JournalRecord.PlannedMoves _, JournalRecord.Intent _, JournalRecord.ThrottlePreImage _, JournalRecord.ThrottleRestored _, JournalRecord.CordonPreImage _, JournalRecord.CordonRestored _, JournalRecord.PhaseEntered _, JournalRecord.Ended _ -> {}
+                case JournalRecord.ThrottleRate rate -> rates.markJournalled(rate.bytesPerSecond());
+                case JournalRecord.ThrottleWidened widened ->
+                    findList(widened.resource(), widened.key()).ifPresent(HeldList::markWidened);
+                case JournalRecord.ThrottleListed listed ->
+                    findList(listed.resource(), listed.key()).ifPresent(list -> list.remember(listed.replicas()));
+                case JournalRecord.PlanBegun _,
+                        JournalRecord.PlannedMoves _,
+                        JournalRecord.Intent _,
+                        JournalRecord.ThrottlePreImage _,
+                        JournalRecord.ThrottleRestored _,
+                        JournalRecord.CordonPreImage _,
+                        JournalRecord.CordonRestored _,
+                        JournalRecord.PhaseEntered _,
+                        JournalRecord.Ended _ -> {}
             }
         });
     }

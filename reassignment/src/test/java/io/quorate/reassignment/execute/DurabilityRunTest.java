@@ -109,7 +109,9 @@ class DurabilityRunTest {
         SimulatedCluster cluster = new SimulatedCluster(
                 withTopic(state, "payments", List.of(1, 2, 3), List.of(2, 3, 1), List.of(3, 1, 2)));
         DurabilityPlan plan = plan(cluster);
-        assertThat(plan.steps()).filteredOn(DurabilityStep.MinIsrChange.class::isInstance).hasSize(3);
+        assertThat(plan.steps())
+                .filteredOn(DurabilityStep.MinIsrChange.class::isInstance)
+                .hasSize(3);
 
         DurabilityResult result = run(cluster, control(), plan);
 

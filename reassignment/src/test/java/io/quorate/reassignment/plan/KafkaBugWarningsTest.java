@@ -105,9 +105,7 @@ class KafkaBugWarningsTest {
             ReassignmentPlan plain = plan(upgraded, broker, "/second");
 
             assertThat(warned.facts()).isEqualTo(plain.facts());
-            assertThat(bugs(Tickets.restore(plain.toJson(), old)))
-                    .isNotEmpty()
-                    .isEqualTo(bugs(warned));
+            assertThat(bugs(Tickets.restore(plain.toJson(), old))).isNotEmpty().isEqualTo(bugs(warned));
             assertThat(bugs(Tickets.restore(warned.toJson(), upgraded))).isEmpty();
         }
     }

@@ -367,7 +367,11 @@ class PlacementRulesTest {
 
     private static PlacementBroker withRoom(int node, long bytes) {
         return new PlacementBroker(
-                node, null, Status.AVAILABLE, 1, List.of(new LogDirRoom("/d", OptionalLong.of(bytes), false, OptionalLong.empty())));
+                node,
+                null,
+                Status.AVAILABLE,
+                1,
+                List.of(new LogDirRoom("/d", OptionalLong.of(bytes), false, OptionalLong.empty())));
     }
 
     @Test

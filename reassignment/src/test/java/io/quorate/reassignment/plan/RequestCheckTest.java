@@ -28,7 +28,11 @@ class RequestCheckTest {
                     PlacementBroker.offline(2, "b"),
                     new PlacementBroker(3, "b", Status.NOT_RECEIVING, 1, List.of()),
                     new PlacementBroker(
-                            4, "b", Status.AVAILABLE, 1, List.of(new LogDirRoom("/d", OptionalLong.of(10), false, OptionalLong.empty())))))
+                            4,
+                            "b",
+                            Status.AVAILABLE,
+                            1,
+                            List.of(new LogDirRoom("/d", OptionalLong.of(10), false, OptionalLong.empty())))))
             .topic("t", Uuid.ZERO_UUID, 2)
             .partition(100, 0, 1)
             .partition(100, 1, 0)

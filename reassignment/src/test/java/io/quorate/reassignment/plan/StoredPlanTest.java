@@ -208,8 +208,7 @@ class StoredPlanTest {
 
             restored.requireSameAs(plan.toJson());
             assertThat(restored.moves()).hasSize(4).isSubsetOf(plan.moves());
-            assertThat(Tickets.restore(restored.toJson(), later).fingerprint())
-                    .isEqualTo(plan.fingerprint());
+            assertThat(Tickets.restore(restored.toJson(), later).fingerprint()).isEqualTo(plan.fingerprint());
             assertThat(Tickets.restore(plan.toJson(), cluster(1, 2, 3, 4)).moves())
                     .isEmpty();
         }

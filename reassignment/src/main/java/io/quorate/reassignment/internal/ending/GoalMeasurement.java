@@ -69,13 +69,25 @@ record GoalMeasurement(ReassignmentRequest request, ClusterState state) {
                     found.addAll(above);
                 }
             }
-            case RepairLogDirs _ -> IntStream.range(0, cluster.partitionCount())
-                    .filter(partition -> IntStream.range(cluster.firstSlot(partition), cluster.firstSlot(partition + 1))
-                            .anyMatch(cluster::isInFailedLogDir))
-                    .mapToObj(cluster::name)
-                    .filter(this::mayMove)
-                    .forEach(name -> found.add(describeFailedReplica(name)));
-            case Rebalance _, AddBrokers _, Decommission _, ReplaceBroker _, MoveTopics _, ChangeReplicationFactor _, EvenLogDirs _, EmptyLogDir _, BalanceLeaders _, EvacuateLeadership _, ExplicitTarget _ -> throw new IllegalStateException("This goal is not measured: " + request.goal());
+            case RepairLogDirs _ ->
+                IntStream.range(0, cluster.partitionCount())
+                        .filter(partition -> IntStream.range(
+                                        cluster.firstSlot(partition), cluster.firstSlot(partition + 1))
+                                .anyMatch(cluster::isInFailedLogDir))
+                        .mapToObj(cluster::name)
+                        .filter(this::mayMove)
+                        .forEach(name -> found.add(describeFailedReplica(name)));
+            case Rebalance _,
+                    AddBrokers _,
+                    Decommission _,
+                    ReplaceBroker _,
+                    MoveTopics _,
+                    ChangeReplicationFactor _,
+                    EvenLogDirs _,
+                    EmptyLogDir _,
+                    BalanceLeaders _,
+                    EvacuateLeadership _,
+                    ExplicitTarget _ -> throw new IllegalStateException("This goal is not measured: " + request.goal());
         }
         return found;
     }

@@ -91,7 +91,8 @@ public final class PlacementCheck {
             case ExplicitTarget target -> {
                 if (!context.limits().reroutesExplicitTargets()) {
                     target.placements()
-                            .forEach(each -> targets.put(new TopicPartition(each.topic(), each.partition()), each.replicas()));
+                            .forEach(each ->
+                                    targets.put(new TopicPartition(each.topic(), each.partition()), each.replicas()));
                 }
             }
             case AddBrokers add -> {
@@ -112,7 +113,14 @@ public final class PlacementCheck {
                 requireAssumedCopies(_ -> true);
             }
             case RepairRacks _, RepairLogDirs _, RelieveBrokers _, RelieveDisks _ -> requireAssumedCopies(_ -> true);
-            case Decommission _, ReplaceBroker _, MoveTopics _, ChangeReplicationFactor _, EvenLogDirs _, EmptyLogDir _, BalanceLeaders _, EvacuateLeadership _ -> {}
+            case Decommission _,
+                    ReplaceBroker _,
+                    MoveTopics _,
+                    ChangeReplicationFactor _,
+                    EvenLogDirs _,
+                    EmptyLogDir _,
+                    BalanceLeaders _,
+                    EvacuateLeadership _ -> {}
         }
     }
 

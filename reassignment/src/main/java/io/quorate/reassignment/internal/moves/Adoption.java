@@ -104,12 +104,26 @@ public final class Adoption {
     /** Selects the partitions that a request is about. */
     public static Predicate<TopicPartition> coveredBy(ReassignmentRequest request) {
         return switch (request.goal()) {
-            case ExplicitTarget target -> target.placements().stream()
-                    .map(placement -> new TopicPartition(placement.topic(), placement.partition()))
-                    .collect(Collectors.toSet())::contains;
-            case ChangeReplicationFactor change -> name -> request.inScope(name.topic()) && change.factorOf(name.topic()) > 0;
+            case ExplicitTarget target ->
+                target.placements().stream()
+                        .map(placement -> new TopicPartition(placement.topic(), placement.partition()))
+                        .collect(Collectors.toSet())::contains;
+            case ChangeReplicationFactor change ->
+                name -> request.inScope(name.topic()) && change.factorOf(name.topic()) > 0;
             // For MoveTopics, only the topics that it names are in scope.
-            case Rebalance _, AddBrokers _, Decommission _, ReplaceBroker _, MoveTopics _, RelieveBrokers _, RelieveDisks _, EvenLogDirs _, EmptyLogDir _, RepairLogDirs _, RepairRacks _, BalanceLeaders _, EvacuateLeadership _ -> name -> request.inScope(name.topic());
+            case Rebalance _,
+                    AddBrokers _,
+                    Decommission _,
+                    ReplaceBroker _,
+                    MoveTopics _,
+                    RelieveBrokers _,
+                    RelieveDisks _,
+                    EvenLogDirs _,
+                    EmptyLogDir _,
+                    RepairLogDirs _,
+                    RepairRacks _,
+                    BalanceLeaders _,
+                    EvacuateLeadership _ -> name -> request.inScope(name.topic());
         };
     }
 }

@@ -54,39 +54,47 @@ public final class RunHistory {
 
     private void accept(JournalRecord record) {
         switch (record) {
-case JournalRecord.PlanBegun _ -> {
-            Stream.of(planned, plannedTopicIds, amended, topicIds).forEach(Map::clear);
-            requests.clear();
-            incompleteRollbacks = 0;
-}
-case JournalRecord.PlannedMoves part -> {
-            if (!part.topicId().equals(topicIds.put(part.topic(), part.topicId()))) {
-                amended.keySet().removeIf(name -> name.topic().equals(part.topic()));
+            case JournalRecord.PlanBegun _ -> {
+                Stream.of(planned, plannedTopicIds, amended, topicIds).forEach(Map::clear);
+                requests.clear();
+                incompleteRollbacks = 0;
             }
-            // Moves that follow the complete plan are amendments.
-            if (state.isWhole()) {
-                part.moves()
-                        .forEach(move -> amended.put(
-                                move.partition(),
-                                Route.of(move.from(), move.to())
-                                        .via(route(move.partition())
-                                                .map(Route::own)
-                                                .orElse(Set.of()))));
-            } else {
-                plannedTopicIds.put(part.topic(), part.topicId());
-                part.moves().forEach(move -> planned.put(move.partition(), move));
+            case JournalRecord.PlannedMoves part -> {
+                if (!part.topicId().equals(topicIds.put(part.topic(), part.topicId()))) {
+                    amended.keySet().removeIf(name -> name.topic().equals(part.topic()));
+                }
+                // Moves that follow the complete plan are amendments.
+                if (state.isWhole()) {
+                    part.moves()
+                            .forEach(move -> amended.put(
+                                    move.partition(),
+                                    Route.of(move.from(), move.to())
+                                            .via(route(move.partition())
+                                                    .map(Route::own)
+                                                    .orElse(Set.of()))));
+                } else {
+                    plannedTopicIds.put(part.topic(), part.topicId());
+                    part.moves().forEach(move -> planned.put(move.partition(), move));
+                }
             }
-}
-case JournalRecord.Intent intent -> {
-            intent.moves().forEach(step -> route(step.partition()).ifPresent(route -> amendRouteFromStep(route, step)));
-            intent.moves().forEach(step -> recordRequest(intent.action(), step));
-}
-case JournalRecord.PhaseEntered _ -> {
-            if (PlanRecords.endsCopies(record)) {
- requests.recordThatNothingIsInFlight();
+            case JournalRecord.Intent intent -> {
+                intent.moves()
+                        .forEach(step -> route(step.partition()).ifPresent(route -> amendRouteFromStep(route, step)));
+                intent.moves().forEach(step -> recordRequest(intent.action(), step));
             }
-}
-case JournalRecord.ThrottlePreImage _, JournalRecord.ThrottleRate _, JournalRecord.ThrottleListed _, JournalRecord.ThrottleWidened _, JournalRecord.ThrottleRestored _, JournalRecord.CordonPreImage _, JournalRecord.CordonRestored _, JournalRecord.Ended _ -> {}
+            case JournalRecord.PhaseEntered _ -> {
+                if (PlanRecords.endsCopies(record)) {
+                    requests.recordThatNothingIsInFlight();
+                }
+            }
+            case JournalRecord.ThrottlePreImage _,
+                    JournalRecord.ThrottleRate _,
+                    JournalRecord.ThrottleListed _,
+                    JournalRecord.ThrottleWidened _,
+                    JournalRecord.ThrottleRestored _,
+                    JournalRecord.CordonPreImage _,
+                    JournalRecord.CordonRestored _,
+                    JournalRecord.Ended _ -> {}
         }
         boolean wasIncomplete = state.isIncomplete();
         state.accept(record);

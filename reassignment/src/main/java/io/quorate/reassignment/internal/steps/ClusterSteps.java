@@ -64,26 +64,31 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
     public Supplier<PollResult> pollFor(List<DurabilityStep> together, List<DurabilityStep> later) {
         DurabilityStep step = together.getFirst();
         return switch (step) {
-            case AwaitBrokers brokers -> () -> new PollResult(ClusterConditions.brokersOnline(brokers.nodeIds())
-                    .missing(gateway.observe(Set.of(), _ -> false)));
-            case AwaitFullIsr full -> () -> {
-                ClusterState state = gateway.observe(Set.of(Section.TOPICS), full.topics()::contains);
-                List<String> unseen = RunControl.describeGapsOrHalt(state.topics());
-                return new PollResult(
-                        unseen.isEmpty()
-                                ? ClusterConditions.everyIsrFull(full.topics()::contains)
-                                        .missing(state)
-                                : unseen);
-            };
+            case AwaitBrokers brokers ->
+                () -> new PollResult(ClusterConditions.brokersOnline(brokers.nodeIds())
+                        .missing(gateway.observe(Set.of(), _ -> false)));
+            case AwaitFullIsr full ->
+                () -> {
+                    ClusterState state = gateway.observe(Set.of(Section.TOPICS), full.topics()::contains);
+                    List<String> unseen = RunControl.describeGapsOrHalt(state.topics());
+                    return new PollResult(
+                            unseen.isEmpty()
+                                    ? ClusterConditions.everyIsrFull(full.topics()::contains)
+                                            .missing(state)
+                                    : unseen);
+                };
             case AddVoter voter -> () -> addVoter(voter, Optional.empty(), later);
-            case ReplaceVoter replace -> () -> addVoter(replace.successor(), Optional.of(replace.replaced()), List.of());
+            case ReplaceVoter replace ->
+                () -> addVoter(replace.successor(), Optional.of(replace.replaced()), List.of());
             case ForgetNode gone -> () -> forgetNode(gone);
             case MinIsrChange _ -> {
-                List<MinIsrChange> changes = together.stream().map(MinIsrChange.class::cast).toList();
+                List<MinIsrChange> changes =
+                        together.stream().map(MinIsrChange.class::cast).toList();
                 Set<ConfigResource> written = new HashSet<>();
                 yield () -> changeMinIsr(changes, written);
             }
-            case ReplicaChange _, SpreadLeaders _ -> throw new IllegalStateException("Unsupported step: " + step.describe());
+            case ReplicaChange _, SpreadLeaders _ ->
+                throw new IllegalStateException("Unsupported step: " + step.describe());
         };
     }
 
@@ -237,9 +242,9 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         boolean raisesDefault = false;
         for (MinIsrChange step : steps) {
             switch (step) {
-case RaiseMinIsr raise -> topics.add(raise.topic());
-case LowerMinIsr lower -> topics.add(lower.topic());
-case RaiseDefaultMinIsr _ -> raisesDefault = true;
+                case RaiseMinIsr raise -> topics.add(raise.topic());
+                case LowerMinIsr lower -> topics.add(lower.topic());
+                case RaiseDefaultMinIsr _ -> raisesDefault = true;
             }
         }
         ClusterState state = gateway.observe(MIN_ISR_SECTIONS, raisesDefault ? name -> true : topics::contains);
@@ -253,18 +258,17 @@ case RaiseDefaultMinIsr _ -> raisesDefault = true;
         Map<ConfigResource, Integer> changes = new HashMap<>();
         for (MinIsrChange step : steps) {
             switch (step) {
-case RaiseMinIsr raise -> {
-                refuseTooFewReplicas(requireSameTopic(state, raise.topic(), raise.topicId()), raise);
-                int currentMinIsr = state.minIsr().lowest(raise.topic()).orElse(0);
-                addTopicChange(raise.topic(), currentMinIsr, Math.max(currentMinIsr, raise.to()), changes, missing);
-}
-case LowerMinIsr lower -> {
-                requireSameTopic(state, lower.topic(), lower.topicId());
-                int currentMinIsr = state.minIsr().highest(lower.topic()).orElse(0);
-                addTopicChange(lower.topic(), currentMinIsr, Math.min(currentMinIsr, lower.to()), changes, missing);
-}
-case RaiseDefaultMinIsr raise -> addDefaultChanges(state, raise.to(), changes, missing);
-
+                case RaiseMinIsr raise -> {
+                    refuseTooFewReplicas(requireSameTopic(state, raise.topic(), raise.topicId()), raise);
+                    int currentMinIsr = state.minIsr().lowest(raise.topic()).orElse(0);
+                    addTopicChange(raise.topic(), currentMinIsr, Math.max(currentMinIsr, raise.to()), changes, missing);
+                }
+                case LowerMinIsr lower -> {
+                    requireSameTopic(state, lower.topic(), lower.topicId());
+                    int currentMinIsr = state.minIsr().highest(lower.topic()).orElse(0);
+                    addTopicChange(lower.topic(), currentMinIsr, Math.min(currentMinIsr, lower.to()), changes, missing);
+                }
+                case RaiseDefaultMinIsr raise -> addDefaultChanges(state, raise.to(), changes, missing);
             }
         }
         changes.keySet().removeAll(written);

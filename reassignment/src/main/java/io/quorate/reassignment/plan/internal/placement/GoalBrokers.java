@@ -31,9 +31,20 @@ public record GoalBrokers(Set<Integer> removed, Set<Integer> added, Set<Integer>
         return switch (goal) {
             case AddBrokers add -> new GoalBrokers(Set.of(), add.brokers(), Set.of());
             case Decommission decommission -> new GoalBrokers(decommission.brokers(), Set.of(), Set.of());
-            case ReplaceBroker replace -> new GoalBrokers(Set.of(replace.broker()), Set.of(replace.replacement()), Set.of());
+            case ReplaceBroker replace ->
+                new GoalBrokers(Set.of(replace.broker()), Set.of(replace.replacement()), Set.of());
             case EvacuateLeadership evacuate -> new GoalBrokers(Set.of(), Set.of(), evacuate.brokers());
-            case Rebalance _, MoveTopics _, ChangeReplicationFactor _, RelieveBrokers _, RelieveDisks _, EvenLogDirs _, EmptyLogDir _, RepairLogDirs _, RepairRacks _, BalanceLeaders _, ExplicitTarget _ -> new GoalBrokers(Set.of(), Set.of(), Set.of());
+            case Rebalance _,
+                    MoveTopics _,
+                    ChangeReplicationFactor _,
+                    RelieveBrokers _,
+                    RelieveDisks _,
+                    EvenLogDirs _,
+                    EmptyLogDir _,
+                    RepairLogDirs _,
+                    RepairRacks _,
+                    BalanceLeaders _,
+                    ExplicitTarget _ -> new GoalBrokers(Set.of(), Set.of(), Set.of());
         };
     }
 }

@@ -62,7 +62,17 @@ final class VerifierBrokers {
                 before.brokers().forEach(broker -> leaving.add(broker.id()));
                 leaving.removeAll(move.brokers());
             }
-            case Rebalance _, ChangeReplicationFactor _, RelieveBrokers _, RelieveDisks _, EvenLogDirs _, EmptyLogDir _, RepairLogDirs _, RepairRacks _, BalanceLeaders _, EvacuateLeadership _, ExplicitTarget _ -> {}
+            case Rebalance _,
+                    ChangeReplicationFactor _,
+                    RelieveBrokers _,
+                    RelieveDisks _,
+                    EvenLogDirs _,
+                    EmptyLogDir _,
+                    RepairLogDirs _,
+                    RepairRacks _,
+                    BalanceLeaders _,
+                    EvacuateLeadership _,
+                    ExplicitTarget _ -> {}
         }
         if (arriving.isEmpty()) {
             before.loads().stream().filter(load -> load.replicas() == 0).forEach(load -> arriving.add(load.broker()));
@@ -87,9 +97,7 @@ final class VerifierBrokers {
             boolean receives = isAvailable(broker.id())
                     && !leaving.contains(broker.id())
                     && !request.excluded().contains(broker.id())
-                    && (!newBrokersOnly
-                            || goal instanceof ExplicitTarget
-                            || arriving.contains(broker.id()));
+                    && (!newBrokersOnly || goal instanceof ExplicitTarget || arriving.contains(broker.id()));
             if (receives) {
                 receiving.add(broker.id());
                 receiverCountByRack.merge(rackOf(broker.id()), 1, Integer::sum);
@@ -218,8 +226,21 @@ final class VerifierBrokers {
     /** Whether the goal only reorders replicas, takes them from the caller, or chooses freely which ones relieve a broker or a disk. */
     static boolean forcesNoReplicaOff(ReassignmentGoal goal) {
         return switch (goal) {
-            case BalanceLeaders _, EvacuateLeadership _, ExplicitTarget _, RelieveBrokers _, RelieveDisks _, EvenLogDirs _, EmptyLogDir _ -> true;
-            case Rebalance _, AddBrokers _, Decommission _, ReplaceBroker _, MoveTopics _, ChangeReplicationFactor _, RepairLogDirs _, RepairRacks _ -> false;
+            case BalanceLeaders _,
+                    EvacuateLeadership _,
+                    ExplicitTarget _,
+                    RelieveBrokers _,
+                    RelieveDisks _,
+                    EvenLogDirs _,
+                    EmptyLogDir _ -> true;
+            case Rebalance _,
+                    AddBrokers _,
+                    Decommission _,
+                    ReplaceBroker _,
+                    MoveTopics _,
+                    ChangeReplicationFactor _,
+                    RepairLogDirs _,
+                    RepairRacks _ -> false;
         };
     }
 }

@@ -194,7 +194,8 @@ final class VerifierFigures {
             List<Integer> kept = new ArrayList<>(from);
             if (plan.request().goal() instanceof ReassignmentGoal.ExplicitTarget) {
                 kept.retainAll(to);
-            } else if (!isFixed && !VerifierBrokers.forcesNoReplicaOff(plan.request().goal())) {
+            } else if (!isFixed
+                    && !VerifierBrokers.forcesNoReplicaOff(plan.request().goal())) {
                 kept.removeIf(brokers::mustGiveUpReplicas);
                 int firstSlot = before.firstSlot(partition);
                 // The replacement of a replica in a failed log dir counts as forced only if there is an in-sync replica
