@@ -369,8 +369,7 @@ final class DurabilityRun {
                 }
             }
             case AwaitBrokers _, AwaitFullIsr _, AddVoter _, ReplaceVoter _, ForgetNode _, MinIsrChange _ -> {
-                List<DurabilityStep> later =
-                        plan.steps().subList(first.number(), plan.steps().size());
+                var later = plan.steps().subList(first.number(), plan.steps().size());
                 var poll = new ClusterSteps(plan.clusterId(), gateway).pollFor(steps, later);
                 return control.until(
                         ReplicaSteps.activity(step), why -> report(new DurabilityEvent.StepWaiting(first, why)), poll);

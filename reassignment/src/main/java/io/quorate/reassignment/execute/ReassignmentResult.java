@@ -27,8 +27,8 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * @param unfinished moves that are not done, at most 1,000 of them; {@link #progress()} has the total counts
  * @param facts observations of the cluster after the run, and warnings, for example that a broker has not confirmed a change to a throttle
  *     or a cordon ({@code cordoned.log.dirs})
- * @param pendingCleanup the cleanup that remains to be done, such as removing a throttle from a broker that is down. The next run with the same
- *     journal (the durable log of progress) does this cleanup, even if that run executes another plan
+ * @param pendingCleanup the cleanup that remains to be done, such as removing a throttle from a broker that is down. The next run with
+ *     the same journal (the durable log of progress) does this cleanup, even if that run executes another plan
  * @param failure why the run failed or did not finish
  * @param timeline the progress over time, in at most 500 points
  * @param took how long the run took

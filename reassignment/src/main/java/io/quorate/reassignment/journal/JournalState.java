@@ -81,8 +81,7 @@ public final class JournalState implements Consumer<JournalRecord> {
                 outcome = Optional.of(ended.outcome());
                 if (ended.outcome() == JournalRecord.Ended.Outcome.FINISHED) {
                     // A finished run keeps its cordons. One record must both end the run and clear them: a run that
-                    // died
-                    // between two records would be resumed without knowing that it had cordoned.
+                    // died between two records would be resumed without knowing that it had cordoned.
                     cordons.clear();
                 }
             }
