@@ -331,19 +331,6 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * The former name of {@link #polling}.
-         *
-         * @param interval the time between polls; must be positive
-         * @param agreeing the number of consecutive polls that must agree; must be at least 1
-         * @return this builder
-         * @deprecated use {@link #polling}
-         */
-        @Deprecated
-        public Builder looks(Duration interval, int agreeing) {
-            return polling(interval, agreeing);
-        }
-
-        /**
          * Sets how long to pause after each node is restarted, for example to let its caches fill. By default, the run does not pause.
          *
          * @param value zero or a positive duration
@@ -426,18 +413,6 @@ public final class RollingUpgradeCoordinator {
         public Builder fixedSnapshotWait(Duration value) {
             this.fixedSnapshotWait = Durations.requirePositive("fixedSnapshotWait", value);
             return this;
-        }
-
-        /**
-         * The former name of {@link #fixedSnapshotWait}.
-         *
-         * @param value the time to wait, which must be longer than {@code metadata.log.max.snapshot.interval.ms}
-         * @return this builder
-         * @deprecated use {@link #fixedSnapshotWait}
-         */
-        @Deprecated
-        public Builder unseenSnapshotWait(Duration value) {
-            return fixedSnapshotWait(value);
         }
 
         /**

@@ -234,20 +234,6 @@ public final class ZooKeeperMigration {
         return new UpgradeToKafka4(coordinator, observer::planTo, this::begin).run(target, proceed, timeout);
     }
 
-    /**
-     * The same as {@link #upgradeAndFinalize}, under its former name.
-     *
-     * @param target the release to upgrade to
-     * @param goOn called before each part, with its plan
-     * @param atMost how long a run may take
-     * @return how each run ended, in order
-     * @deprecated use {@link #upgradeAndFinalize}
-     */
-    @Deprecated
-    public List<UpgradeResult> upgradeForGood(KafkaVersion target, Predicate<WayToKafka4> goOn, Duration atMost) {
-        return upgradeAndFinalize(target, goOn, atMost);
-    }
-
     private UpgradeExecution begin(MigrationPlan plan, Mode mode) {
         return begin(plan, mode, Optional.empty());
     }

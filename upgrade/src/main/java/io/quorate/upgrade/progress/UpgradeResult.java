@@ -65,20 +65,15 @@ public record UpgradeResult(
         timings = List.copyOf(timings);
     }
 
-    /** {@return whether the outcome is {@code ROLLED}, {@code FINISHED} or {@code ROLLED_BACK}} */
-    public boolean isDone() {
-        return outcome == Outcome.ROLLED || outcome == Outcome.FINISHED || outcome == Outcome.ROLLED_BACK;
-    }
-
     /** {@return the duration of the call that produced this result, excluding earlier attempts of the same run} */
     public Duration duration() {
         return Duration.between(began, ended);
     }
 
-    /** {@return the same as {@link #isDone()}} */
+    /** {@return whether the outcome is {@code ROLLED}, {@code FINISHED} or {@code ROLLED_BACK}} */
     @Override
     public boolean isSuccess() {
-        return isDone();
+        return outcome == Outcome.ROLLED || outcome == Outcome.FINISHED || outcome == Outcome.ROLLED_BACK;
     }
 
     @Override

@@ -58,7 +58,7 @@ final class RunPage {
 
     private static DomContent badge(UpgradeResult result) {
         return span(result.outcome().name().toLowerCase(java.util.Locale.ROOT).replace('_', ' '))
-                .withClasses("badge", result.isDone() ? "good" : "bad");
+                .withClasses("badge", result.isSuccess() ? "good" : "bad");
     }
 
     private static DomContent part(UpgradeResult result) {

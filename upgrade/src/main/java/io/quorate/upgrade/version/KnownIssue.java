@@ -27,47 +27,12 @@ public record KnownIssue(
         String what,
         Optional<KafkaVersion> upgradeFromBefore)
         implements Finding {
-    /**
-     * Creates an issue that applies regardless of the release that an upgrade starts from.
-     *
-     * @param from the first affected release
-     * @param to the last affected release
-     * @param era the affected metadata mode, ZooKeeper or KRaft; empty if both are affected
-     * @param severity the impact on an upgrade
-     * @param id the issue id
-     * @param instead the first release with the fix
-     * @param what a description of the bug
-     * @deprecated use the constructor that takes {@code upgradeFromBefore}
-     */
-    @Deprecated
-    public KnownIssue(
-            KafkaVersion from,
-            KafkaVersion to,
-            Optional<Era> era,
-            Severity severity,
-            String id,
-            KafkaVersion instead,
-            String what) {
-        this(from, to, era, severity, id, instead, what, Optional.empty());
-    }
-
     /** The impact of an issue on an upgrade. */
     public enum Severity {
         /** Brokers should not run an affected release. */
         BAD,
         /** Informational; reported as a warning. */
         NOTE
-    }
-
-    /**
-     * Returns whether this issue affects a release.
-     *
-     * @param version the release
-     * @param in whether the cluster uses ZooKeeper or KRaft
-     * @return {@code true} if the issue applies
-     */
-    public boolean concerns(KafkaVersion version, Era in) {
-        return version.isAtLeast(from) && to.isAtLeast(version) && era.orElse(in) == in;
     }
 
     /**
@@ -83,7 +48,7 @@ public record KnownIssue(
         boolean onTheWay = upgradeFromBefore.isEmpty()
                 || oldest.isEmpty()
                 || !oldest.get().isAtLeast(upgradeFromBefore.get().line());
-        return onTheWay && concerns(target, in);
+        return onTheWay && target.isAtLeast(from) && to.isAtLeast(target) && era.orElse(in) == in;
     }
 
     /** {@return the issue as a human-readable sentence} */

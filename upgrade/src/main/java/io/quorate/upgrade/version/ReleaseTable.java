@@ -161,7 +161,7 @@ public final class ReleaseTable {
      */
     public List<KnownIssue> issues(KafkaVersion version, Era era) {
         return issues.stream()
-                .filter(issue -> issue.upgradeFromBefore().isEmpty() && issue.concerns(version, era))
+                .filter(issue -> issue.upgradeFromBefore().isEmpty() && issue.concerns(Optional.empty(), version, era))
                 .toList();
     }
 

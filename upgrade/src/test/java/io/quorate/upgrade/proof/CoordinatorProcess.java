@@ -59,7 +59,7 @@ public final class CoordinatorProcess {
             UpgradeResult result = execution.await(Proof.ENOUGH);
             System.out.println("result: " + result.outcome());
             System.out.println(result.describe());
-            System.exit(result.isDone() ? 0 : 1);
+            System.exit(result.isSuccess() ? 0 : 1);
         }
     }
 

@@ -60,26 +60,4 @@ public enum MigrationPhase {
     public String describe() {
         return "phase " + number + ": " + description;
     }
-
-    /**
-     * The former name of {@link #rollback}.
-     *
-     * @return the same value
-     * @deprecated use {@link #rollback}
-     */
-    @Deprecated
-    public String wayBack() {
-        return rollback();
-    }
-
-    /**
-     * The former name of {@link #canRollBack}.
-     *
-     * @return the same value
-     * @deprecated use {@link #canRollBack}
-     */
-    @Deprecated
-    public boolean leadsBack() {
-        return canRollBack();
-    }
 }
