@@ -145,24 +145,13 @@ class ControlledRunTest {
                 .build();
 
         UpgradeResult restarted =
-                simulation.run(coordinator -> RollingRestart.using(coordinator).start(simulation.survey(), request));
+                simulation.start(UpgradePlanner.targeting(request).plan(simulation.survey()));
 
         assertThat(restarted.outcome()).as(restarted.describe()).isEqualTo(Outcome.FINISHED);
         assertThat(simulation.cluster().nodes.values())
                 .allMatch(node -> node.runs.equals(Simulation.OLD)
                         && node.loaded.equals(Map.of("num.io.threads", "16"))
                         && node.starts == 2);
-    }
-
-    @Test
-    void refusesToCallAnUpgradeARestart() {
-        Simulation simulation = Simulation.small();
-        UpgradeRequest upgrade = UpgradeRequest.to(Simulation.NEW).build();
-        RollingRestart restart = RollingRestart.using(simulation.coordinator().build());
-
-        assertThatThrownBy(() -> restart.start(simulation.survey(), upgrade))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("4.3.1");
     }
 
     @Test

@@ -54,25 +54,6 @@ public enum MigrationStep {
         };
     }
 
-    /**
-     * Returns the next step of a rollback to ZooKeeper.
-     *
-     * @param phase the current phase
-     * @param brokerDecides whether the {@code /controller} znode in ZooKeeper names a broker
-     * @return the step; the last one is {@link #REMOVE_CONTROLLERS}
-     * @throws IllegalArgumentException if the migration is finalized
-     */
-    public static MigrationStep back(MigrationPhase phase, boolean brokerDecides) {
-        return switch (phase) {
-            case DUAL_WRITE, HYBRID -> BACK_TO_MIGRATION;
-            case COPIED -> HAND_OVER;
-            // Also a cluster whose controllers are stopped already, and that has not elected a broker yet.
-            case ENTERING -> brokerDecides ? BACK_TO_ZOOKEEPER : HAND_OVER;
-            case CONTROLLERS_UP, ZOOKEEPER -> REMOVE_CONTROLLERS;
-            case FINALIZED -> throw new IllegalArgumentException("A finalized migration cannot be rolled back.");
-        };
-    }
-
     /** {@return the step as human-readable text} */
     public String describe() {
         return description;

@@ -519,13 +519,6 @@ class MigrationPlanTest {
         assertThat(MigrationStep.forward(all, MigrationPhase.ENTERING)).contains(MigrationStep.AWAIT_COPY);
         assertThat(MigrationStep.forward(signs(Map.of(1, KRAFT)), MigrationPhase.DUAL_WRITE))
                 .isEmpty();
-        assertThat(MigrationStep.back(MigrationPhase.DUAL_WRITE, false)).isEqualTo(MigrationStep.BACK_TO_MIGRATION);
-        assertThat(MigrationStep.back(MigrationPhase.COPIED, false)).isEqualTo(MigrationStep.HAND_OVER);
-        assertThat(MigrationStep.back(MigrationPhase.ENTERING, false)).isEqualTo(MigrationStep.HAND_OVER);
-        assertThat(MigrationStep.back(MigrationPhase.ENTERING, true)).isEqualTo(MigrationStep.BACK_TO_ZOOKEEPER);
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> MigrationStep.back(MigrationPhase.FINALIZED, false))
-                .withMessageContaining("cannot be rolled back");
     }
 
     private Map<String, String> file(int node) {
