@@ -561,10 +561,9 @@ public final class RunJournal {
         appendAndApply(Kind.APPROVAL, Map.of("of", subject));
     }
 
-    /** Records the end of a call. The reasons are stored one by one, and also as the single text that earlier releases stored. */
+    /** Records the end of a call. */
     public void recordEnd(Outcome endOutcome, List<String> reasons) {
-        Map<String, String> values =
-                new TreeMap<>(Map.of("outcome", endOutcome.name(), "why", String.join(" ", reasons)));
+        Map<String, String> values = new TreeMap<>(Map.of("outcome", endOutcome.name()));
         for (int i = 0; i < reasons.size(); i++) {
             values.put(REASON_PREFIX + i, reasons.get(i));
         }
@@ -573,7 +572,7 @@ public final class RunJournal {
 
     /** Ends the run for good. The outcomes are released API and cannot get a new constant, so this is stored as an abort with a mark. */
     public void abandonRun(String reason) {
-        appendAndApply(Kind.ENDED, Map.of("outcome", Outcome.ABORTED.name(), "why", reason, "abandoned", "true"));
+        appendAndApply(Kind.ENDED, Map.of("outcome", Outcome.ABORTED.name(), REASON_PREFIX + 0, reason, "abandoned", "true"));
     }
 
     /** Adds values to the baseline, and marks it as complete. Writes them in chunks, because each record is read into memory whole. */
