@@ -128,25 +128,12 @@ final class PlanWriter {
     }
 
     private static Map<String, Object> path(UpgradePath path) {
-        if (path instanceof UpgradePath.Direct direct) {
-            return JsonWriter.object(TYPE, "direct", "from", direct.from(), "to", direct.to(), "notes", direct.notes());
-        }
-        if (path instanceof UpgradePath.Bridge bridge) {
-            return JsonWriter.object(
-                    TYPE,
-                    "bridge",
-                    "from",
-                    bridge.from(),
-                    "to",
-                    bridge.to(),
-                    "steps",
-                    bridge.steps(),
-                    "reason",
-                    bridge.reason());
-        }
-        return path instanceof UpgradePath.Forbidden forbidden
-                ? JsonWriter.object(TYPE, "forbidden", "reason", forbidden.reason())
-                : JsonWriter.object(TYPE, "unchanged");
+        return switch (path) {
+            case UpgradePath.Direct direct -> JsonWriter.object(TYPE, "direct", "from", direct.from(), "to", direct.to(), "notes", direct.notes());
+            case UpgradePath.Bridge bridge -> JsonWriter.object(TYPE, "bridge", "from", bridge.from(), "to", bridge.to(), "steps", bridge.steps(), "reason", bridge.reason());
+            case UpgradePath.Forbidden forbidden -> JsonWriter.object(TYPE, "forbidden", "reason", forbidden.reason());
+            case UpgradePath.Unchanged _ -> JsonWriter.object(TYPE, "unchanged");
+        };
     }
 
     private static Map<String, Object> roll(Roll roll) {
@@ -187,24 +174,17 @@ final class PlanWriter {
     }
 
     private static Map<String, Object> rollback(Rollback way) {
-        if (way instanceof Rollback.Refused refused) {
-            return JsonWriter.object(TYPE, "refused", "reasons", refused.reasons());
-        }
-        List<RollbackStep> steps = ((Rollback.Possible) way).steps();
-        return JsonWriter.object(
-                TYPE,
-                "possible",
-                "steps",
-                steps.stream().map(PlanWriter::rollbackStep).toList());
+        return switch (way) {
+            case Rollback.Refused refused -> JsonWriter.object(TYPE, "refused", "reasons", refused.reasons());
+            case Rollback.Possible possible -> JsonWriter.object(TYPE, "possible", "steps", possible.steps().stream().map(PlanWriter::rollbackStep).toList());
+        };
     }
 
     private static Map<String, Object> rollbackStep(RollbackStep step) {
-        if (step instanceof RollbackStep.LowerFeature lower) {
-            return JsonWriter.object(
-                    TYPE, "lower", "feature", lower.feature(), "from", lower.fromLevel(), "to", lower.toLevel());
-        }
-        return step instanceof RollbackStep.RollBack back
-                ? JsonWriter.object(TYPE, "roll", "roll", roll(back.roll()))
-                : JsonWriter.object(TYPE, "awaitSnapshots");
+        return switch (step) {
+            case RollbackStep.LowerFeature lower -> JsonWriter.object(TYPE, "lower", "feature", lower.feature(), "from", lower.fromLevel(), "to", lower.toLevel());
+            case RollbackStep.AwaitSnapshots _ -> JsonWriter.object(TYPE, "awaitSnapshots");
+            case RollbackStep.RollBack back -> JsonWriter.object(TYPE, "roll", "roll", roll(back.roll()));
+        };
     }
 }

@@ -252,9 +252,10 @@ public final class UpgradeRollback {
                         .value();
         Rollback rollback = availableRollback(context.plan(), context.journal(), state);
         context.tracker().enterPhase(RunPhase.ROLLING_BACK, "");
-        if (!(rollback instanceof Rollback.Possible possible)) {
-            throw new RunStoppedException(Outcome.BLOCKED, ((Rollback.Refused) rollback).reasons());
-        }
+        List<RollbackStep> steps = switch (rollback) {
+            case Rollback.Possible possible -> possible.steps();
+            case Rollback.Refused refused -> throw new RunStoppedException(Outcome.BLOCKED, refused.reasons());
+        };
         PinUpdates pins = new PinUpdates(context);
         // A shortened pin (a dynamic retention or roll time) goes on deleting records, so it is raised again first. If
         // a node is interrupted or down, the raise waits until the steps below have repaired that node.
@@ -267,16 +268,20 @@ public final class UpgradeRollback {
         boolean skipsLevels = context.journal().hasResult(Action.ROLL, SNAPSHOT_WAIT_KEY)
                 && state.flatMap(observed -> observed.features().value()).isEmpty();
         Set<Integer> stoppingNodes = new TreeSet<>();
-        for (RollbackStep step : possible.steps()) {
+        for (RollbackStep step : steps) {
             context.tracker().enterPhase(RunPhase.ROLLING_BACK, step.describe());
-            if (step instanceof RollbackStep.LowerFeature lowerStep && !skipsLevels) {
-                lowerFeatureLevel(lowerStep);
-            } else if (step instanceof RollbackStep.AwaitSnapshots) {
-                awaitSnapshots();
-            } else if (step instanceof RollbackStep.RollBack rollStep) {
-                new RollbackRetention(context, rollStep.roll())
-                        .requireNoRecordsLost(heldBack -> restoreStoppedNodesExcept(heldBack, rollStep.roll()));
-                stoppingNodes.addAll(rollBackChangedNodes(rollStep.roll()));
+            switch (step) {
+                case RollbackStep.LowerFeature lowerStep -> {
+                    if (!skipsLevels) {
+                        lowerFeatureLevel(lowerStep);
+                    }
+                }
+                case RollbackStep.AwaitSnapshots _ -> awaitSnapshots();
+                case RollbackStep.RollBack(Roll roll) -> {
+                    new RollbackRetention(context, roll)
+                            .requireNoRecordsLost(heldBack -> restoreStoppedNodesExcept(heldBack, roll));
+                    stoppingNodes.addAll(rollBackChangedNodes(roll));
+                }
             }
         }
         // Raises the pins that had to wait for the repair of a node. Otherwise this changes nothing more.
