@@ -25,7 +25,6 @@ final class PlanText {
         lines.add("Preflight: " + (plan.preflight().isPassed() ? "passed" : "BLOCKED"));
         plan.preflight().findings().forEach(finding -> lines.add("  " + findingText.apply(finding)));
         lines.addAll(Changes.describeScopes(plan.request()));
-        lines.addAll(plan.request().describeDroppedKeys());
         for (Roll roll : plan.rolls()) {
             lines.add("Next: " + Changes.describe(plan, roll));
             int waveNumber = 0;

@@ -3,6 +3,7 @@ package io.quorate.upgrade.plan;
 
 import io.quorate.topology.TopologyChange;
 import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -32,8 +33,6 @@ public final class UpgradeRequest {
     private final Set<String> optionalFeatures;
     private final Set<Integer> controllers;
     private final Map<PreflightCheck, String> overrides;
-    /** Only for the plan's text. It is no part of {@link #equals}, because it does not affect what a run does. */
-    private final List<String> droppedKeyLines;
 
     private UpgradeRequest(Builder builder) {
         this.target = builder.target;
@@ -48,7 +47,6 @@ public final class UpgradeRequest {
         this.optionalFeatures = Set.copyOf(builder.optionalFeatures);
         this.controllers = Set.copyOf(builder.controllers);
         this.overrides = Map.copyOf(builder.overrides);
-        this.droppedKeyLines = builder.droppedKeys.describe();
     }
 
     private static <K> Map<K, ConfigChange> withoutEmpty(Map<K, ConfigChange> changes) {
@@ -170,11 +168,6 @@ public final class UpgradeRequest {
         return overrides;
     }
 
-    /** A line for each scope in which a later {@code change(...)} has dropped keys of an earlier one. */
-    List<String> describeDroppedKeys() {
-        return droppedKeyLines;
-    }
-
     /** Whether the first node of each role is restarted alone, as a canary. */
     public enum CanaryRule {
         /** The first node of each role restarts alone, so a release or config that fails to start affects at most one node. */
@@ -213,7 +206,6 @@ public final class UpgradeRequest {
         private final Set<String> optionalFeatures = new TreeSet<>();
         private final Set<Integer> controllers = new TreeSet<>();
         private final Map<PreflightCheck, String> overrides = new EnumMap<>(PreflightCheck.class);
-        private final DroppedKeys droppedKeys = new DroppedKeys();
 
         private Builder(Optional<KafkaVersion> target) {
             this.target = target;
@@ -255,11 +247,9 @@ public final class UpgradeRequest {
         }
 
         /**
-         * Sets the changes to every node's properties file. If not set, only the changes that the upgrade needs are made.
+         * Adds changes to every node's properties file. By default, only the changes that the upgrade needs are made.
          *
-         * <p>Each call replaces the change from the previous call, whereas calls to {@link #alsoFinalize} accumulate. To change several
-         * settings, put them in one change: {@code ConfigChange.of(Map.of("num.io.threads", "16", "num.network.threads", "6"), Set.of())}.
-         * {@link UpgradePlan#describe()} names the keys that a later call has dropped.
+         * <p>The changes of several calls are merged. If two calls set or remove the same key, the later one wins.
          *
          * <p>A dynamic retention or roll time that equals the one in the files would hide the change, so the run changes it too. A longer
          * time is set for the whole cluster before the first stop, and a rollback keeps it. A shorter time is set after the last restart,
@@ -269,13 +259,12 @@ public final class UpgradeRequest {
          * @return this builder
          */
         public Builder change(ConfigChange value) {
-            droppedKeys.recordReplacement("all nodes", change, Objects.requireNonNull(value, "change"));
-            this.change = value;
+            this.change = Changes.merge(change, Objects.requireNonNull(value, "change"));
             return this;
         }
 
         /**
-         * Sets the changes for the nodes of one role. By default, there are no changes by role. A change for a role takes precedence over
+         * Adds changes for the nodes of one role. By default, there are no changes by role. A change for a role takes precedence over
          * the change for all nodes. A combined node gets the changes for both {@code BROKER} and {@code CONTROLLER}. A change for
          * {@code COMBINED} takes precedence over those two changes.
          *
@@ -283,28 +272,25 @@ public final class UpgradeRequest {
          * are restarted even without a change. To restart the skipped controllers too, pass all nodes to {@link #onlyNodes}.
          *
          * @param role the role; the plan is refused if none of the nodes to restart has this role
-         * @param value the change, which replaces an earlier one for that role
+         * @param value the change, which is merged with earlier ones for that role; the later value of a key wins
          * @return this builder
          */
         public Builder change(NodeRole role, ConfigChange value) {
-            ConfigChange earlier =
-                    roleChanges.put(Objects.requireNonNull(role, "role"), Objects.requireNonNull(value, "change"));
-            droppedKeys.recordReplacement("the role " + role, earlier, value);
+            roleChanges.merge(Objects.requireNonNull(role, "role"), Objects.requireNonNull(value, "change"), Changes::merge);
             return this;
         }
 
         /**
-         * Sets the changes for one node, such as its {@code advertised.listeners}. This change takes precedence over the change for the
+         * Adds changes for one node, such as its {@code advertised.listeners}. This change takes precedence over the change for the
          * node's role and the change for all nodes. The other nodes are still restarted, unless {@link #onlyNodes} excludes them. By
          * default, there are no changes for individual nodes.
          *
          * @param nodeId the node; the plan is refused if this node is not among the nodes to restart
-         * @param value the change, which replaces an earlier one for that node
+         * @param value the change, which is merged with earlier ones for that node; the later value of a key wins
          * @return this builder
          */
         public Builder change(int nodeId, ConfigChange value) {
-            ConfigChange earlier = nodeChanges.put(nodeId, Objects.requireNonNull(value, "change"));
-            droppedKeys.recordReplacement("node " + nodeId, earlier, value);
+            nodeChanges.merge(nodeId, Objects.requireNonNull(value, "change"), Changes::merge);
             return this;
         }
 
