@@ -16,11 +16,7 @@ import java.util.Map;
  * @param remedy what to do about it
  */
 public record GateReason(Kind kind, String subject, String saw, String remedy) implements Finding {
-    /**
-     * The categories of reasons.
-     *
-     * <p>Later releases may add constants.
-     */
+    /** The categories of reasons. */
     public enum Kind {
         /** A partition would have no leader. */
         OFFLINE,

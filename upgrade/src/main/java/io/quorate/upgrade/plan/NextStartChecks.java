@@ -74,7 +74,7 @@ final class NextStartChecks {
     }
 
     /**
-     * Adds the two findings, each only if there is something to report. A plan without them stays readable for earlier releases of Quorate.
+     * Adds the two findings, each only if there is something to report.
      *
      * @param requestedSettings the settings after the request alone, without the pending edits
      */

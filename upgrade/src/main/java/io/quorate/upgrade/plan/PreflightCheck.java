@@ -3,11 +3,7 @@ package io.quorate.upgrade.plan;
 
 import java.util.Locale;
 
-/**
- * The checks that are made before an upgrade starts. To <em>override</em> a check is to accept its failure in the upgrade request.
- *
- * <p>Later releases may add constants.
- */
+/** The checks that are made before an upgrade starts. To <em>override</em> a check is to accept its failure in the upgrade request. */
 public enum PreflightCheck {
     /** Every expected node is present and alive, and there are no stale registrations. */
     NODES,

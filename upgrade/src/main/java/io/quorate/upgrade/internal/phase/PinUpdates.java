@@ -394,7 +394,7 @@ record PinUpdates(RunContext context) {
                 .orElse(pin.from());
     }
 
-    /** The name has no slash, so that no release takes it for a change. */
+    /** The name has no slash, so that {@link #journaledChanges} does not take it for a change. */
     private static String originalTimeName(PinChange pin) {
         return "original " + pin.scope() + " " + pin.key();
     }

@@ -66,8 +66,8 @@ record SettingsCopy(RunContext context, int nodeId, Optional<LifecycleException>
 
     /**
      * Ends the run before the node's stop if the copy has failed, and nothing else could restore these keys. A node that is down is not
-     * held back, because the change may be its repair. An exception without a cause does not end the run either, because that is how a
-     * lifecycle that was written for an earlier release says that it keeps no copies.
+     * held back, because the change may be its repair. An exception without a cause does not end the run either, because
+     * {@code BrokerLifecycle.keepSettings} allows a lifecycle to say in that way that it keeps no copies.
      */
     void requireUnlessUnsupported(Set<String> keysWithUnknownValues) {
         if (!hasFailed()

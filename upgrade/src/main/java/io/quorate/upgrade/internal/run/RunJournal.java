@@ -570,7 +570,7 @@ public final class RunJournal {
         appendAndApply(Kind.ENDED, values);
     }
 
-    /** Ends the run for good. The outcomes are released API and cannot get a new constant, so this is stored as an abort with a mark. */
+    /** Ends the run for good. This is stored as an abort with a mark. */
     public void abandonRun(String reason) {
         appendAndApply(Kind.ENDED, Map.of("outcome", Outcome.ABORTED.name(), REASON_PREFIX + 0, reason, "abandoned", "true"));
     }
