@@ -67,11 +67,14 @@ final class RollTerms {
 
     private static Stream<Roll> rollsIncludingRollbacks(UpgradePlan plan) {
         Stream<Roll> undoRolls = Stream.of(plan.rollbackBeforeFinalization(), plan.rollbackAfterFinalization())
-                .flatMap(rollback ->
-                        rollback instanceof Rollback.Possible possible ? possible.steps().stream() : Stream.empty())
-                .flatMap(step -> step instanceof RollbackStep.RollBack rollBackStep
-                        ? Stream.of(rollBackStep.roll())
-                        : Stream.empty());
+                .flatMap(rollback -> switch (rollback) {
+                    case Rollback.Possible possible -> possible.steps().stream();
+                    case Rollback.Refused _ -> Stream.<RollbackStep>empty();
+                })
+                .flatMap(step -> switch (step) {
+                    case RollbackStep.RollBack(Roll roll) -> Stream.of(roll);
+                    case RollbackStep.LowerFeature _, RollbackStep.AwaitSnapshots _ -> Stream.<Roll>empty();
+                });
         return Stream.concat(plan.rolls().stream(), undoRolls);
     }
 }
