@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.ClusterPin;
 import io.quorate.time.Time;
 import io.quorate.upgrade.internal.phase.ReleaseUpdate;
@@ -21,6 +22,7 @@ import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeJournal;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
+import io.quorate.upgrade.lifecycle.HostLimits;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.progress.UpgradeListener;
@@ -70,6 +72,7 @@ record RunLauncher(
             Secrets secrets,
             Function<RunContext, Optional<Outcome>> completed,
             Function<RunContext, UpgradeRun.Work> opening) {
+        requireUsableHosts(plan);
         ClusterGateway gateway = gateways.apply(Optional.of(plan));
         ClusterIdCheck.findMismatch(plan, gateway, lifecycle).ifPresent(reason -> {
             throw new UpgradeRefusedException("run the plan", List.of(reason));
@@ -111,6 +114,20 @@ record RunLauncher(
             pin.close();
             session.close();
             throw e;
+        }
+    }
+
+    /** Asks the hosts again, because the plan may be a stored one, and a run that is continued ignores its preflight. */
+    private void requireUsableHosts(UpgradePlan plan) {
+        List<String> refusals = plan.nodeIds().stream()
+                .flatMap(node -> RunContext.readIfLifecycleHasNode(() -> lifecycle.hostLimits(node))
+                        .flatMap(Observed::value)
+                        .flatMap(HostLimits::refusal)
+                        .map(reason -> "Node " + node + " cannot be used: " + reason + ".")
+                        .stream())
+                .toList();
+        if (!refusals.isEmpty()) {
+            throw new UpgradeRefusedException("run the plan", refusals);
         }
     }
 

@@ -31,6 +31,9 @@ import java.util.stream.Stream;
  * and, where they apply, {@code {runId}}, {@code {token}}, {@code {version}}, {@code {startId}}, {@code {clusterId}} and {@code {name}}.
  * Each substituted value must be a single word that is safe to pass to a shell; otherwise the operation fails.
  *
+ * <p>{@code quorate-node} must report {@code script=5} or later. On a host with an older script, only {@code status} is run, and every plan
+ * and run is refused. Commands of your own need no version. Do not print a line {@code script=} from them, except that of the script.
+ *
  * <p>A command must exit with 0 on success. Any other exit code is a failure, except as described below.
  *
  * <p>A <i>run</i> is one execution of an upgrade or a rolling restart. Each process that takes over a run gets a higher {@linkplain Fence
@@ -56,9 +59,7 @@ import java.util.stream.Stream;
  *     {@code server.properties} atomically.
  * <li>start: start the node; never restart a running one.
  * <li>metrics: read two lines from standard input. The first is an MBean name or pattern, and the second is an attribute name. Print
- *     {@code name:attribute=value} for each matching MBean. The command must not disturb the node. Old versions of {@code quorate-node}
- *     could terminate a broker while reading its metrics. Therefore, if the metrics command calls that script, Quorate runs the command
- *     only if the status output has a {@code script=} line, which newer versions print. Other metrics commands do not need that line.
+ *     {@code name:attribute=value} for each matching MBean. The command must not disturb the node.
  * <li>keep: save a copy of {@code server.properties} as {@code {name}} unless a copy with that name already exists.
  * <li>restore: restore the copy {@code {name}}, or exit with code 3 if it does not exist.
  * <li>format: format the storage for {@code {clusterId}} unless it is already formatted.
@@ -97,9 +98,6 @@ import java.util.stream.Stream;
  */
 public final class CommandLifecycle implements BrokerLifecycle {
     private static final Duration POLL = Duration.ofMillis(250);
-    private static final String OLD_SCRIPT =
-            "its quorate-node is from an earlier release, so metrics are not read and the unit"
-                    + " is not checked: install the script from the jar of quorate-upgrade";
 
     /** The settings that a migration from ZooKeeper adds or removes on every broker. */
     private static final List<String> MIGRATION_KEYS = List.of(
@@ -271,17 +269,14 @@ public final class CommandLifecycle implements BrokerLifecycle {
         if (!missing.isEmpty()) {
             return Optional.of("CommandLifecycle has no command for " + missing + "; set them on its builder.");
         }
-        List<Integer> outdated = commands.nodesWithFirstScript();
-        return outdated.isEmpty()
-                ? commands.nodes().stream().flatMap(this::migrationObstacles).reduce((a, b) -> a + " " + b)
-                : Optional.of("The quorate-node script on nodes " + outdated
-                        + " is too old to format storage or save settings; install the current version.");
+        return commands.nodes().stream().flatMap(this::migrationObstacles).reduce((a, b) -> a + " " + b);
     }
 
     private Stream<String> migrationObstacles(int nodeId) {
         HostLimits limits = hostLimits(nodeId).orElse(HostLimits.NONE);
         Stream<String> fixed = MIGRATION_KEYS.stream().flatMap(key -> limits.settingObstacle(key).stream());
-        return Stream.concat(limits.obstacles().stream(), fixed)
+        return Stream.of(limits.refusal().stream(), limits.obstacles().stream(), fixed)
+                .flatMap(Function.identity())
                 .distinct()
                 .map(why -> "Node " + nodeId + ": " + why + ".");
     }
@@ -323,7 +318,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
      * {@inheritDoc}
      *
      * <p>Only {@code quorate-node} can do this. The request goes to its next-start command, in place of the keys, so that a set-up needs
-     * neither a new command nor a new rule in sudoers. An earlier script takes it for a key that is not set.
+     * neither a new command nor a new rule in sudoers.
      */
     @Override
     public Observed<Map<String, SettingDifference>> compareAccessSettings(int nodeId, String name) {
@@ -336,7 +331,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
                 commands.read(nodeId, CommandKind.NEXT_START, inputLine(nodeId, "compare:" + name), printed -> {
                     NodeAnswer answer = new NodeAnswer(printed.lines());
                     String cause = answer.text("notCompared")
-                            .orElse("its quorate-node is too old: install the one from the jar of quorate-upgrade");
+                            .orElse("the command did not compare the files");
                     return answer.differences()
                             .map(Observed::present)
                             .orElseGet(() -> Observed.unavailable(new Gap(subject, Gap.Kind.UNSUPPORTED, cause)));
@@ -361,10 +356,11 @@ public final class CommandLifecycle implements BrokerLifecycle {
     @Override
     public Observed<HostLimits> hostLimits(int nodeId) {
         return fromStatus(nodeId, "host limits", answer -> {
-            List<String> warnings = new ArrayList<>(answer.section("warning.").values());
-            if (commands.callsScript(CommandKind.STATUS) && !answer.hasScriptVersion()) {
-                warnings.add(OLD_SCRIPT);
+            Optional<String> refusal = commands.findRefusal(answer);
+            if (refusal.isPresent()) {
+                return refusal.map(HostLimits::refused);
             }
+            List<String> warnings = List.copyOf(answer.section("warning.").values());
             List<String> obstacles = new ArrayList<>(answer.section("problem.").values());
             answer.text("denied")
                     .filter(why -> commands.hasOneLogin())
@@ -418,9 +414,6 @@ public final class CommandLifecycle implements BrokerLifecycle {
     private String nextStartRemedy(Gap gap) {
         if (!commands.has(CommandKind.NEXT_START)) {
             return ": set one with CommandLifecycleBuilder.nextStart";
-        }
-        if (gap.kind() == Gap.Kind.UNSUPPORTED) {
-            return ": install quorate-node from the jar of quorate-upgrade";
         }
         return gap.cause().contains("sudo:") || gap.cause().contains("not allowed to execute")
                 ? ": allow the next-start command in sudoers"
@@ -478,14 +471,6 @@ public final class CommandLifecycle implements BrokerLifecycle {
     @Override
     public Observed<Map<String, Double>> metrics(int nodeId, String pattern, String attribute) {
         String input = inputLine(nodeId, pattern) + inputLine(nodeId, attribute);
-        if (commands.callsScript(CommandKind.METRICS)) {
-            Observed<Boolean> isSafe = fromStatus(nodeId, "metrics", answer -> Optional.of(answer.hasScriptVersion()));
-            if (!isSafe.orElse(false)) {
-                return Observed.unavailable(isSafe.gaps().stream()
-                        .findFirst()
-                        .orElseGet(() -> new Gap("metrics of node " + nodeId, Gap.Kind.UNSUPPORTED, OLD_SCRIPT)));
-            }
-        }
         return commands.read(
                 nodeId, CommandKind.METRICS, input, printed -> MetricLines.read(printed.lines(), attribute));
     }

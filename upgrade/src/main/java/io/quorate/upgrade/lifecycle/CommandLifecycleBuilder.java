@@ -260,15 +260,14 @@ public final class CommandLifecycleBuilder {
         return Optional.ofNullable(commands.get(step));
     }
 
-    /** Declares that every command calls {@code quorate-node}, which may be an older one that lacks some of them. */
+    /** Declares that every command calls {@code quorate-node}. */
     CommandLifecycleBuilder standardScript() {
         standardScript = true;
         return this;
     }
 
-    /** The nodes whose hosts are known to have some release of {@code quorate-node}. */
-    List<Integer> nodesWithStandardScript() {
-        return standardScript ? nodes() : List.of();
+    boolean hasStandardScript() {
+        return standardScript;
     }
 
     List<Integer> nodes() {

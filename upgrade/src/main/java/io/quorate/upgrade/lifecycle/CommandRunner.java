@@ -38,11 +38,6 @@ final class CommandRunner {
                     .toList();
         }
 
-        /** How every release of {@code quorate-node} answers a command that it does not have. */
-        boolean isUnknownCommand() {
-            return exitCode == 2 && lines().stream().anyMatch(line -> line.startsWith("unknown: "));
-        }
-
         /** Kafka's {@code JmxTool} fails if it is connected and no MBean matches. */
         boolean isNoMatchingMBean() {
             return exitCode == 1 && output.contains("No matched attributes for the queried objects");

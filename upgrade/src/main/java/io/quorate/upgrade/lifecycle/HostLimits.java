@@ -12,6 +12,7 @@ public final class HostLimits {
     /** A host without limits. */
     public static final HostLimits NONE = of(List.of(), List.of(), Map.of());
 
+    private final Optional<String> refusal;
     private final List<String> obstacles;
     private final List<String> warnings;
     private final Map<String, String> fixedSettings;
@@ -19,11 +20,13 @@ public final class HostLimits {
     private final Set<String> exposedSecretKeys;
 
     private HostLimits(
+            Optional<String> refusal,
             List<String> obstacles,
             List<String> warnings,
             Map<String, String> fixedSettings,
             Optional<String> worldReadableFile,
             Set<String> exposedSecretKeys) {
+        this.refusal = refusal;
         this.obstacles = List.copyOf(obstacles);
         this.warnings = List.copyOf(warnings);
         this.fixedSettings = Map.copyOf(fixedSettings);
@@ -41,7 +44,18 @@ public final class HostLimits {
      * @return the limits
      */
     public static HostLimits of(List<String> obstacles, List<String> warnings, Map<String, String> fixedSettings) {
-        return new HostLimits(obstacles, warnings, fixedSettings, Optional.empty(), Set.of());
+        return new HostLimits(Optional.empty(), obstacles, warnings, fixedSettings, Optional.empty(), Set.of());
+    }
+
+    /**
+     * Returns the limits of a host that the lifecycle cannot use at all. Never return them for a host that merely does not respond, because
+     * they also refuse the resumption and the rollback of a run.
+     *
+     * @param reason what is wrong with the host, and the remedy
+     * @return the limits
+     */
+    public static HostLimits refused(String reason) {
+        return new HostLimits(Optional.of(reason), List.of(), List.of(), Map.of(), Optional.empty(), Set.of());
     }
 
     /**
@@ -53,7 +67,7 @@ public final class HostLimits {
      */
     @CheckReturnValue
     public HostLimits withWorldReadableFile(String path, Set<String> exposedSecretKeys) {
-        return new HostLimits(obstacles, warnings, fixedSettings, Optional.of(path), exposedSecretKeys);
+        return new HostLimits(refusal, obstacles, warnings, fixedSettings, Optional.of(path), exposedSecretKeys);
     }
 
     /** {@return the path of the node's properties file, if the host writes no new secret to it because every user can read it} */
@@ -64,6 +78,11 @@ public final class HostLimits {
     /** {@return the keys for which the {@link #worldReadableFile} already has a secret} */
     public Set<String> exposedSecretKeys() {
         return exposedSecretKeys;
+    }
+
+    /** {@return why the host cannot be used at all} It blocks every plan and run on the cluster, and cannot be overridden. */
+    public Optional<String> refusal() {
+        return refusal;
     }
 
     /** {@return the reasons why the node cannot be restarted safely; any reason blocks a plan that restarts the node} */

@@ -155,9 +155,14 @@ final class NodeAnswer {
         return text(key).filter(value -> value.matches("[0-9]{1,9}")).map(Integer::valueOf);
     }
 
-    /** The scripts of earlier releases report no version. */
-    boolean hasScriptVersion() {
-        return text("script").isPresent();
+    /** The version of {@code quorate-node}; empty for the first scripts, and for the user's own commands. */
+    Optional<Integer> scriptVersion() {
+        return number("script");
+    }
+
+    /** Whether this is an answer to the status command, and not only what a login or a failure has printed. */
+    boolean hasState() {
+        return text("state").isPresent();
     }
 
     /** Whether the process has ended, but its supervisor is about to start it again. */

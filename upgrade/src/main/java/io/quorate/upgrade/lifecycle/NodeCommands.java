@@ -11,10 +11,10 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** Runs the commands of a {@link CommandLifecycle}, and turns their exit codes into values, gaps and exceptions. */
 final class NodeCommands {
@@ -29,9 +29,11 @@ final class NodeCommands {
     private static final Pattern OWNER = Pattern.compile("(.+)/([0-9]{1,18})");
 
     private final CommandLifecycleBuilder settings;
+    private final ScriptVersionCheck versionCheck;
 
     NodeCommands(CommandLifecycleBuilder settings) {
         this.settings = settings;
+        this.versionCheck = new ScriptVersionCheck(settings);
     }
 
     boolean has(CommandKind step) {
@@ -47,15 +49,20 @@ final class NodeCommands {
      * change the node.
      */
     boolean hasOneLogin() {
-        return !settings.nodesWithStandardScript().isEmpty();
+        return settings.hasStandardScript();
     }
 
     /** Whether the command calls {@code quorate-node}. A command that the user wrote counts if one of its arguments names that script. */
     boolean callsScript(CommandKind step) {
         return settings.command(step)
-                .filter(command -> !settings.nodesWithStandardScript().isEmpty()
+                .filter(command -> settings.hasStandardScript()
                         || command.arguments().stream().anyMatch(word -> word.contains("quorate-node")))
                 .isPresent();
+    }
+
+    /** Why the host that gave this answer to the status command must not be used. */
+    Optional<String> findRefusal(NodeAnswer status) {
+        return versionCheck.findRefusal(status);
     }
 
     void change(Fence fence, int nodeId, CommandKind step, Map<String, String> values) {
@@ -104,28 +111,10 @@ final class NodeCommands {
             Finished printed = run(nodeId, step, Map.of(), input);
             boolean hasAnswered =
                     printed.exitCode() == 0 || (step == CommandKind.METRICS && printed.isNoMatchingMBean());
-            return hasAnswered ? Observed.present(parse.apply(printed)) : gap(subject, printed);
+            return hasAnswered ? Observed.present(parse.apply(printed)) : Observed.unavailable(new Gap(subject, Gap.Kind.FAILED, printed.describe()));
         } catch (LifecycleException | IllegalArgumentException e) {
             return Observed.unavailable(new Gap(subject, Gap.Kind.FAILED, String.valueOf(e.getMessage())));
         }
-    }
-
-    /**
-     * The nodes that have the first release of {@code quorate-node}, which lacks format, wipe, keep and restore. It also lacks {@code log},
-     * so that harmless command serves as the test.
-     */
-    List<Integer> nodesWithFirstScript() {
-        return settings.nodesWithStandardScript().stream()
-                .filter(node -> read(node, CommandKind.LOG, Finished::exitCode).gaps().stream()
-                        .anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED))
-                .toList();
-    }
-
-    private static <T> Observed<T> gap(String subject, Finished printed) {
-        return Observed.unavailable(
-                printed.isUnknownCommand()
-                        ? new Gap(subject, Gap.Kind.UNSUPPORTED, "the script on its host is too old to report this")
-                        : new Gap(subject, Gap.Kind.FAILED, printed.describe()));
     }
 
     private static void requireSuccess(Finished finished, Fence fence, int nodeId, CommandKind step) {
@@ -134,20 +123,12 @@ final class NodeCommands {
         }
         // A ConnectException as the cause tells the run that the host may only be unreachable for a while.
         if (finished.exitCode() != 0) {
-            String why = finished.isUnknownCommand()
-                    ? "the script on its host does not support this command. Install the current quorate-node there."
-                    : "the command failed with " + finished.describe()
-                            + ". Run it manually to find the cause, then repeat the call.";
             throw new LifecycleException(
-                    nodeId, "Could not " + step.describe() + " node " + nodeId + ": " + why, causeOf(finished));
+                    nodeId,
+                    "Could not " + step.describe() + " node " + nodeId + ": the command failed with " + finished.describe()
+                            + ". Run it manually to find the cause, then repeat the call.",
+                    finished.exitCode() == SSH_FAILED ? new ConnectException("ssh failed") : null);
         }
-    }
-
-    private static @Nullable Throwable causeOf(Finished failed) {
-        if (failed.isUnknownCommand()) {
-            return new UnsupportedOperationException();
-        }
-        return failed.exitCode() == SSH_FAILED ? new ConnectException("ssh failed") : null;
     }
 
     /**
@@ -172,11 +153,28 @@ final class NodeCommands {
                         "Could not " + step.describe() + " node " + nodeId
                                 + ": no command is configured for it. Set one on the builder.",
                         new UnsupportedOperationException()));
+        if (step != CommandKind.STATUS && versionCheck.needsStatus(nodeId)) {
+            requireSupportedScript(nodeId);
+        }
         try {
-            return CommandRunner.run(nodeId, command.fill(all), input, settings.timeout());
+            Finished finished = CommandRunner.run(nodeId, command.fill(all), input, settings.timeout());
+            if (step == CommandKind.STATUS && finished.exitCode() == 0) {
+                versionCheck.remember(nodeId, new NodeAnswer(finished.lines()));
+            }
+            return finished;
         } catch (IllegalArgumentException e) {
             throw new LifecycleException(nodeId, String.valueOf(e.getMessage()), e);
         }
+    }
+
+    /** A status command that fails refuses nothing: the command that follows reports its own failure. */
+    private void requireSupportedScript(int nodeId) {
+        read(nodeId, CommandKind.STATUS, printed -> new NodeAnswer(printed.lines()))
+                .value()
+                .flatMap(versionCheck::findRefusal)
+                .ifPresent(why -> {
+                    throw new LifecycleException(nodeId, "Node " + nodeId + " cannot be used: " + why + ".", null);
+                });
     }
 
     private static Map<String, String> withFenceValues(Fence fence, Map<String, String> values) {

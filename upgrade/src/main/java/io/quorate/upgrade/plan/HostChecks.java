@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
  * problem only when it reaches that node, in the middle of a roll.
  *
  * <p>A known problem fails the check, and so does a status that the lifecycle reports as unknown. Anything else that could not be checked
- * is only a warning.
+ * is only a warning. A host that the lifecycle {@linkplain HostLimits#refusal() refuses} cannot be overridden.
  */
 final class HostChecks {
     private final UpgradeSurvey survey;
@@ -51,6 +52,15 @@ final class HostChecks {
                     PreflightCheck.HOSTS,
                     List.of("the hosts were not checked, because no lifecycle was given"),
                     "Plan with the lifecycle that will run the plan.");
+            return;
+        }
+        List<String> refusals = new ArrayList<>();
+        new TreeMap<>(survey.hostLimits())
+                .forEach((node, limits) -> limits.value()
+                        .flatMap(HostLimits::refusal)
+                        .ifPresent(reason -> refusals.add("node " + node + " cannot be used: " + reason)));
+        if (!refusals.isEmpty()) {
+            findings.addImpossible(PreflightCheck.HOSTS, refusals, "Then plan again.");
             return;
         }
         Map<Integer, NodeRole> roles =

@@ -81,13 +81,10 @@ class NodeScriptComparisonTest {
     }
 
     @Test
-    void anEarlierScriptCannotCompareButItsCopyCanBeCompared() throws IOException {
+    void theCopyOfAnEarlierScriptCanBeCompared() throws IOException {
         host = new ScriptHost(root, EARLIER_SCRIPT);
-        host.lifecycle().keepSettings(FENCE, 1, "before");
-        host.lifecycle().applyConfig(FENCE, 1, ConfigChange.setting(JAAS, "Login required;"));
-        assertThat(host.lifecycle().compareAccessSettings(1, "before").gaps())
-                .map(Gap::kind)
-                .containsExactly(Gap.Kind.UNSUPPORTED);
+        assertThat(host.run("", "keep", "before", "run/1").exitCode()).isZero();
+        assertThat(host.run("set " + JAAS + "=Login required;\n", "configure", "run/1").exitCode()).isZero();
 
         host = new ScriptHost(root, ScriptHost.CURRENT_SCRIPT);
 

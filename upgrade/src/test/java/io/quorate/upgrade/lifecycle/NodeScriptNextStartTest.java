@@ -119,9 +119,6 @@ class NodeScriptNextStartTest {
 
     @Test
     void isUnavailableWithoutACompleteAnswer() throws IOException {
-        host = new ScriptHost(root, ReleasedFile.of("a4920b2/quorate-node").path());
-        assertThat(host.lifecycle().nextStart(1, KEYS).gaps().toString()).contains("install quorate-node");
-
         host.program("quorate-node", "echo 'sudo: a password is required'; exit 1");
         assertThat(host.lifecycle().nextStart(1, KEYS).gaps().toString()).contains("sudoers");
 

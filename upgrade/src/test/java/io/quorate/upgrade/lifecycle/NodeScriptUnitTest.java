@@ -64,22 +64,6 @@ class NodeScriptUnitTest {
     }
 
     @Test
-    void doesNotAskAnEarlierScriptForMetrics() throws IOException {
-        Path old = ReleasedFile.of("c83581d/quorate-node").path().toAbsolutePath();
-        host.program(
-                "quorate-node",
-                "echo $1 >>" + quoted(unit.calls()) + "\nQUORATE_NODE_CONF=/dev/null UNIT= CURRENT=" + quoted(root)
-                        + "/current CONFIG="
-                        + quoted(host.config()) + " RELEASES=" + quoted(root) + " STATE=" + quoted(root)
-                        + "/state exec bash " + quoted(old)
-                        + " \"$@\"");
-
-        assertThat(lifecycle.metrics(1, "a:b=c", "Value").gaps().toString()).contains("earlier release");
-        assertThat(unit.calls()).hasContent("status");
-        assertThat(limits().warnings()).singleElement().asString().contains("install the script");
-    }
-
-    @Test
     void editsTheFileThatKafkaReadsAlsoAfterItsStop() throws IOException {
         Path real = Files.writeString(root.resolve("kraft.properties"), "a=1\n");
         Files.delete(host.config());

@@ -21,9 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The script of a released version stays on hosts when the library is updated. A sleeping process stands for the broker. */
+/** The released scripts that are still supported, under the current library. A sleeping process stands for the broker. */
 @ParameterizedClass
-@ValueSource(strings = {"76c3d39", "2319528", "c83581d", "bb4c173", "a4920b2", "6597e731"})
+@ValueSource(strings = "0682cb05")
 @EnabledOnOs(OS.LINUX)
 class ReleasedScriptIT {
     private static final Fence FENCE = new Fence("run", 2);
@@ -42,7 +42,7 @@ class ReleasedScriptIT {
         Files.createDirectories(host.resolve("releases/4.3.0"));
         Files.createDirectories(host.resolve("releases/4.3.1"));
         Files.writeString(host.resolve("server.properties"), "node.id=1\nbackground.threads=4\n");
-        // Newer scripts accept only a process named java, with MAIN_CLASS on its command line.
+        // The script accepts only a process named java, with MAIN_CLASS on its command line.
         Files.createSymbolicLink(host.resolve("java"), Path.of("/bin/sleep"));
         CommandLifecycle lifecycle = CommandLifecycle.builder(Map.of(1, "localhost"))
                 .status(here("status"))
@@ -64,6 +64,7 @@ class ReleasedScriptIT {
         assertThat(running.isRunning()).isTrue();
         assertThat(lifecycle.javaVersion(1).value()).isEmpty();
         assertThat(lifecycle.hostLimits(1).value().orElseThrow().obstacles()).isEmpty();
+        assertThat(lifecycle.hostLimits(1).orElseThrow().refusal()).isEmpty();
         assertThat(running.version()).contains(KafkaVersion.of("4.3.1"));
         assertThatExceptionOfType(FencedException.class)
                 .isThrownBy(() -> lifecycle.install(new Fence("old", 1), 1, KafkaVersion.of("4.3.0")));

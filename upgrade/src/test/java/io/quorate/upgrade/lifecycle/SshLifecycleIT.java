@@ -150,39 +150,14 @@ class SshLifecycleIT {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"76c3d39, false", "2319528, true"})
-    void worksWithTheScriptOfAnEarlierRelease(String release, boolean keepsSettings) throws IOException {
-        ScriptHost host =
-                new ScriptHost(root, ReleasedFile.of(release + "/quorate-node").path());
-        Files.createDirectories(root.resolve("releases/4.3.1"));
-        Files.writeString(host.config(), "a=1\n");
+    @Test
+    void refusesTheFirstScriptUnderAnyName() throws IOException {
+        ScriptHost host = new ScriptHost(root, ReleasedFile.of("76c3d39/quorate-node").path());
+        Path renamed = Files.move(host.launcher(), root.resolve("kafka-control"));
         try (LoopbackSshd sshd = sshd()) {
-            CommandLifecycle nodes =
-                    sshd.client().script(host.launcher().toString()).build();
+            CommandLifecycle nodes = sshd.client().script(renamed.toString()).build();
 
-            nodes.install(FENCE, 1, NEW);
-            nodes.applyConfig(FENCE, 1, ConfigChange.setting("a", "2"));
-            nodes.start(FENCE, 1);
-            NodeStatus running = nodes.status(1);
-            nodes.stop(FENCE, 1, new StopRequest(running.startId().orElseThrow(), StopMode.CONTROLLED, SOON));
-
-            assertThat(running.version()).contains(NEW);
-            assertThat(host.config()).hasContent("a=2");
-            assertThat(nodes.clusterId(1).gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.UNSUPPORTED);
-            assertThat(nodes.installObstacle(1, NEW).gaps())
-                    .extracting(Gap::kind)
-                    .containsExactly(Gap.Kind.UNSUPPORTED);
-            assertThat(nodes.migrationObstacle().isEmpty()).isEqualTo(keepsSettings);
-            if (keepsSettings) {
-                nodes.keepSettings(FENCE, 1, "before");
-            } else {
-                assertThatExceptionOfType(LifecycleException.class)
-                        .isThrownBy(() -> nodes.keepSettings(FENCE, 1, "before"))
-                        .withMessageContaining("Install the current quorate-node");
-            }
-        } finally {
-            host.killNode();
+            assertThat(nodes.hostLimits(1).orElseThrow().refusal().orElseThrow()).contains("found no version");
         }
     }
 

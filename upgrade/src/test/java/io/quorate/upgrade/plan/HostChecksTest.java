@@ -50,6 +50,19 @@ class HostChecksTest {
     }
 
     @Test
+    void aRefusedHostBlocksDespiteAnOverrideAndEvenIfItsNodeKeepsRunning() {
+        limits.put(3, Observed.present(HostLimits.refused("its script is too old")));
+
+        PreflightFinding finding = finding(UpgradeRequest.restart()
+                .onlyNodes(Set.of(1))
+                .override(PreflightCheck.HOSTS, "checked by hand")
+                .build());
+
+        assertThat(finding.blocks()).isTrue();
+        assertThat(finding.saw()).containsExactly("node 3 cannot be used: its script is too old");
+    }
+
+    @Test
     void anUnknownStatusBlocksUpgradesAndRestarts() {
         statuses.put(3, NodeStatus.unknown(3, "Connection refused"));
 

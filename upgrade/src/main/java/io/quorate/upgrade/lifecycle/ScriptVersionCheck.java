@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.lifecycle;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+
+/**
+ * Decides from a host's answer to {@code status} whether its {@code quorate-node} is too old. {@link NodeCommands} runs no other command on
+ * such a host, and {@link HostLimits#refusal()} carries the reason to plans and runs.
+ *
+ * <p>Only an answer counts as evidence, so a host that cannot be reached is never refused. Thread-safe.
+ */
+final class ScriptVersionCheck {
+    private static final int OLDEST_SUPPORTED = 5;
+
+    /** The script itself, and not a tool, a directory or a file of the user's with a similar name. */
+    private static final Pattern CALL_OF_SCRIPT = Pattern.compile("(^|[\\s/'\"])quorate-node['\"]?\\s+status\\b");
+
+    /** Whether the status command is known to call the script. The first scripts print no version, and neither do users' own commands. */
+    private final boolean expectsVersion;
+
+    private final Map<Integer, Boolean> wasRefusedByNode = new ConcurrentHashMap<>();
+
+    ScriptVersionCheck(CommandLifecycleBuilder settings) {
+        this.expectsVersion = settings.hasStandardScript()
+                || settings.command(CommandKind.STATUS)
+                        .filter(status -> CALL_OF_SCRIPT.matcher(String.join(" ", status.arguments())).find())
+                        .isPresent();
+    }
+
+    /** Why the host that gave this answer must not be used, with the remedy; empty if nothing shows that its script is too old. */
+    Optional<String> findRefusal(NodeAnswer status) {
+        Optional<Integer> version = status.scriptVersion();
+        boolean isTooOld = version.map(found -> found < OLDEST_SUPPORTED).orElse(expectsVersion && status.hasState());
+        if (!isTooOld) {
+            return Optional.empty();
+        }
+        return Optional.of("its quorate-node is too old (expected script=" + OLDEST_SUPPORTED + " or later, found "
+                + version.map(found -> "script=" + found).orElse("no version")
+                + "). Extract the current one with \"unzip -j quorate-upgrade-*.jar '*/quorate-node'\", and install it over the"
+                + " old one, for example with \"install -m 755 quorate-node /usr/local/bin/\". Kafka can keep running");
+    }
+
+    void remember(int nodeId, NodeAnswer status) {
+        if (status.hasState()) {
+            wasRefusedByNode.put(nodeId, findRefusal(status).isPresent());
+        }
+    }
+
+    /** Whether another command must wait for a new status: the script has not answered yet, or it was too old and may have been replaced. */
+    boolean needsStatus(int nodeId) {
+        return wasRefusedByNode.getOrDefault(nodeId, expectsVersion);
+    }
+}
