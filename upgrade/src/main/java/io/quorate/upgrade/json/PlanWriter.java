@@ -19,7 +19,6 @@ import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.UpgradePath;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -129,8 +128,20 @@ final class PlanWriter {
 
     private static Map<String, Object> path(UpgradePath path) {
         return switch (path) {
-            case UpgradePath.Direct direct -> JsonWriter.object(TYPE, "direct", "from", direct.from(), "to", direct.to(), "notes", direct.notes());
-            case UpgradePath.Bridge bridge -> JsonWriter.object(TYPE, "bridge", "from", bridge.from(), "to", bridge.to(), "steps", bridge.steps(), "reason", bridge.reason());
+            case UpgradePath.Direct direct ->
+                JsonWriter.object(TYPE, "direct", "from", direct.from(), "to", direct.to(), "notes", direct.notes());
+            case UpgradePath.Bridge bridge ->
+                JsonWriter.object(
+                        TYPE,
+                        "bridge",
+                        "from",
+                        bridge.from(),
+                        "to",
+                        bridge.to(),
+                        "steps",
+                        bridge.steps(),
+                        "reason",
+                        bridge.reason());
             case UpgradePath.Forbidden forbidden -> JsonWriter.object(TYPE, "forbidden", "reason", forbidden.reason());
             case UpgradePath.Unchanged _ -> JsonWriter.object(TYPE, "unchanged");
         };
@@ -176,13 +187,20 @@ final class PlanWriter {
     private static Map<String, Object> rollback(Rollback way) {
         return switch (way) {
             case Rollback.Refused refused -> JsonWriter.object(TYPE, "refused", "reasons", refused.reasons());
-            case Rollback.Possible possible -> JsonWriter.object(TYPE, "possible", "steps", possible.steps().stream().map(PlanWriter::rollbackStep).toList());
+            case Rollback.Possible possible ->
+                JsonWriter.object(
+                        TYPE,
+                        "possible",
+                        "steps",
+                        possible.steps().stream().map(PlanWriter::rollbackStep).toList());
         };
     }
 
     private static Map<String, Object> rollbackStep(RollbackStep step) {
         return switch (step) {
-            case RollbackStep.LowerFeature lower -> JsonWriter.object(TYPE, "lower", "feature", lower.feature(), "from", lower.fromLevel(), "to", lower.toLevel());
+            case RollbackStep.LowerFeature lower ->
+                JsonWriter.object(
+                        TYPE, "lower", "feature", lower.feature(), "from", lower.fromLevel(), "to", lower.toLevel());
             case RollbackStep.AwaitSnapshots _ -> JsonWriter.object(TYPE, "awaitSnapshots");
             case RollbackStep.RollBack back -> JsonWriter.object(TYPE, "roll", "roll", roll(back.roll()));
         };

@@ -330,8 +330,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
         Observed<Observed<Map<String, SettingDifference>>> read =
                 commands.read(nodeId, CommandKind.NEXT_START, inputLine(nodeId, "compare:" + name), printed -> {
                     NodeAnswer answer = new NodeAnswer(printed.lines());
-                    String cause = answer.text("notCompared")
-                            .orElse("the command did not compare the files");
+                    String cause = answer.text("notCompared").orElse("the command did not compare the files");
                     return answer.differences()
                             .map(Observed::present)
                             .orElseGet(() -> Observed.unavailable(new Gap(subject, Gap.Kind.UNSUPPORTED, cause)));

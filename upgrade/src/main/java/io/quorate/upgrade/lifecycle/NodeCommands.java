@@ -111,7 +111,9 @@ final class NodeCommands {
             Finished printed = run(nodeId, step, Map.of(), input);
             boolean hasAnswered =
                     printed.exitCode() == 0 || (step == CommandKind.METRICS && printed.isNoMatchingMBean());
-            return hasAnswered ? Observed.present(parse.apply(printed)) : Observed.unavailable(new Gap(subject, Gap.Kind.FAILED, printed.describe()));
+            return hasAnswered
+                    ? Observed.present(parse.apply(printed))
+                    : Observed.unavailable(new Gap(subject, Gap.Kind.FAILED, printed.describe()));
         } catch (LifecycleException | IllegalArgumentException e) {
             return Observed.unavailable(new Gap(subject, Gap.Kind.FAILED, String.valueOf(e.getMessage())));
         }
@@ -125,8 +127,8 @@ final class NodeCommands {
         if (finished.exitCode() != 0) {
             throw new LifecycleException(
                     nodeId,
-                    "Could not " + step.describe() + " node " + nodeId + ": the command failed with " + finished.describe()
-                            + ". Run it manually to find the cause, then repeat the call.",
+                    "Could not " + step.describe() + " node " + nodeId + ": the command failed with "
+                            + finished.describe() + ". Run it manually to find the cause, then repeat the call.",
                     finished.exitCode() == SSH_FAILED ? new ConnectException("ssh failed") : null);
         }
     }

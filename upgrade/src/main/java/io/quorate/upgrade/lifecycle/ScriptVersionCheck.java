@@ -26,7 +26,9 @@ final class ScriptVersionCheck {
     ScriptVersionCheck(CommandLifecycleBuilder settings) {
         this.expectsVersion = settings.hasStandardScript()
                 || settings.command(CommandKind.STATUS)
-                        .filter(status -> CALL_OF_SCRIPT.matcher(String.join(" ", status.arguments())).find())
+                        .filter(status -> CALL_OF_SCRIPT
+                                .matcher(String.join(" ", status.arguments()))
+                                .find())
                         .isPresent();
     }
 

@@ -65,7 +65,8 @@ final class HostReader {
             obstacles.put(node, lifecycle.installObstacle(node, target.get()));
             Observed<List<String>> named = new OldClientReader(lifecycle).read(node);
             clients.put(node, named);
-            // A lifecycle without metrics by pattern reports only the sum of deprecated requests. It is not requested (NOT_ASKED) if the
+            // A lifecycle without metrics by pattern reports only the sum of deprecated requests. It is not requested
+            // (NOT_ASKED) if the
             // clients are known by name.
             Observed<Double> deprecated = named.value().isPresent()
                     ? Observed.unavailable(new Gap(DEPRECATED, Gap.Kind.NOT_ASKED, "the clients are known by name"))

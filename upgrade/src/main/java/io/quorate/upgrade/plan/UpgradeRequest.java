@@ -276,7 +276,8 @@ public final class UpgradeRequest {
          * @return this builder
          */
         public Builder change(NodeRole role, ConfigChange value) {
-            roleChanges.merge(Objects.requireNonNull(role, "role"), Objects.requireNonNull(value, "change"), Changes::merge);
+            roleChanges.merge(
+                    Objects.requireNonNull(role, "role"), Objects.requireNonNull(value, "change"), Changes::merge);
             return this;
         }
 

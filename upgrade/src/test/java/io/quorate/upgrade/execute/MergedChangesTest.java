@@ -30,7 +30,9 @@ class MergedChangesTest {
                 .change(THREADS)
                 .build();
 
-        simulation.start(UpgradePlanner.targeting(request).plan(simulation.survey())).requireSuccess();
+        simulation
+                .start(UpgradePlanner.targeting(request).plan(simulation.survey()))
+                .requireSuccess();
 
         assertThat(simulation.cluster().nodes.values()).hasSize(3).allMatch(node -> node.loaded.equals(BOTH));
     }
@@ -47,14 +49,16 @@ class MergedChangesTest {
     void theLaterValueOrRemovalOfAKeyWinsInEveryScope() {
         UpgradeRequest.Builder builder = UpgradeRequest.restart();
         for (ConfigChange change : List.of(
-                ConfigChange.of(Map.of("kept", "1", "set.again", "1", "removed.later", "1"), Set.of("set.later", "removed")),
+                ConfigChange.of(
+                        Map.of("kept", "1", "set.again", "1", "removed.later", "1"), Set.of("set.later", "removed")),
                 ConfigChange.of(Map.of("set.again", "2", "set.later", "2"), Set.of("removed.later")),
                 ConfigChange.NONE)) {
             builder.change(change).change(NodeRole.BROKER, change).change(2, change);
         }
         UpgradeRequest request = builder.build();
 
-        ConfigChange merged = ConfigChange.of(Map.of("kept", "1", "set.again", "2", "set.later", "2"), Set.of("removed", "removed.later"));
+        ConfigChange merged = ConfigChange.of(
+                Map.of("kept", "1", "set.again", "2", "set.later", "2"), Set.of("removed", "removed.later"));
         assertThat(request.change()).isEqualTo(merged);
         assertThat(request.roleChanges()).isEqualTo(Map.of(NodeRole.BROKER, merged));
         assertThat(request.nodeChanges()).isEqualTo(Map.of(2, merged));
@@ -62,7 +66,8 @@ class MergedChangesTest {
 
     @Test
     void aNarrowerScopeWinsOverALaterCall() {
-        UpgradePlan plan = simulation.plan(request -> request.change(2, unsetting("num.io.threads")).change(THREADS));
+        UpgradePlan plan = simulation.plan(
+                request -> request.change(2, unsetting("num.io.threads")).change(THREADS));
 
         assertThat(plan.change(1)).isEqualTo(THREADS);
         assertThat(plan.change(2)).isEqualTo(unsetting("num.io.threads"));

@@ -83,7 +83,10 @@ class OutdatedScriptRunTest {
                 (_, method, arguments) -> method.invoke(
                         method.getName().equals("hostLimits") ? unreachable : simulation.lifecycle(), arguments));
 
-        assertThat(coordinator(backAfterTheCheck).rollBack(plan).await(Duration.ofMinutes(1)).outcome())
+        assertThat(coordinator(backAfterTheCheck)
+                        .rollBack(plan)
+                        .await(Duration.ofMinutes(1))
+                        .outcome())
                 .isEqualTo(Outcome.ROLLED_BACK);
     }
 

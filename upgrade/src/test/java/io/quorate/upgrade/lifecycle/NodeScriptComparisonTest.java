@@ -4,7 +4,6 @@ package io.quorate.upgrade.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.cluster.Gap;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +83,9 @@ class NodeScriptComparisonTest {
     void theCopyOfAnEarlierScriptCanBeCompared() throws IOException {
         host = new ScriptHost(root, EARLIER_SCRIPT);
         assertThat(host.run("", "keep", "before", "run/1").exitCode()).isZero();
-        assertThat(host.run("set " + JAAS + "=Login required;\n", "configure", "run/1").exitCode()).isZero();
+        assertThat(host.run("set " + JAAS + "=Login required;\n", "configure", "run/1")
+                        .exitCode())
+                .isZero();
 
         host = new ScriptHost(root, ScriptHost.CURRENT_SCRIPT);
 

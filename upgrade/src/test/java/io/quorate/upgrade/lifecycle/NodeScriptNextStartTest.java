@@ -3,7 +3,6 @@ package io.quorate.upgrade.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.architecture.ReleasedFile;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.io.IOException;
 import java.io.StringReader;

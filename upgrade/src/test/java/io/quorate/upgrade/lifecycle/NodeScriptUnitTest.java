@@ -5,7 +5,6 @@ import static io.quorate.upgrade.lifecycle.ScriptHost.quoted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.quorate.architecture.ReleasedFile;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.io.IOException;
 import java.nio.file.Files;

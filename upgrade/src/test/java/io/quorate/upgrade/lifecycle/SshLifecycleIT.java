@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.quorate.Quorate;
 import io.quorate.architecture.ReleasedFile;
-import io.quorate.cluster.Gap;
 import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.execute.UpgradeExecution;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
@@ -27,8 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** The one-call set-up through a real {@code ssh} and {@code sshd}. */
 @EnabledOnOs(OS.LINUX)
@@ -152,12 +149,14 @@ class SshLifecycleIT {
 
     @Test
     void refusesTheFirstScriptUnderAnyName() throws IOException {
-        ScriptHost host = new ScriptHost(root, ReleasedFile.of("76c3d39/quorate-node").path());
+        ScriptHost host =
+                new ScriptHost(root, ReleasedFile.of("76c3d39/quorate-node").path());
         Path renamed = Files.move(host.launcher(), root.resolve("kafka-control"));
         try (LoopbackSshd sshd = sshd()) {
             CommandLifecycle nodes = sshd.client().script(renamed.toString()).build();
 
-            assertThat(nodes.hostLimits(1).orElseThrow().refusal().orElseThrow()).contains("found no version");
+            assertThat(nodes.hostLimits(1).orElseThrow().refusal().orElseThrow())
+                    .contains("found no version");
         }
     }
 

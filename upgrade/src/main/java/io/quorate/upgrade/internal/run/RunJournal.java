@@ -572,7 +572,8 @@ public final class RunJournal {
 
     /** Ends the run for good. This is stored as an abort with a mark. */
     public void abandonRun(String reason) {
-        appendAndApply(Kind.ENDED, Map.of("outcome", Outcome.ABORTED.name(), REASON_PREFIX + 0, reason, "abandoned", "true"));
+        appendAndApply(
+                Kind.ENDED, Map.of("outcome", Outcome.ABORTED.name(), REASON_PREFIX + 0, reason, "abandoned", "true"));
     }
 
     /** Adds values to the baseline, and marks it as complete. Writes them in chunks, because each record is read into memory whole. */
