@@ -63,10 +63,10 @@ class NodeScriptNextStartTest {
     void reportsOnlyTheRequestedKeysWithTheArgumentsOfTheNextStart() throws IOException {
         unit.show(START + " --override b=2 --override=b=3 --override token=hunter2 --override c= > out 2>&1");
 
-        assertThat(next().settings()).isEqualTo(Map.of("a", "1", "b", "3", "c", ""));
         assertThat(host.run("a\n", "next-start").output()).doesNotContain("hunter2", ".b=");
-        assertThat(root.resolve("state")).doesNotExist();
         assertThat(unit.calls()).isEmptyFile();
+        assertThat(next().settings()).isEqualTo(Map.of("a", "1", "b", "3", "c", ""));
+        assertThat(root.resolve("state")).doesNotExist();
     }
 
     @ParameterizedTest

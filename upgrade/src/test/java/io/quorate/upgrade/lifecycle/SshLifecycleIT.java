@@ -66,6 +66,7 @@ class SshLifecycleIT {
                         .as("although the symlink has been moved")
                         .contains(OLD);
                 assertUnreadableHostsBlock(admin, sshd);
+                assertOldScriptBlocks(admin, sshd);
 
                 UpgradePlan plan = upgrades.plan(REQUEST);
                 assertThat(nodes.metric(1, "kafka.server:type=KafkaServer,name=BrokerState", "Value")
@@ -102,6 +103,21 @@ class SshLifecycleIT {
         } finally {
             host.killNode();
         }
+    }
+
+    private void assertOldScriptBlocks(Admin admin, LoopbackSshd sshd) throws IOException {
+        ScriptHost old = new ScriptHost(
+                root.resolve("old"), ReleasedFile.of("6597e731/quorate-node").path());
+        Path calls = root.resolve("old/calls");
+        old.program("quorate-node", "echo $1 >>" + ScriptHost.quoted(calls) + "\n" + Files.readString(old.launcher()));
+        CommandLifecycle nodes = sshd.client().script(old.launcher().toString()).build();
+
+        UpgradePlan plan = Upgrades.of(Quorate.using(admin), nodes, new MemoryUpgradeJournal())
+                .plan(REQUEST);
+
+        assertThat(plan.isExecutable()).isFalse();
+        assertThat(plan.describe()).contains("node 1 cannot be used: its quorate-node is too old", "install -m 755");
+        assertThat(Files.readAllLines(calls)).containsOnly("status");
     }
 
     private void assertUnreadableHostsBlock(Admin admin, LoopbackSshd sshd) {
