@@ -42,32 +42,9 @@ public record GroupBackup(String typeName, GroupPhase phase, Observed<Map<TopicP
         this(type.toString(), phase, offsets);
     }
 
-    /**
-     * Creates the backup of a group from Kafka's {@code GroupState}.
-     *
-     * @param type classic or consumer
-     * @param state its state when it was read
-     * @param offsets the committed offsets
-     * @deprecated use the constructor with a {@link GroupPhase}, which works with every kafka-clients version
-     */
-    @Deprecated
-    public GroupBackup(GroupType type, GroupState state, Observed<Map<TopicPartition, OffsetBackup>> offsets) {
-        this(type, GroupPhase.parse(state.toString()), offsets);
-    }
-
     /** {@return the group type, classic or consumer; unknown if this kafka-clients version does not know {@link #typeName()}} */
     public GroupType type() {
         return GroupType.parse(typeName);
-    }
-
-    /**
-     * {@return the group state as Kafka's {@code GroupState}}
-     *
-     * @deprecated use {@link #phase()}: kafka-clients before 4.0 has no such type, so this method fails with those versions
-     */
-    @Deprecated
-    public GroupState state() {
-        return GroupState.parse(phase.toString());
     }
 
     /**

@@ -279,18 +279,6 @@ public final class ClientAudit {
         }
 
         /**
-         * Sets how long a consumer takes to process one record. If not set, the processing time is not checked.
-         *
-         * @param time the time for one record
-         * @return this builder
-         * @deprecated use {@link #processingTimePerRecord(Duration)}
-         */
-        @Deprecated
-        public Builder recordTime(Duration time) {
-            return processingTimePerRecord(time);
-        }
-
-        /**
          * Declares that the client runs with a different class path from the audit, for example because a separate tool audits the client's
          * config file. If the audit cannot load a configured class, the finding then has severity {@code INFO}. By default, that finding is
          * an error.

@@ -219,10 +219,14 @@ public final class GroupChanges {
      * assigns its partitions manually is not a member, so its group can be deleted even while the consumer is running.
      *
      * @param groupIds the groups
-     * @return the groups that were not deleted, and why; empty if every given group was deleted
+     * @return a success if every group was deleted
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
-    public List<Gap> deleteGroups(Collection<String> groupIds) {
+    public OperationResult delete(Collection<String> groupIds) {
+        return OperationResult.ofFailures(deleteGroups(groupIds));
+    }
+
+    List<Gap> deleteGroups(Collection<String> groupIds) {
         return AdminErrors.gaps(
                 AdminCalls.writeAndRecheck(
                         new TreeSet<>(groupIds), calls.groups()::delete, ids -> this::recheckDeletion),
@@ -307,10 +311,14 @@ public final class GroupChanges {
      * @param groupId the group
      * @param instanceIds the {@code group.instance.id} of each member
      * @param reason the reason, for the brokers' logs
-     * @return the members that were not removed, and why; empty if every given member was removed
+     * @return a success if every given member was removed
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
-    public List<Gap> removeMembers(String groupId, Set<String> instanceIds, String reason) {
+    public OperationResult evictMembers(String groupId, Set<String> instanceIds, String reason) {
+        return OperationResult.ofFailures(removeMembers(groupId, instanceIds, reason));
+    }
+
+    List<Gap> removeMembers(String groupId, Set<String> instanceIds, String reason) {
         if (instanceIds.isEmpty()) {
             // Without instance ids, Kafka would remove all members.
             return List.of();
@@ -331,10 +339,14 @@ public final class GroupChanges {
      *
      * @param groupId the group
      * @param reason the reason, for the brokers' logs
-     * @return the failures, for example that the group does not exist; empty if all members that the group had before the call were removed
+     * @return a success if all members that the group had before the call were removed; a group that does not exist is a failure
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
-    public List<Gap> removeAllMembers(String groupId, String reason) {
+    public OperationResult evictAllMembers(String groupId, String reason) {
+        return OperationResult.ofFailures(removeAllMembers(groupId, reason));
+    }
+
+    List<Gap> removeAllMembers(String groupId, String reason) {
         String subject = "members of group " + groupId;
         try {
             ConsumerGroupDescription group = describe(groupId);
@@ -355,14 +367,6 @@ public final class GroupChanges {
         } catch (KafkaException e) {
             return List.of(AdminErrors.gap(subject, e));
         }
-    }
-
-    /**
-     * {@return the result of {@link #deleteGroups}: a success if every group was deleted}
-     * @param groupIds the groups
-     */
-    public OperationResult delete(Collection<String> groupIds) {
-        return OperationResult.ofFailures(deleteGroups(groupIds));
     }
 
     /**
@@ -416,25 +420,6 @@ public final class GroupChanges {
                         .mapToObj(index -> new TopicPartition(topic.getKey(), index)))
                 .anyMatch(partition -> !named.contains(partition));
         return hasUnnamedPartition && HiddenShareOffsets.isAnyCoordinatorOffline(leaders);
-    }
-
-    /**
-     * {@return the result of {@link #removeMembers}: a success if every given member was removed}
-     * @param groupId the group
-     * @param instanceIds the {@code group.instance.id} of each member
-     * @param reason the reason, for the brokers' logs
-     */
-    public OperationResult evictMembers(String groupId, Set<String> instanceIds, String reason) {
-        return OperationResult.ofFailures(removeMembers(groupId, instanceIds, reason));
-    }
-
-    /**
-     * {@return the result of {@link #removeAllMembers}: a success if all members that the group had before the call were removed}
-     * @param groupId the group
-     * @param reason the reason, for the brokers' logs
-     */
-    public OperationResult evictAllMembers(String groupId, String reason) {
-        return OperationResult.ofFailures(removeAllMembers(groupId, reason));
     }
 
     private static Set<String> memberIds(ConsumerGroupDescription group) {

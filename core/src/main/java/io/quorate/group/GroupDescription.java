@@ -29,32 +29,6 @@ public record GroupDescription(
     }
 
     /**
-     * Creates an instance from Kafka's {@code GroupState}.
-     *
-     * @param groupId the group id
-     * @param type its type
-     * @param state its state
-     * @param coordinator the node that coordinates it
-     * @param members its members
-     * @deprecated use the constructor with a {@link GroupPhase}, which works with every version of kafka-clients
-     */
-    @Deprecated
-    public GroupDescription(
-            String groupId, GroupType type, GroupState state, int coordinator, List<GroupMember> members) {
-        this(groupId, type, GroupPhase.parse(state.toString()), coordinator, members);
-    }
-
-    /**
-     * {@return the state as Kafka's {@code GroupState}}
-     *
-     * @deprecated use {@link #phase()}: this method fails with kafka-clients before 4.0, which has no {@code GroupState}
-     */
-    @Deprecated
-    public GroupState state() {
-        return GroupState.parse(phase.toString());
-    }
-
-    /**
      * {@return the group as a JSON object with {@code groupId}, {@code type}, {@code state}, {@code coordinator} and
      * {@code members}} See {@code docs/json.md}.
      */

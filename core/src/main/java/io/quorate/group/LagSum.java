@@ -18,18 +18,6 @@ public record LagSum(long offsets, long lost, int withoutCommit, int unknown, in
     static final String LOST = "lost to retention";
 
     /**
-     * Creates a sum in which no committed offset is beyond the log end offset.
-     *
-     * @param offsets the sum of the known lags
-     * @param lost the number of offsets that retention deleted before the group consumed them
-     * @param withoutCommit the number of partitions without a committed offset
-     * @param unknown the number of partitions whose log offsets could not be read
-     */
-    public LagSum(long offsets, long lost, int withoutCommit, int unknown) {
-        this(offsets, lost, withoutCommit, unknown, 0);
-    }
-
-    /**
      * Sums the lag of the given partitions.
      *
      * @param partitions the group's committed offset and lag for each partition

@@ -14,29 +14,4 @@ import org.apache.kafka.common.GroupType;
  *     commits offsets
  * @param phase the group state
  */
-public record ListedGroup(String groupId, GroupType type, String protocol, GroupPhase phase) {
-    /**
-     * Creates an instance from Kafka's {@code GroupState}.
-     *
-     * @param groupId the group id
-     * @param type its type
-     * @param protocol the protocol type of a classic group
-     * @param state its state
-     * @deprecated use the constructor with a {@link GroupPhase}, which works with every version of kafka-clients
-     */
-    @Deprecated
-    public ListedGroup(String groupId, GroupType type, String protocol, GroupState state) {
-        this(groupId, type, protocol, GroupPhase.parse(state.toString()));
-    }
-
-    /**
-     * Returns the state as Kafka's {@code GroupState}.
-     *
-     * @return the state
-     * @deprecated use {@link #phase()}: this method fails with kafka-clients before 4.0, which lacks that type
-     */
-    @Deprecated
-    public GroupState state() {
-        return GroupState.parse(phase.toString());
-    }
-}
+public record ListedGroup(String groupId, GroupType type, String protocol, GroupPhase phase) {}

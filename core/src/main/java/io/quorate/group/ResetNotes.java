@@ -95,7 +95,7 @@ final class ResetNotes {
         if (standing.filter(found -> found.type().name().equals("STREAMS")).isPresent()) {
             notes.add(
                     "the application's state stores and internal topics are not reset, so reprocessed records would"
-                            + " be counted twice: delete its internal topics (TopicOperations.delete) and call KafkaStreams.cleanUp");
+                            + " be counted twice: delete its internal topics (Quorate.topicDeletion) and call KafkaStreams.cleanUp");
         }
         if (!(request.target() instanceof ResetTarget.Current)
                 && standing.filter(found -> found.protocol().isEmpty() && found.members() == 0)

@@ -30,17 +30,6 @@ public record ResetPlan(
         notes = List.copyOf(notes);
     }
 
-    /**
-     * Creates a plan without notes.
-     *
-     * @param request the reset request
-     * @param changes the change to each partition
-     * @param problems the reasons why the reset is refused
-     */
-    public ResetPlan(ResetRequest request, List<OffsetChange> changes, List<ResetProblem> problems) {
-        this(request, changes, problems, List.of());
-    }
-
     /** {@return human-readable text with a line for each problem, partition and note, and the totals} */
     @Override
     public String describe() {

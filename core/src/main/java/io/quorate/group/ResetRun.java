@@ -84,7 +84,7 @@ final class ResetRun {
         plans.removeIf(ResetRun::hasNoCommits);
         if (!listed.isComplete()) {
             plans.add(new ResetPlan(
-                    ResetRequest.builder("*", target).build(), List.of(), ResetOrigin.unreadable(listed)));
+                    ResetRequest.builder("*", target).build(), List.of(), ResetOrigin.unreadable(listed), List.of()));
         }
         return List.copyOf(plans);
     }

@@ -280,18 +280,6 @@ public final class HealthPolicy {
         }
 
         /**
-         * The same as {@link #ignoring}.
-         *
-         * @param sections the sections to ignore
-         * @return this builder
-         * @deprecated use {@link #ignoring}
-         */
-        @Deprecated
-        public Builder notToBeSeen(HealthSection... sections) {
-            return ignoring(sections);
-        }
-
-        /**
          * Limits the health check to the topics that the principal may describe. Kafka hides all other topics from the principal. With this
          * setting, hidden topics produce an INFO finding. By default, hidden topics make the status {@link HealthStatus#UNKNOWN}.
          *

@@ -132,17 +132,6 @@ public sealed interface QuorumFinding extends HealthFinding {
             replaced = List.copyOf(replaced);
         }
 
-        /**
-         * Creates a finding in which no voter's metadata directory was replaced.
-         *
-         * @param behind the node ids of the lagging voters
-         * @param voters the number of voters
-         * @param tolerated how many voters may be down before the finding is critical
-         */
-        public Degraded(List<Integer> behind, int voters, int tolerated) {
-            this(behind, voters, tolerated, List.of());
-        }
-
         private int spare() {
             return voters - behind.size() - (voters / 2 + 1);
         }

@@ -71,7 +71,7 @@ public interface OperationResult {
     }
 
     /**
-     * Creates a result from a list of failures, such as the list that {@code GroupChanges.deleteGroups} returns.
+     * Creates a result from a list of failures, such as the list that {@code GroupChanges.deleteOffsets} returns.
      *
      * @param failures what was not done, and why
      * @return a result that is a success if there are no failures

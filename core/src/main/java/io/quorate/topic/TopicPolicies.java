@@ -88,18 +88,6 @@ public final class TopicPolicies {
     }
 
     /**
-     * The former name of {@link #merge}.
-     *
-     * @param declarations the declarations
-     * @return the merged policies
-     * @deprecated use {@link #merge}
-     */
-    @Deprecated
-    public static TopicPolicies together(List<TopicPolicies> declarations) {
-        return merge(declarations);
-    }
-
-    /**
      * Compares the policies with an observed state. Makes no calls to the cluster.
      *
      * @param state the observed brokers, topics and topic configs. The configs must include the {@link #configKeys}. When you read the
@@ -139,17 +127,6 @@ public final class TopicPolicies {
                 .filter(rules -> !rules.isEmpty())
                 .distinct()
                 .toList();
-    }
-
-    /**
-     * The former name of {@link #hasMultipleOwners}.
-     *
-     * @return the result of {@link #hasMultipleOwners}
-     * @deprecated use {@link #hasMultipleOwners}
-     */
-    @Deprecated
-    public boolean isOfSeveralOwners() {
-        return hasMultipleOwners();
     }
 
     /**

@@ -316,23 +316,13 @@ public final class TopicPolicy {
         }
 
         /**
-         * Sets {@code cleanup.policy} by name. Prefer {@link #compacted()} or {@link #cleanupPolicy(CleanupPolicy)}.
-         *
-         * @param policies {@code delete}, {@code compact} or both, in any order
-         * @return this builder
-         */
-        public Builder cleanupPolicy(String... policies) {
-            return config("cleanup.policy", String.join(",", policies));
-        }
-
-        /**
          * Sets {@code cleanup.policy}. If not set, it is not checked.
          *
          * @param policy the cleanup policy
          * @return this builder
          */
         public Builder cleanupPolicy(CleanupPolicy policy) {
-            return cleanupPolicy(policy.value());
+            return config("cleanup.policy", policy.value());
         }
 
         /**
@@ -351,17 +341,7 @@ public final class TopicPolicy {
          * @return this builder
          */
         public Builder compression(Compression codec) {
-            return compression(codec.name().toLowerCase(Locale.ROOT));
-        }
-
-        /**
-         * Sets {@code compression.type} by name. Prefer {@link #compression(Compression)}.
-         *
-         * @param codec the codec name, for example {@code producer}, {@code lz4} or {@code zstd}
-         * @return this builder
-         */
-        public Builder compression(String codec) {
-            return config("compression.type", codec);
+            return config("compression.type", codec.name().toLowerCase(Locale.ROOT));
         }
 
         /**

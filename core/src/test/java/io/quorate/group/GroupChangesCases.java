@@ -235,7 +235,7 @@ abstract class GroupChangesCases {
                 .plan(ResetRequest.builder(group, new ResetTarget.Ago(Duration.ofHours(1)))
                         .build());
 
-        assertThat(lag).isEqualTo(new LagSum(0, 0, 1, 0));
+        assertThat(lag).isEqualTo(new LagSum(0, 0, 1, 0, 0));
         assertThat(plan.problems()).isEmpty();
         assertThat(plan.describe()).contains("not reset, because the group has no committed offset", topic + "-1");
     }
@@ -407,9 +407,9 @@ abstract class GroupChangesCases {
             assertThat(seen)
                     .hasEntrySatisfying(
                             topic + "-committed",
-                            group -> assertThat(group.lag()).hasValue(new LagSum(0, 0, 0, 0)))
+                            group -> assertThat(group.lag()).hasValue(new LagSum(0, 0, 0, 0, 0)))
                     .hasEntrySatisfying(
-                            topic + "-all", group -> assertThat(group.lag()).hasValue(new LagSum(1, 0, 0, 0)));
+                            topic + "-all", group -> assertThat(group.lag()).hasValue(new LagSum(1, 0, 0, 0, 0)));
             producer.abortTransaction();
         }
     }

@@ -109,7 +109,7 @@ abstract class GroupTypesCases {
                     .as(again.describe())
                     .isEqualTo(type.equals("-classic"));
         }
-        assertThat(group(cluster, topic, "-share").lag()).hasValue(new LagSum(0, 0, 1, 0));
+        assertThat(group(cluster, topic, "-share").lag()).hasValue(new LagSum(0, 0, 1, 0, 0));
         for (String group : List.of(topic + "-share", topic + "-streams")) {
             ResetPlan plan = changes.plan(ResetRequest.builder(group, new ResetTarget.Offset(7))
                     .partitions(Set.of(partition))
@@ -123,7 +123,7 @@ abstract class GroupTypesCases {
                             .commit())
                     .map(CommittedOffset::offset)
                     .hasValue(7L);
-            assertThat(seen.lag()).as(group).hasValue(new LagSum(3, 0, 0, 0));
+            assertThat(seen.lag()).as(group).hasValue(new LagSum(3, 0, 0, 0, 0));
         }
 
         assertThat(changes.deleteOffsets(topic + "-share", Set.of(partition))).isEmpty();

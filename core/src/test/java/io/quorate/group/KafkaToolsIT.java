@@ -4,6 +4,7 @@ package io.quorate.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.result.OperationResult;
 import io.quorate.Quorate;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
@@ -98,21 +99,18 @@ class KafkaToolsIT {
     }
 
     @Test
-    @SuppressWarnings({"deprecation", "CheckReturnValue"}) // tests the deprecated calls
+    @SuppressWarnings("CheckReturnValue") // the calls throw
     void aMistypedTopicGetsTheNearestName(TestCluster cluster) {
         Quorate quorate = Quorate.using(cluster.admin());
         TopicOperations topics = quorate.topicOperations();
-        Topic meant = topics.create("invoices");
+        topics.create("invoices");
         String typo = "invoises";
 
         for (Runnable call : List.<Runnable>of(
                 () -> topics.describeTable(typo),
                 () -> topics.configs(typo),
                 () -> topics.latestOffsets(typo),
-                () -> topics.addPartitions(typo, 1, 2),
-                () -> topics.setConfigs(typo, Map.of("retention.ms", "1000")),
-                () -> topics.removeConfigs(typo, Set.of("min.insync.replicas")),
-                () -> topics.delete(typo, meant.id()))) {
+                () -> topics.planPartitions(typo, 2))) {
             assertThatThrownBy(call::run)
                     .isInstanceOf(TopicOperationException.class)
                     .hasMessageEndingWith("topic invoises: it does not exist. Did you mean invoices?");
@@ -158,22 +156,17 @@ class KafkaToolsIT {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // only this call returns the steps
     void afterATimeoutAnEarlierTopicIsNotOursEvenIfItMatches(TestCluster cluster) {
         Quorate colleague = Quorate.using(cluster.admin());
         TopicPolicies declared =
                 TopicPolicyFile.parse("topics: {earlier: {partitions: 1, replicationFactor: 1}}", "topics.yaml");
         var plan = colleague.topics().plan(colleague.topics().observe(declared), Mode.CREATE_MISSING);
-        assertThat(colleague.topics().apply(plan))
-                .extracting(StepResult::outcome)
-                .containsExactly(StepResult.Outcome.DONE);
+        assertThat(colleague.topics().applyPlan(plan).describe()).startsWith("DONE: ");
         Quorate quorate = Quorate.using(replacing(cluster, "createTopics", arguments -> {
             throw new TimeoutException("no response");
         }));
 
-        assertThat(quorate.topics().apply(plan))
-                .extracting(StepResult::outcome)
-                .containsExactly(StepResult.Outcome.DONE_BY_ANOTHER);
+        assertThat(quorate.topics().applyPlan(plan).describe()).startsWith("DONE_BY_ANOTHER: ");
     }
 
     private static NewTopic retaining(String name, String millis) {
@@ -190,24 +183,27 @@ class KafkaToolsIT {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // tests the deprecated calls
     void kafkasInternalTopicsAreProtected(TestCluster cluster, @KafkaTopic String topic) throws Exception {
         GroupChangesIT.commit(cluster, topic, new TopicPartition(topic, 0), 0);
-        TopicOperations topics = Quorate.using(cluster.admin()).topicOperations();
+        Quorate quorate = Quorate.using(cluster.admin());
+        TopicOperations topics = quorate.topicOperations();
         Topic offsets = topics.observe("__consumer_offsets").orElseThrow();
         String name = offsets.name();
+        Function<ConfigUpdate, OperationResult> update =
+                change -> quorate.configs().apply(quorate.configs().plan(change), Risk.DATA_LOSS);
+        Function<String, OperationResult> delete = doomed -> quorate.topicDeletion()
+                .apply(quorate.topicDeletion().plan(doomed), new TopicConsent(doomed, Risk.DATA_LOSS));
 
         for (Runnable harm : List.<Runnable>of(
-                () -> topics.addPartitions(name, offsets.partitionCount(), offsets.partitionCount() + 1),
-                () -> topics.delete(name, offsets.id()),
-                () -> topics.setConfigs(name, Map.of("cleanup.policy", "delete")),
-                () -> topics.removeConfigs(name, Set.of("cleanup.policy")),
-                () -> topics.setConfigs("__share_group_state", Map.of("retention.ms", "1000")),
+                () -> quorate.topics().applyPlan(topics.planPartitions(name, offsets.partitionCount() + 1, Risk.ORDERING)).requireSuccess(),
+                () -> delete.apply(name).requireSuccess(),
+                () -> update.apply(ConfigUpdate.of(Configs.topic(name)).set("cleanup.policy", "delete")).requireSuccess(),
+                () -> update.apply(ConfigUpdate.of(Configs.topic(name)).remove("cleanup.policy")).requireSuccess(),
                 () -> topics.create("__transaction_state"))) {
             assertThatThrownBy(harm::run).hasMessageContaining("one of Kafka's internal topics");
         }
-        topics.setConfigs(name, Map.of("cleanup.policy", "compact", "segment.bytes", "104857600"));
-        topics.delete("__mine", topics.create("__mine").id());
+        update.apply(ConfigUpdate.of(Configs.topic(name)).set("cleanup.policy", "compact").set("segment.bytes", "104857600")).requireSuccess();
+        delete.apply(topics.create("__mine").name()).requireSuccess();
     }
 
     @Test

@@ -27,7 +27,7 @@ class LagSumTest {
                 OptionalInt.of(1),
                 Observed.present(Map.of(
                         new TopicPartition("a", 0), partition(new PartitionLag.BelowLogStart(first, 0)),
-                        new TopicPartition("a", 1), partition(new PartitionLag.BelowLogStart(second, 0)))));
+                        new TopicPartition("a", 1), partition(new PartitionLag.BelowLogStart(second, 0)))), Optional.empty());
     }
 
     @Test
@@ -41,14 +41,14 @@ class LagSumTest {
                         new TopicPartition("a", 0), partition(new PartitionLag.Lag(3)),
                         new TopicPartition("a", 1), partition(new PartitionLag.BelowLogStart(2, 5)),
                         new TopicPartition("b", 0), partition(new PartitionLag.NoCommit()),
-                        new TopicPartition("b", 1), partition(new PartitionLag.EndUnknown(Clusters.gap("end"))))));
+                        new TopicPartition("b", 1), partition(new PartitionLag.EndUnknown(Clusters.gap("end"))))), Optional.empty());
 
-        assertThat(group.lag()).hasValue(new LagSum(8, 2, 1, 1));
+        assertThat(group.lag()).hasValue(new LagSum(8, 2, 1, 1, 0));
         assertThat(group.lagByTopic())
-                .containsExactly(Map.entry("a", new LagSum(8, 2, 0, 0)), Map.entry("b", new LagSum(0, 0, 1, 1)));
-        assertThat(new LagSum(8, 2, 0, 0).isExact()).isTrue();
-        assertThat(new LagSum(0, 0, 1, 0).isExact()).isFalse();
-        assertThat(new LagSum(0, 0, 0, 1).isExact()).isFalse();
+                .containsExactly(Map.entry("a", new LagSum(8, 2, 0, 0, 0)), Map.entry("b", new LagSum(0, 0, 1, 1, 0)));
+        assertThat(new LagSum(8, 2, 0, 0, 0).isExact()).isTrue();
+        assertThat(new LagSum(0, 0, 1, 0, 0).isExact()).isFalse();
+        assertThat(new LagSum(0, 0, 0, 1, 0).isExact()).isFalse();
         assertThat(group.lag().orElseThrow().describe())
                 .isEqualTo("8, 2 lost to retention, 1 partition without a committed offset, 1 partition unknown");
     }
@@ -60,7 +60,7 @@ class LagSumTest {
                 GroupType.CLASSIC,
                 GroupPhase.UNKNOWN,
                 OptionalInt.empty(),
-                Observed.unavailable(Clusters.gap("offsets")));
+                Observed.unavailable(Clusters.gap("offsets")), Optional.empty());
 
         assertThat(group.lag()).isEmpty();
         assertThat(group.lagByTopic()).isEmpty();

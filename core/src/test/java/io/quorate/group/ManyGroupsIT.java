@@ -46,7 +46,7 @@ class ManyGroupsIT {
         assertThat(seen.gaps()).isEmpty();
         assertThat(seen.value().orElseThrow())
                 .hasSize(MANY)
-                .allSatisfy((id, group) -> assertThat(group.lag()).hasValue(new LagSum(0, 0, 0, 0)));
+                .allSatisfy((id, group) -> assertThat(group.lag()).hasValue(new LagSum(0, 0, 0, 0, 0)));
 
         List<Gap> left = GroupChanges.builder(cluster.admin())
                 .callTimeout(Duration.ofSeconds(60))

@@ -89,7 +89,7 @@ class ShareGroupInAnOutageIT {
     private static void assertThatLagAndExportsShowTheOutage(Quorate quorate) {
         var affected = quorate.groups().observe(GROUP);
         assertThat(affected.gaps()).anySatisfy(gap -> assertThat(gap.describe()).contains("no leader for " + OFFLINE));
-        assertThat(affected.value().flatMap(ConsumerGroup::lag)).contains(new LagSum(0, 0, 0, 1));
+        assertThat(affected.value().flatMap(ConsumerGroup::lag)).contains(new LagSum(0, 0, 0, 1, 0));
         assertThat(quorate.groups().observe(UNAFFECTED_GROUP).gaps()).isEmpty();
 
         GroupChanges changes = quorate.groupChanges();

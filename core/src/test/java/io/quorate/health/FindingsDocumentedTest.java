@@ -49,7 +49,7 @@ class FindingsDocumentedTest {
                     List.of(new Gap("log dirs", Gap.Kind.UNSUPPORTED, "too old")), HealthSeverity.INFO),
             new QuorumFinding.Unreadable(Clusters.gap("quorum")),
             new QuorumFinding.WithoutLeader(1, List.of(1, 2, 3)),
-            new QuorumFinding.Degraded(List.of(3), 3, 0),
+            new QuorumFinding.Degraded(List.of(3), 3, 0, List.of()),
             new QuorumFinding.WithoutSpare(1),
             new BrokerFinding.BrokersMissing(
                     Seen.check(DEAD)

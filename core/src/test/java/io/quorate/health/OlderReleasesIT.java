@@ -113,8 +113,7 @@ class OlderReleasesIT {
                         .flatMap(dirs -> dirs.values().stream())
                         .flatMap(dir -> dir.replicaInfos().keySet().stream())
                         .noneMatch(partition -> partition.topic().equals("wiped")));
-        assertThat(GroupChanges.using(live.admin()).deleteGroups(List.of("reader")))
-                .isEmpty();
+        GroupChanges.using(live.admin()).delete(List.of("reader")).requireSuccess();
     }
 
     private static boolean isThere(ClusterBackup backup, String topic) {

@@ -93,7 +93,7 @@ class RiskByEffectTest {
     void aShortRetentionIsNotSetWithoutTheCompactionThatMakesItHarmless() {
         TopicReport report = TopicValidationTest.report(
                 retaining(-1).state(),
-                TopicPolicy.named("a").cleanupPolicy("compact").config("retention.ms", "1000"));
+                TopicPolicy.named("a").config("cleanup.policy", "compact").config("retention.ms", "1000"));
 
         assertThat(report.violations()).extracting(TopicDrift::risk).containsOnly(Risk.DATA_LOSS);
         assertThat(report.describe()).contains("it needs consent to DATA_LOSS and PRODUCER_BREAK");
@@ -260,7 +260,7 @@ class RiskByEffectTest {
     void compactionSettingsOfATopicThatIsNotCompactedDoNotStopAnApplication() {
         TopicPolicies policies = TopicPolicies.builder()
                 .topic(TopicPolicy.named("a")
-                        .cleanupPolicy("delete")
+                        .config("cleanup.policy", "delete")
                         .config("min.compaction.lag.ms", "1000")
                         .build())
                 .build();

@@ -83,8 +83,8 @@ class TopicPolicyTest {
                 .minInSyncReplicas(2)
                 .retention(Duration.ofDays(7))
                 .retentionBytes(1_000)
-                .cleanupPolicy("compact", "delete")
-                .compression("lz4")
+                .config("cleanup.policy", "compact,delete")
+                .config("compression.type", "lz4")
                 .config("segment.bytes", "1048576")
                 .keyed()
                 .exact()
@@ -134,9 +134,9 @@ class TopicPolicyTest {
 
     @Test
     void aTopicThatIsCompactedHasKeys() {
-        assertThat(TopicPolicy.named("a").cleanupPolicy("compact").build().isKeyed())
+        assertThat(TopicPolicy.named("a").config("cleanup.policy", "compact").build().isKeyed())
                 .isTrue();
-        assertThat(TopicPolicy.named("a").cleanupPolicy("delete").build().isKeyed())
+        assertThat(TopicPolicy.named("a").config("cleanup.policy", "delete").build().isKeyed())
                 .isFalse();
     }
 

@@ -32,7 +32,7 @@ class TopicValidationTest {
                 TopicPolicy.named("orders")
                         .partitions(3)
                         .replicationFactor(3)
-                        .cleanupPolicy("delete", "compact")
+                        .config("cleanup.policy", "delete,compact")
                         .config("retention.ms", "0604800000"));
 
         assertThat(report.drifts()).isEmpty();

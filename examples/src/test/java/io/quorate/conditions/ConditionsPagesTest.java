@@ -34,7 +34,7 @@ class ConditionsPagesTest {
     void permissionsListsTheAclsOfEveryOperation() throws IOException {
         assertGenerated(
                 "permissions.md",
-                Matrix.current().stream()
+                Matrix.rows().stream()
                         .map(row -> "| " + row.id + " | `" + row.api + "` | " + acls(row) + " |\n")
                         .collect(Collectors.joining("", "| Operation | Call | ACLs |\n|---|---|---|\n", "")));
     }
@@ -50,7 +50,7 @@ class ConditionsPagesTest {
     /** A table of the calls that do not simply succeed, folded under the number of each outcome. */
     private static String exceptions(Condition column, StringBuilder uncovered) {
         Map<String, List<Operation>> byLabel = new TreeMap<>(Comparator.reverseOrder());
-        byLabel.putAll(Matrix.current().stream().collect(Collectors.groupingBy(column::label)));
+        byLabel.putAll(Matrix.rows().stream().collect(Collectors.groupingBy(column::label)));
         StringJoiner counts = new StringJoiner(", ");
         counts.add(byLabel.getOrDefault("ok", List.of()).size() + " succeeded");
         byLabel.keySet().removeAll(List.of("ok", Condition.NOT_APPLICABLE));

@@ -17,7 +17,6 @@ final class Matrix implements AutoCloseable {
                     ClusterRows.all(),
                     BackupRows.all(),
                     TopicRows.all(),
-                    TopicRows.deprecated(),
                     StartUpRows.all(),
                     RecordRows.all(),
                     QuestionRows.all(),
@@ -37,13 +36,6 @@ final class Matrix implements AutoCloseable {
 
     static List<Operation> rows() {
         return ROWS;
-    }
-
-    /** Returns the rows that the manual shows. */
-    static List<Operation> current() {
-        List<String> deprecated =
-                TopicRows.deprecated().stream().map(row -> row.id).toList();
-        return ROWS.stream().filter(row -> !deprecated.contains(row.id)).toList();
     }
 
     static Operation row(String id) {

@@ -28,7 +28,6 @@ final class PlanColumns {
                                 "shop-orders",
                                 "restore",
                                 "reset-offsets",
-                                "delete-by-id",
                                 "expand-topic",
                                 "sweep-throttles",
                                 "throttled-move",
@@ -40,7 +39,7 @@ final class PlanColumns {
                                 "Another client makes a conflicting change between plan and apply. Remedy: plan again.")
                         .only(row -> row.conflict.isPresent())
                         .each(cell -> applyAfter(cell, cell.operation().conflict.orElseThrow()))
-                        .refuses("shop-", "restore", "add-partitions", "reset-offsets", "sweep-throttles")
+                        .refuses("shop-", "restore", "reset-offsets", "sweep-throttles")
                         .fails("shop-orders", "apply-topics")
                         .refuses("shop-billing.*plan again", "delete-records", "delete-topic")
                         .refuses("stale.*999999999", "broker-config", "cluster-config")
@@ -51,7 +50,6 @@ final class PlanColumns {
                                 "other-cluster",
                                 "The plan is applied to another cluster with the same topic, records and group. Remedy: apply it to its own.")
                         .only(row -> row.is(Operation.Trait.PLANNED))
-                        .notApplicable("add-partitions")
                         .refuses("cluster", "reset-offsets", "abort-transaction")
                         .refuses(
                                 "cluster", "delete-records", "delete-topic", "broker-config", "add-acls", "remove-acls")
@@ -65,7 +63,6 @@ final class PlanColumns {
                                 "decommission",
                                 "durability",
                                 "rolling-restart")
-                        .refuses("\\bid\\b", "delete-by-id")
                         .refuses("reported", "sweep-throttles"),
                 new Condition(
                                 "concurrent",

@@ -32,7 +32,7 @@ final class ServiceColumns {
                 .notCovered("rolling-restart")
                 .refuses("it uses ZooKeeper", "topology")
                 .refuses("message.timestamp.after.max.ms", "cutover")
-                .refuses("topic ids", "delete-topic", "delete-by-id")
+                .refuses("topic ids", "delete-topic")
                 .refuses("UNSUPPORTED", "abort-transaction")
                 .refuses("(?i)support", "set-password");
     }

@@ -128,47 +128,6 @@ final class TopicRows {
     }
 
     /** Programs that use these calls must keep working with the same ACLs. The manual leaves them out. */
-    @SuppressWarnings("deprecation")
-    static List<Operation> deprecated() {
-        return List.of(
-                new Operation("set-configs", "topicOperations().setConfigs(...)")
-                        .needs(Acl.Scope.TOPICS, DESCRIBE, ALTER_CONFIGS)
-                        .calls(user -> Result.done(() -> user.quorate()
-                                .topicOperations()
-                                .setConfigs(user.names.topic(), Map.of(RETENTION, MONTH))))
-                        .achieves(f -> assertDeclared(f, f.names.topic())),
-                new Operation("remove-configs", "topicOperations().removeConfigs(...)")
-                        .needs(Acl.Scope.TOPICS, DESCRIBE, ALTER_CONFIGS)
-                        .given(f -> f.oracle.set(Oracle.topic(f.names.topic()), RETENTION, MONTH))
-                        .calls(user -> Result.done(() ->
-                                user.quorate().topicOperations().removeConfigs(user.names.topic(), Set.of(RETENTION))))
-                        .achieves(f -> assertThat(f.oracle.config(f.names.topic(), RETENTION))
-                                .isNotEqualTo(MONTH)),
-                new Operation("add-partitions", "topicOperations().addPartitions(...)")
-                        .needs(Acl.Scope.TOPICS, DESCRIBE, ALTER)
-                        .with(Operation.Trait.MUTATES_PARTITIONS)
-                        .plans(planner -> {
-                            int from = observe(planner).partitionCount();
-                            return user -> Result.done(
-                                    () -> user.quorate().topicOperations().addPartitions(user.names.topic(), from, 4));
-                        })
-                        .staleAfter(f -> f.oracle
-                                .admin
-                                .createPartitions(Map.of(f.names.topic(), NewPartitions.increaseTo(3)))
-                                .all()
-                                .get())
-                        .achieves(f ->
-                                assertThat(f.oracle.replicas(f.names.topic())).hasSize(4)),
-                new Operation("delete-by-id", "topicOperations().delete(topic, id)")
-                        .needs(Acl.Scope.TOPICS, DESCRIBE, DELETE)
-                        .with(Operation.Trait.MUTATES_PARTITIONS)
-                        .plans(planner -> {
-                            Topic topic = observe(planner);
-                            return user -> Result.done(
-                                    () -> user.quorate().topicOperations().delete(topic.name(), topic.id()));
-                        })
-                        .achieves(f -> assertThat(f.oracle.topics()).doesNotContain(f.names.topic())));
-    }
 
     private static Operation.Call delete(User planner) {
         Names names = planner.names;
@@ -222,10 +181,6 @@ final class TopicRows {
     private static void assertAccess(Fixture f) throws Exception {
         assertThat(f.oracle.acls()).contains(new Acl(READ, Acl.Scope.TOPICS).binding(f.names.application()));
         assertThat(f.oracle.quotas()).containsEntry(Oracle.user(f.names.application()), Map.of(RATE, 5000.0));
-    }
-
-    private static Topic observe(User user) {
-        return user.quorate().topicOperations().observe(user.names.topic()).orElseThrow();
     }
 
     private static TopicPolicies declare(String... topics) {

@@ -66,11 +66,6 @@ public final class TopicReplicas implements TopicReassigner {
     }
 
     @Override
-    public TopicReassignment start(Request request) {
-        return start(request, Claims.using(request.admin(), null, request.callTimeout()));
-    }
-
-    @Override
     public TopicReassignment start(Request request, Claims claims) {
         Quorate quorate = Quorate.builder(request.admin())
                 .callTimeout(request.callTimeout())

@@ -214,23 +214,8 @@ public final class AccessReconciler {
     public AccessResult apply(AccessPolicy policy, Mode mode, Set<AccessConsent> consents) {
         AccessReport before = observe(policy);
         AccessChanges changes = before.plan(mode, consents, caller);
-        List<AccessStepResult> results = apply(changes);
+        List<AccessStepResult> results = run(changes, AccessReconciler::warnOfUnseen).steps();
         return new AccessResult(before, changes, results, results.isEmpty() ? before : observe(policy));
-    }
-
-    /**
-     * Applies changes that were planned earlier, for example after a review, and waits up to 10 s until brokers report them.
-     *
-     * @param changes the planned changes
-     * @return the result of each step, in order
-     * @throws ClusterObservationException if no broker responds
-     * @throws IllegalArgumentException if the changes were planned for another cluster
-     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; completed changes are not rolled back
-     * @deprecated the result omits the violations that the plan does not fix; use {@link #applyPlan}
-     */
-    @Deprecated
-    public List<AccessStepResult> apply(AccessChanges changes) {
-        return run(changes, AccessReconciler::warnOfUnseen).steps();
     }
 
     private static void warnOfUnseen(List<String> unseen) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.plan;
 
+import org.apache.kafka.common.GroupType;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.GroupBackup;
 import io.quorate.backup.LogRange;
@@ -168,9 +169,7 @@ final class OffsetRules {
             steps.keep("the offsets of " + Phrases.group(id) + " in " + Text.count(ahead, "partition")
                     + ", where it is ahead of the backup");
         }
-        RestoreStep.CommitOffsets step = share
-                ? new RestoreStep.CommitOffsets(id, commits, before, SHARE)
-                : new RestoreStep.CommitOffsets(id, commits, before);
+        RestoreStep.CommitOffsets step = new RestoreStep.CommitOffsets(id, commits, before, share ? SHARE : GroupType.CLASSIC.toString());
         addGroupStep(step, there, anySame, steps);
     }
 

@@ -243,18 +243,6 @@ public sealed interface RestoreStep {
             before = ByPartition.sorted(before);
         }
 
-        /**
-         * Creates a step that commits offsets for a consumer group.
-         *
-         * @param group the group
-         * @param commits the offsets to commit, by partition
-         * @param before the group's current committed offsets in these partitions
-         */
-        public CommitOffsets(
-                String group, Map<TopicPartition, CommittedOffset> commits, Map<TopicPartition, Long> before) {
-            this(group, commits, before, GroupType.CLASSIC.toString());
-        }
-
         @Override
         public RestoreItem item() {
             return new RestoreItem.OfGroup(group, Optional.empty());
@@ -279,16 +267,6 @@ public sealed interface RestoreStep {
      * @param item the item that matches the backup
      */
     record Same(RestoreItem item) implements RestoreStep {
-        /**
-         * Creates a step for an item that is identified only by a label.
-         *
-         * @param section the restore section
-         * @param subject the item's label
-         */
-        public Same(RestoreSection section, String subject) {
-            this(new RestoreItem.Other(section, subject));
-        }
-
         @Override
         public Outcome outcome() {
             return Outcome.SAME;
@@ -308,18 +286,6 @@ public sealed interface RestoreStep {
      * @param remedy the recommended action
      */
     record Refused(RestoreItem item, String reason, String remedy) implements RestoreStep, Finding {
-        /**
-         * Creates a step for an item that is identified only by a label.
-         *
-         * @param section the restore section
-         * @param subject the item's label
-         * @param reason the reason for the refusal
-         * @param remedy the recommended action
-         */
-        public Refused(RestoreSection section, String subject, String reason, String remedy) {
-            this(new RestoreItem.Other(section, subject), reason, remedy);
-        }
-
         @Override
         public Outcome outcome() {
             return Outcome.REFUSED;
@@ -348,17 +314,6 @@ public sealed interface RestoreStep {
      * @param reason why it cannot be restored
      */
     record NotPossible(RestoreItem item, String reason) implements RestoreStep, Finding {
-        /**
-         * Creates a step for an item that is identified only by a label.
-         *
-         * @param section the restore section
-         * @param subject the item's label
-         * @param reason why it cannot be restored
-         */
-        public NotPossible(RestoreSection section, String subject, String reason) {
-            this(new RestoreItem.Other(section, subject), reason);
-        }
-
         @Override
         public Outcome outcome() {
             return Outcome.NOT_POSSIBLE;

@@ -140,21 +140,6 @@ public final class PolicyReconciler {
     }
 
     /**
-     * Applies changes that were planned earlier, for example after a review.
-     *
-     * @param changes the planned changes
-     * @return the result of each step
-     * @throws io.quorate.observe.ClusterObservationException if no broker responds
-     * @throws IllegalArgumentException if the changes were planned for another cluster
-     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; completed changes are not rolled back
-     * @deprecated use {@link #applyPlan}. This method can report success even if the plan leaves some policy violations unfixed
-     */
-    @Deprecated
-    public Applied apply(PolicyChanges changes) {
-        return new Applied(topics.apply(changes.topics()), access.apply(changes.access()));
-    }
-
-    /**
      * Applies changes that were planned earlier: topics first, then ACLs and quotas.
      *
      * @param changes the plan
@@ -170,38 +155,5 @@ public final class PolicyReconciler {
             results.add(access.applyPlan(changes.access()));
         }
         return OperationResult.allOf(results);
-    }
-
-    /**
-     * The results of applying planned changes.
-     *
-     * @param topics the result of each topic step, in order
-     * @param access the result of each ACL or quota step, in order
-     */
-    public record Applied(List<StepResult> topics, List<AccessStepResult> access) implements OperationResult {
-        /** Copies the lists. */
-        public Applied {
-            topics = List.copyOf(topics);
-            access = List.copyOf(access);
-        }
-
-        /**
-         * {@return whether every step was done} Unlike the result of {@link PolicyReconciler#applyPlan}, this result ignores policy
-         * violations that the plan leaves unfixed.
-         */
-        @Override
-        public boolean isSuccess() {
-            return steps().isSuccess();
-        }
-
-        @Override
-        public String describe() {
-            return steps().describe();
-        }
-
-        private OperationResult steps() {
-            return OperationResult.allOf(Stream.<OperationResult>concat(topics.stream(), access.stream())
-                    .toList());
-        }
     }
 }

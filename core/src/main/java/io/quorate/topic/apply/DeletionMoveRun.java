@@ -253,7 +253,7 @@ final class DeletionMoveRun {
                         reset.changes().stream()
                                 .filter(change -> change.from().orElse(change.to()) < change.to())
                                 .toList(),
-                        reset.problems()))
+                        reset.problems(), List.of()))
                 .toList();
     }
 }

@@ -39,7 +39,7 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates, changes or deletes one topic, for {@link TopicOperations} and {@link TopicDeletion}. A write that is refused or fails throws
+ * Creates or deletes one topic, for {@link TopicOperations} and {@link TopicDeletion}. A write that is refused or fails throws
  * {@link TopicOperationException}.
  */
 final class TopicEdits {
@@ -190,39 +190,6 @@ final class TopicEdits {
         return seen.last().orElseThrow();
     }
 
-    void addPartitions(String topic, int from, int to) {
-        refuseInternal("add partitions to", topic, "Kafka locates its state by the partition count, and would lose it");
-        List<String> warnings = TopicReaders.ifStreamsIsUsed(calls, Set.of(topic))
-                .map(readers -> readers.growthWarnings(topic))
-                .orElse(List.of());
-        Topic observed = requireExisting("add partitions to", topic);
-        if (observed.partitionCount() != from) {
-            throw new TopicOperationException(
-                    Reasons.typed(
-                            "Did not add partitions to topic " + topic + ": expected " + Text.count(from, "partition")
-                                    + ", found " + observed.partitionCount() + ". Check the topic before you retry.",
-                            OutdatedPlanException::new),
-                    null);
-        }
-        PartitionGrowth.objection(observed, calls.replicas().observeReassignments(List.of(observed)))
-                .ifPresent(reason -> {
-                    throw new TopicOperationException(
-                            Reasons.from("Did not add partitions to topic " + topic + ": " + reason + ".", reason),
-                            null);
-                });
-        write(
-                "add partitions to topic " + topic,
-                () -> AdminErrors.throwFirst(
-                        calls.topics().addPartitions(Map.of(topic, NewPartitions.increaseTo(to)), WriteMode.APPLY)),
-                () -> lookup.find(topic)
-                        .filter(now -> now.id().equals(observed.id()))
-                        .map(now -> Recheck.fromAppliedOrUnchanged(
-                                now.partitionCount() == to, now.partitionCount() == from))
-                        .orElse(Recheck.UNKNOWN));
-        warnings.forEach(warning -> LoggerFactory.getLogger(TopicOperations.class)
-                .warn("Added partitions to topic {}: {}", topic, warning));
-    }
-
     void delete(String topic, Uuid id) {
         refuseInternal("delete", topic, "the state of every client would be lost");
         Topic observed = requireExisting("delete", topic);
@@ -243,60 +210,6 @@ final class TopicEdits {
                 () -> calls.topics().delete(topic, id),
                 () -> Recheck.appliedIf(
                         lookup.find(topic).filter(now -> now.id().equals(id)).isEmpty()));
-    }
-
-    void alter(String topic, List<AlterConfigOp> operations) {
-        for (AlterConfigOp operation : operations) {
-            // Empty unless the operation sets a value.
-            Optional<String> value = Optional.ofNullable(operation.configEntry().value())
-                    .filter(_ -> operation.opType() == AlterConfigOp.OpType.SET);
-            InternalTopics.objectionToConfigChange(
-                            topic, operation.configEntry().name(), value)
-                    .ifPresent(reason -> {
-                        throw new TopicOperationException(
-                                "Did not change configs of topic " + topic + ": " + reason + ".", null);
-                    });
-        }
-        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        Set<String> keys = operations.stream()
-                .map(operation -> operation.configEntry().name())
-                .collect(Collectors.toSet());
-        ClusterState before = lookup.readByName(Set.of(topic));
-        ElrImpact.objection(before, resource, keys).ifPresent(reason -> {
-            throw before.topics().isComplete() && before.topic(topic).isEmpty()
-                    ? lookup.missingTopicError("change configs of", topic)
-                    : new TopicOperationException(
-                            Reasons.from(
-                                    "Did not change configs of topic " + topic + ": " + reason + ".",
-                                    before.topics().gaps().stream().map(Gap::cause)),
-                            null);
-        });
-        write(
-                "change configs of topic " + topic,
-                () -> {
-                    Map<ConfigResource, KafkaException> failures =
-                            calls.configs().alter(Map.of(resource, operations), WriteMode.APPLY);
-                    if (failures.values().stream()
-                            .anyMatch(error -> AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND)) {
-                        throw lookup.missingTopicError("change configs of", topic, failures.get(resource));
-                    }
-                    AdminErrors.throwFirst(failures);
-                },
-                () -> {
-                    ClusterState now = lookup.readByName(Set.of(topic));
-                    ConfigSet configs = now.topicConfigs().orElse(Map.of()).get(topic);
-                    // The write may be repeated only if the configs are as before, and it still endangers no eligible
-                    // leader replicas.
-                    return configs == null
-                            ? Recheck.UNKNOWN
-                            : Recheck.fromAppliedOrUnchanged(
-                                    TopicWrites.isApplied(operations, configs),
-                                    configs.equals(before.topicConfigs()
-                                                    .orElse(Map.of())
-                                                    .get(topic))
-                                            && ElrImpact.objection(now, resource, keys)
-                                                    .isEmpty());
-                });
     }
 
     private Topic requireExisting(String action, String topic) {

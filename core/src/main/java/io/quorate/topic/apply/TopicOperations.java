@@ -45,8 +45,7 @@ import org.apache.kafka.common.Uuid;
  *
  * <p>Returned topics include the target replicas of their ongoing reassignments if the principal has DESCRIBE on the cluster.
  *
- * <p>Kafka's internal topics, such as {@code __consumer_offsets}, are never created, deleted or given more partitions. A change to the
- * {@code cleanup.policy} or retention of an internal topic is refused if it would delete the state that Kafka stores there.
+ * <p>Kafka's internal topics, such as {@code __consumer_offsets}, are never created or given more partitions.
  *
  * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */
@@ -91,20 +90,6 @@ public final class TopicOperations {
         ClusterState state = lookup.visible();
         TopicLookup.requireNoGaps(state.topics().gaps(), "list topics");
         return new TreeMap<>(lookup.withReassignments(state).topics().orElse(Map.of()));
-    }
-
-    /**
-     * Reads one topic. Changes nothing.
-     *
-     * @param topic the topic name
-     * @return the topic; empty if it does not exist
-     * @throws TopicOperationException if the topic could not be described, for example because the principal is not authorized
-     * @throws io.quorate.observe.ClusterObservationException if no broker responds
-     * @deprecated use {@link #observe}, which does the same; in the rest of the API, {@code describe} returns human-readable text
-     */
-    @Deprecated
-    public Optional<Topic> describe(String topic) {
-        return observe(topic);
     }
 
     /**
@@ -249,82 +234,6 @@ public final class TopicOperations {
                         .distinct()
                         .map(risk -> new TopicConsent(topic, risk))
                         .toArray(TopicConsent[]::new));
-    }
-
-    /**
-     * Adds partitions. Keys then map to different partitions, and this cannot be rolled back. Needs ALTER on the topic.
-     *
-     * <p>The method refuses the change while a reassignment could give the new partitions a wrong replication factor. Kafka takes the
-     * factor from an existing partition's replica list, which contains both old and new replicas during a reassignment. Kafka offers no way
-     * to prevent a reassignment from starting between this check and the write.
-     *
-     * <p>Without DESCRIBE on the cluster, the method cannot list reassignments, so it looks for signs of one. It refuses the change if a
-     * partition has an out-of-sync replica and an unusual number of replicas. A number is unusual if no fully in-sync partition of the
-     * topic has it.
-     *
-     * @param topic the topic name
-     * @param from the current count, which guards against concurrent changes
-     * @param to the new count
-     * @throws TopicOperationException if the current count differs, a reassignment interferes, or the brokers reject the change
-     * @deprecated does not require you to accept the risk to key ordering; use {@link #planPartitions}
-     */
-    @Deprecated
-    public void addPartitions(String topic, int from, int to) {
-        edits.addPartitions(topic, from, to);
-    }
-
-    /**
-     * Sets configs of a topic, atomically. If the cluster uses eligible leader replicas, writing {@code min.insync.replicas} clears the
-     * topic's eligible leader replicas (see {@link ElrImpact}). On such a cluster, this method refuses to change that config while a
-     * replica is out of sync. {@code Quorate.configs()} can make the change if you accept the risk. Needs DESCRIBE and ALTER_CONFIGS on the
-     * topic.
-     *
-     * @param topic the topic name
-     * @param values the new config values, by key
-     * @throws TopicOperationException if the brokers reject the change, or if it would discard eligible leader replicas
-     * @deprecated does not require you to accept the risk, even if the change deletes records; use {@code Quorate.configs()}
-     */
-    @Deprecated
-    public void setConfigs(String topic, Map<String, String> values) {
-        edits.alter(
-                topic,
-                values.entrySet().stream()
-                        .map(entry -> new AlterConfigOp(
-                                new ConfigEntry(entry.getKey(), entry.getValue()), AlterConfigOp.OpType.SET))
-                        .toList());
-    }
-
-    /**
-     * Removes configs from a topic, atomically, so that the broker defaults apply. A change to {@code min.insync.replicas} is refused in
-     * the same cases as in {@link #setConfigs}.
-     *
-     * @param topic the topic name
-     * @param keys the configs to remove
-     * @throws TopicOperationException if the brokers reject the change
-     * @deprecated does not require you to accept the risk, even if the change deletes records; use {@code Quorate.configs()}
-     */
-    @Deprecated
-    public void removeConfigs(String topic, Set<String> keys) {
-        edits.alter(
-                topic,
-                keys.stream()
-                        .map(key -> new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE))
-                        .toList());
-    }
-
-    /**
-     * Permanently deletes a topic and its records. The topic is deleted by id, so a topic that was recreated with the same name is not
-     * affected. Requires Kafka 3.1 or later, and DELETE on the topic.
-     *
-     * @param topic the topic name
-     * @param id its id
-     * @throws TopicOperationException if the topic has a different id or does not exist, or the brokers reject the
-     *     request; nothing is deleted then
-     * @deprecated does not require you to accept the data loss, and does not check whether the topic is in use; use {@link TopicDeletion}
-     */
-    @Deprecated
-    public void delete(String topic, Uuid id) {
-        edits.delete(topic, id);
     }
 
     /**

@@ -39,20 +39,10 @@ public interface TopicReassigner {
      * Starts the reassignment on a separate thread. This method changes the cluster.
      *
      * @param request the requested changes
+     * @param claims the API through which the reassignment acquires its claims, which are expiring locks on cluster operations
      * @return the running reassignment, which covers all topics except those in {@link TopicReassignment#refused()}
      * @throws io.quorate.error.KafkaOperationException if the reassignment cannot begin; nothing was changed
      * @throws IllegalArgumentException if the throttle is too low; nothing was changed
      */
-    TopicReassignment start(Request request);
-
-    /**
-     * Like {@link #start(Request)}, for a cluster that may use {@link Claims}. Claims are expiring locks on cluster operations.
-     *
-     * @param request the requested changes
-     * @param claims the API through which the locks are acquired; this default method ignores the argument
-     * @return the running reassignment
-     */
-    default TopicReassignment start(Request request, Claims claims) {
-        return start(request);
-    }
+    TopicReassignment start(Request request, Claims claims);
 }

@@ -236,21 +236,6 @@ public final class TopicReconciler {
     }
 
     /**
-     * Applies changes that were planned earlier.
-     *
-     * @param changes the plan
-     * @return the result of each step, in order; a step is refused if its topic has changed since planning
-     * @throws io.quorate.observe.ClusterObservationException if no broker responds
-     * @throws IllegalArgumentException if the changes were planned for another cluster
-     * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
-     * @deprecated this method does not report the violations that the plan leaves unfixed; use {@link #applyPlan}
-     */
-    @Deprecated
-    public List<StepResult> apply(TopicChanges changes) {
-        return run(TopicReads.complete(calls(), time)).apply(changes);
-    }
-
-    /**
      * Applies changes that were planned earlier. A step is refused if its topic has changed since planning.
      *
      * <p>The risk of a step can depend on other configs and on broker defaults. If one of those configs or defaults has changed, the step
@@ -266,7 +251,7 @@ public final class TopicReconciler {
      * @throws IllegalArgumentException if the plan was made for another cluster
      */
     public OperationResult applyPlan(TopicChanges changes) {
-        List<OperationResult> results = new ArrayList<>(apply(changes));
+        List<OperationResult> results = new ArrayList<>(applySteps(changes));
         changes.leftOut()
                 .forEach(left -> results.add(OperationResult.ofFailures(List.of(new Gap(
                         left.drift().topic(),
@@ -276,6 +261,11 @@ public final class TopicReconciler {
                                 left.reason(),
                                 left.drift().describe()))))));
         return OperationResult.allOf(results);
+    }
+
+    /** Returns the result of each step, in order, without the violations that the plan leaves unfixed. */
+    List<StepResult> applySteps(TopicChanges changes) {
+        return run(TopicReads.complete(calls(), time)).apply(changes);
     }
 
     private AdminCalls calls() {

@@ -134,14 +134,13 @@ class AccessReconcilerIT {
 
     @Test
     @Order(2)
-    @SuppressWarnings("deprecation") // tests the deprecated call
     void theRolesAreEnoughForKafkasOwnClients() throws Exception {
         AccessReconciler superUser = AccessReconciler.using(cluster.admin());
         assertThat(superUser.observe().withoutAcls()).isEqualTo(AccessState.WithoutAcls.DENIED);
 
         AccessChanges changes = superUser.plan(
                 POLICY, Mode.RECONCILE, Set.of(new AccessConsent("quota of user shop", Risk.AVAILABILITY)));
-        assertThat(superUser.apply(changes)).allMatch(AccessStepResult::isDone);
+        superUser.applyPlan(changes).requireSuccess();
         assertThat(superUser.observe(POLICY).isAsDeclared()).isTrue();
 
         sendInTransaction();

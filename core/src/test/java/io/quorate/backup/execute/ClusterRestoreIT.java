@@ -334,8 +334,7 @@ class ClusterRestoreIT {
 
     private static void wipe() {
         Live.get(live.admin().deleteTopics(List.of("wiped")).all());
-        assertThat(GroupChanges.using(live.admin()).deleteGroups(List.of("reader", "shared")))
-                .isEmpty();
+        GroupChanges.using(live.admin()).delete(List.of("reader", "shared")).requireSuccess();
         alter(AlterConfigOp.OpType.DELETE);
         Live.get(live.admin().deleteAcls(List.of(AclBindingFilter.ANY)).all());
         quota(null);

@@ -164,7 +164,7 @@ class GroupWindowsTest {
                 after(11, look -> looks.look(stable(Map.of(ORDERS, at(10, 1000 * look, 1000 * look + 500 - look)))));
 
         assertThat(health.status()).isEqualTo(GroupStatus.STALLED);
-        assertThat(health.lag()).contains(new LagSum(489, 10_990, 0, 0));
+        assertThat(health.lag()).contains(new LagSum(489, 10_990, 0, 0, 0));
     }
 
     @Test
@@ -178,12 +178,12 @@ class GroupWindowsTest {
         GroupHealth gone = looks.look(group(GroupPhase.EMPTY, OptionalInt.of(0), partitions, Optional.of(Set.of())));
 
         assertThat(List.of(settled, moving, gone)).allSatisfy(health -> {
-            assertThat(health.lag()).contains(new LagSum(0, 0, 0, 0));
+            assertThat(health.lag()).contains(new LagSum(0, 0, 0, 0, 0));
             assertThat(health.status()).isEqualTo(GroupStatus.OK);
         });
         assertThat(looks.look(stable(partitions, "orders", "old")).lag())
                 .as("they read it again")
-                .contains(new LagSum(1000, 0, 0, 0));
+                .contains(new LagSum(1000, 0, 0, 0, 0));
     }
 
     @Test
@@ -201,7 +201,7 @@ class GroupWindowsTest {
 
         assertThat(health.status()).isEqualTo(GroupStatus.UNKNOWN);
         assertThat(health.reason()).isEqualTo("has no committed offsets");
-        assertThat(health.lag()).contains(new LagSum(0, 0, 1, 0));
+        assertThat(health.lag()).contains(new LagSum(0, 0, 1, 0, 0));
         assertThat(health.maxLag()).isEqualTo(OptionalLong.empty());
         assertThat(health.behind()).isEmpty();
     }
@@ -225,7 +225,7 @@ class GroupWindowsTest {
     @Test
     void aGroupWhoseCommitsCannotBeReadHasNoLag() {
         ConsumerGroup group = new ConsumerGroup(
-                "billing", GroupType.CLASSIC, GroupPhase.STABLE, OptionalInt.of(1), Observed.unavailable(SILENT));
+                "billing", GroupType.CLASSIC, GroupPhase.STABLE, OptionalInt.of(1), Observed.unavailable(SILENT), Optional.empty());
 
         GroupHealth health = looks.look(group);
 

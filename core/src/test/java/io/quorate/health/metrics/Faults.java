@@ -139,7 +139,7 @@ final class Faults {
                 id,
                 status,
                 "as declared",
-                Optional.of(new LagSum(lag, 0, 0, 0)),
+                Optional.of(new LagSum(lag, 0, 0, 0, 0)),
                 OptionalLong.of(lag),
                 Optional.of(new LagTime(Duration.ofSeconds(lag), true)),
                 OptionalInt.of(status == GroupStatus.STOPPED ? 0 : 2));

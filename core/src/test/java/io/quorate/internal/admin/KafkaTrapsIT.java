@@ -268,8 +268,7 @@ class KafkaTrapsIT {
                     .contains("coordinator is offline");
             assertThat(Quorate.using(admin)
                             .groupChanges()
-                            .deleteGroups(List.of("billing"))
-                            .toString())
+                            .delete(List.of("billing")).describe())
                     .contains("coordinator of billing is offline");
             assertThat(requests(two, "FindCoordinator")).isZero();
         }

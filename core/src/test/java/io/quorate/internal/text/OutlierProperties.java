@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.text;
 
+import org.apache.kafka.common.GroupType;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.access.AccessChanges;
@@ -247,7 +248,7 @@ class OutlierProperties {
                                 Map.of(
                                         new TopicPartition("orders", 0),
                                         new CommittedOffset(one.value(), Optional.empty(), "")),
-                                Map.of()))));
+                                Map.of(), GroupType.CLASSIC.toString()))));
         texts.put(
                 "restore without consent",
                 restore(each(
@@ -269,7 +270,7 @@ class OutlierProperties {
 
     private static String reset(List<OffsetChange> changes) {
         return new ResetPlan(
-                        ResetRequest.builder("shop", new ResetTarget.Latest()).build(), changes, List.of())
+                        ResetRequest.builder("shop", new ResetTarget.Latest()).build(), changes, List.of(), List.of())
                 .describe();
     }
 

@@ -6,6 +6,7 @@ import static io.quorate.observe.Live.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.topic.Risk;
 import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.TopicBackup;
@@ -147,18 +148,22 @@ class DuringReassignmentIT {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // tests the deprecated calls
     void partitionsAreAddedOnlyAfterTheMove() {
         startMove("growing");
 
-        assertThatThrownBy(() -> TopicOperations.using(root).addPartitions("growing", 1, 2))
+        assertThatThrownBy(() -> growToTwoPartitions(root, "growing"))
                 .hasMessageContaining("replication factor 2 instead of 1");
-        assertThatThrownBy(() -> TopicOperations.using(team).addPartitions("growing", 1, 2))
+        assertThatThrownBy(() -> growToTwoPartitions(team, "growing"))
                 .hasMessageContaining("grant DESCRIBE on the cluster");
         cancelMove("growing", List.of(1));
 
-        TopicOperations.using(team).addPartitions("growing", 1, 2);
+        growToTwoPartitions(team, "growing");
         until(() -> replicaCounts("growing"), List.of(1, 1)::equals);
+    }
+
+    private static void growToTwoPartitions(Admin admin, String topic) {
+        Quorate quorate = Quorate.using(admin);
+        quorate.topics().applyPlan(quorate.topicOperations().planPartitions(topic, 2, Risk.ORDERING)).requireSuccess();
     }
 
     @Test

@@ -4,6 +4,10 @@ package io.quorate.topic.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.quorate.result.OperationResult;
+import io.quorate.config.ConfigUpdate;
+import io.quorate.config.Configs;
+import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.execute.ClusterRestore;
 import io.quorate.backup.observe.ClusterExport;
@@ -31,7 +35,6 @@ class EligibleLeadersIT {
     private static final Map<String, String> MIN_ISR = Live.minIsr(2);
 
     @Test
-    @SuppressWarnings("deprecation") // tests the deprecated calls
     void noWriterTakesTheEligibleLeadersFromAPartitionThatWaitsForThem() {
         try (TestCluster cluster = TestCluster.builder()
                         .node(NodeSpec.combined(1))
@@ -43,7 +46,9 @@ class EligibleLeadersIT {
             live.topic("pinned", List.of(List.of(2, 3)), MIN_ISR);
             ClusterBackup backup = ClusterExport.using(live.admin()).observe();
             TopicOperations operations = TopicOperations.using(live.admin());
-            operations.removeConfigs("pinned", MIN_ISR.keySet());
+            Configs topicConfigs = Quorate.using(live.admin()).configs();
+            ConfigUpdate update = ConfigUpdate.of(Configs.topic("pinned"));
+            topicConfigs.apply(topicConfigs.plan(update.remove("min.insync.replicas"))).requireSuccess();
             live.produce("pinned", 1, Live.LONG_ENOUGH);
             TopicPolicies policies = TopicPolicies.builder()
                     .topic(TopicPolicy.named("pinned")
@@ -65,9 +70,9 @@ class EligibleLeadersIT {
                     .containsExactly(Risk.DATA_LOSS);
             assertThat(result.describe()).contains("clear eligible leader replicas", "DATA_LOSS");
             assertThat(result.results()).isEmpty();
-            assertThatExceptionOfType(TopicOperationException.class)
-                    .isThrownBy(() -> operations.setConfigs("pinned", MIN_ISR))
-                    .withMessageContaining("pinned-0");
+            OperationResult pinning = topicConfigs.apply(topicConfigs.plan(update.set("min.insync.replicas", "2")));
+            assertThat(pinning.isSuccess()).isFalse();
+            assertThat(pinning.describe()).contains("pinned-0");
             RestoreOptions configs = RestoreOptions.builder()
                     .sections(Set.of(RestoreSection.CONFIGS))
                     .build();

@@ -245,8 +245,7 @@ class GuardedCallsIT {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // tests the deprecated call
-    void aPlanThatLeftItsOnlyChangeOutSucceedsOnlyThroughTheDeprecatedCall() throws Exception {
+    void aPlanThatLeftItsOnlyChangeOutIsNoSuccess() throws Exception {
         create("orders", Map.of("retention.ms", WEEK));
         PolicyReconciler policy = quorate.policy();
         var declared = ClusterPolicyFile.parse("topics: [{name: orders, partitions: 1, retention: 1d}]", "policy.yaml");
@@ -254,11 +253,6 @@ class GuardedCallsIT {
 
         assertFails(policy.apply(declared, Mode.RECONCILE, PolicyConsents.none()), "retention.ms");
         assertFails(policy.applyPlan(plan), "retention.ms");
-        assertThat(policy.apply(plan).isSuccess()).isTrue();
-        assertThat(PolicyReconciler.class
-                        .getMethod("apply", PolicyChanges.class)
-                        .isAnnotationPresent(Deprecated.class))
-                .isTrue();
         assertThat(retention("orders")).isEqualTo(WEEK);
     }
 

@@ -81,12 +81,12 @@ class ReplicaStepsTest {
         return new ReplicaSteps(
                 engine == null
                         ? null
-                        : request -> {
+                        : (request, _) -> {
                             started.add(request.replicationFactors());
                             return engine;
                         },
                 (found, factors) -> found.start(new TopicReassigner.Request(
-                        null, Duration.ZERO, null, factors, java.util.OptionalLong.empty())),
+                        null, Duration.ZERO, null, factors, java.util.OptionalLong.empty()), null),
                 Duration.ZERO);
     }
 

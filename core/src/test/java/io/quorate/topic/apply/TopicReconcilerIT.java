@@ -4,6 +4,10 @@ package io.quorate.topic.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.config.ConfigUpdate;
+import io.quorate.config.Configs;
+import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
 import io.quorate.observe.ClusterCondition;
@@ -201,14 +205,13 @@ class TopicReconcilerIT {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // tests the deprecated call
     void whoComesSecondLooksAgainInsteadOfCallingItDone() {
         TopicPolicies policies =
                 policies(TopicPolicy.named("race.c").partitions(3).replicationFactor(3));
         TopicChanges planned = reconciler.observe(policies).plan(Mode.CREATE_MISSING, Set.of());
         live.topic("race.c", List.of(List.of(1, 2, 3)), Map.of());
 
-        List<StepResult> results = reconciler.apply(planned);
+        List<StepResult> results = reconciler.applySteps(planned);
 
         assertThat(results).extracting(StepResult::outcome).containsExactly(StepResult.Outcome.DONE_BY_ANOTHER);
         assertThat(reconciler.observe(policies).violations())
@@ -380,14 +383,15 @@ class TopicReconcilerIT {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // tests the deprecated calls
     void aTopicIsLookedAtChangedAndDeletedByNameAndId() {
         live.topic("single.a", List.of(List.of(1, 2, 3)), Map.of("segment.ms", "900000"));
         TopicOperations operations = TopicOperations.using(live.admin(), Live.CALL.multipliedBy(4));
         live.produce("single.a", 10, Live.LONG_ENOUGH);
 
         Topic topic = operations.observe("single.a").orElseThrow();
-        operations.removeConfigs("single.a", Set.of("segment.ms"));
+        Configs configs = Quorate.using(live.admin()).configs();
+        ConfigUpdate update = ConfigUpdate.of(Configs.topic("single.a"));
+        configs.apply(configs.plan(update.remove("segment.ms"))).requireSuccess();
         live.awaitEverywhere(Live.settled("single.a")
                 .and(state -> segmentMs(state, "single.a").isPresent() ? List.of("it is still set") : List.of()));
 
@@ -399,16 +403,14 @@ class TopicReconcilerIT {
         assertThat(operations.offsetsAt("single.a", Instant.EPOCH)).containsExactly(Map.entry(0, 0L));
         assertThat(operations.offsetsAt("single.a", Instant.parse("2100-01-01T00:00:00Z")))
                 .containsExactly(Map.entry(0, 10L));
-        assertThatThrownBy(() -> operations.addPartitions("single.a", 2, 3))
-                .hasMessageContaining("expected 2 partitions, found 1");
-        assertThatThrownBy(() -> operations.setConfigs("single.a", Map.of("segment.ms", "-5")))
-                .isInstanceOf(TopicOperationException.class);
-        assertThatThrownBy(() -> operations.delete("single.a", Uuid.randomUuid()))
+        assertThat(configs.apply(configs.plan(update.set("segment.ms", "-5"))).isSuccess()).isFalse();
+        TopicEdits edits = new TopicEdits(new AdminCalls(live.admin(), Live.CALL.multipliedBy(4)));
+        assertThatThrownBy(() -> edits.delete("single.a", Uuid.randomUuid()))
                 .hasMessageContaining("a different topic");
-        assertThatThrownBy(() -> operations.delete("single.none", topic.id())).hasMessageContaining("does not exist");
+        assertThatThrownBy(() -> edits.delete("single.none", topic.id())).hasMessageContaining("does not exist");
         assertThat(operations.observe("single.a")).isPresent();
 
-        operations.delete("single.a", topic.id());
+        edits.delete("single.a", topic.id());
         live.awaitEverywhere(state -> state.topic("single.a").isPresent() ? List.of("it is still there") : List.of());
     }
 

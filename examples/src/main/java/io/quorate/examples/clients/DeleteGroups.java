@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.clients;
 
+import io.quorate.result.OperationResult;
 import io.quorate.Quorate;
 import io.quorate.cluster.Gap;
 import io.quorate.examples.connection.Connection;
@@ -35,10 +36,9 @@ final class DeleteGroups implements Callable<Integer> {
             return 0;
         }
         try (Quorate quorate = connection.connect()) {
-            List<Gap> left = quorate.groupChanges().deleteGroups(ids);
-            left.forEach(gap -> System.out.println("Not deleted: " + gap.describe()));
-            System.out.println("Groups deleted: " + (ids.size() - left.size()));
-            return left.isEmpty() ? 0 : 1;
+            OperationResult result = quorate.groupChanges().delete(ids);
+            System.out.println(result.isSuccess() ? "Groups deleted: " + ids.size() : result.describe());
+            return result.isSuccess() ? 0 : 1;
         }
     }
 }

@@ -216,7 +216,7 @@ class SameGuardIT {
     @CsvSource({"6000000, DATA_LOSS", "-1,"})
     void droppingCompactionNeedsConsentOnlyUnderRetentionBySize(String limit, @Nullable String names) throws Exception {
         String topic = create(Map.of("cleanup.policy", "compact,delete", "retention.bytes", limit));
-        TopicPolicy.Builder policy = TopicPolicy.named(topic).cleanupPolicy("delete");
+        TopicPolicy.Builder policy = TopicPolicy.named(topic).config("cleanup.policy", "delete");
 
         assertVerdict(ConfigScope.TOPIC, topic, "cleanup.policy", "delete", risks(names));
         assertThat(quorate.topics().apply(declared(policy), Mode.RECONCILE_SAFE).isSuccess())

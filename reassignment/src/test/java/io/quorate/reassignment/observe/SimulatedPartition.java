@@ -114,6 +114,6 @@ final class SimulatedPartition {
                 GroupType.CLASSIC,
                 GroupPhase.STABLE,
                 OptionalInt.of(1),
-                Observed.present(Map.of(NAME, new GroupPartition(commit, new PartitionLag.Lag(0)))));
+                Observed.present(Map.of(NAME, new GroupPartition(commit, new PartitionLag.Lag(0)))), Optional.empty());
     }
 }

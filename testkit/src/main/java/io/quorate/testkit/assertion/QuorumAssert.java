@@ -76,18 +76,6 @@ public final class QuorumAssert extends AwaitingAssert<QuorumAssert> {
                         .allMatch(voter -> leaderEndOffset(seen) - voter.logEndOffset() <= records));
     }
 
-    /**
-     * Verifies that no voter is more than the given number of records behind the leader.
-     *
-     * @param records the maximum lag of a voter
-     * @return this
-     * @deprecated use {@link #hasVoterLagAtMost}
-     */
-    @Deprecated
-    public QuorumAssert hasVotersBehindAtMost(long records) {
-        return hasVoterLagAtMost(records);
-    }
-
     private QuorumAssert awaitQuorum(String expected, Predicate<QuorumInfo> fits) {
         return await(
                 "the metadata quorum " + expected,

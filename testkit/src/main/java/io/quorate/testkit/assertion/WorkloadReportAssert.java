@@ -75,17 +75,6 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
     }
 
     /**
-     * Verifies that no record of an aborted transaction was read.
-     *
-     * @return this
-     * @deprecated use {@link #hasNoAbortedReads}
-     */
-    @Deprecated
-    public WorkloadReportAssert showedNothingAborted() {
-        return hasNoAbortedReads();
-    }
-
-    /**
      * Verifies that the committed offsets of the workload's consumer group never moved backwards.
      *
      * @return this
@@ -118,17 +107,6 @@ public final class WorkloadReportAssert extends AbstractAssert<WorkloadReportAss
             fail("Expected lost records, but found none");
         }
         return this;
-    }
-
-    /**
-     * Does the same as {@link #hasLostRecords}.
-     *
-     * @return this
-     * @deprecated use {@link #hasLostRecords}
-     */
-    @Deprecated
-    public WorkloadReportAssert lostSomething() {
-        return hasLostRecords();
     }
 
     /**

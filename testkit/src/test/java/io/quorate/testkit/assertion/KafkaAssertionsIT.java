@@ -45,7 +45,6 @@ class KafkaAssertionsIT {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // also tests the former name of hasVoterLagAtMost
     void aKilledBrokerIsMissedAndComesBack(TestCluster nodes) throws Exception {
         NewTopic placed = new NewTopic("placed", Map.of(0, List.of(2, 1, 3)));
         nodes.admin().createTopics(List.of(placed)).all().get(30, TimeUnit.SECONDS);
@@ -58,7 +57,7 @@ class KafkaAssertionsIT {
                 .hasReplicas(2, 1, 3)
                 .hasInSyncReplicas(1, 2, 3)
                 .isFullyInSync();
-        cluster.quorum().hasVoters(1, 2, 3).hasVoterLagAtMost(1_000).hasVotersBehindAtMost(1_000);
+        cluster.quorum().hasVoters(1, 2, 3).hasVoterLagAtMost(1_000);
         assertThatThrownBy(() -> impatient.quorum().hasObservers(9)).hasMessageContaining("to have observers [9]");
 
         nodes.kill(2);
