@@ -13,13 +13,13 @@ import io.quorate.result.Finding;
  *     about a single key
  * @param seen the effective value, or the observed cluster state; secrets are hidden
  * @param reason the consequence of the problem
- * @param fix how to fix the problem
+ * @param remedy how to fix the problem
  */
-public record AuditFinding(String rule, Severity severity, String key, String seen, String reason, String fix)
+public record AuditFinding(String rule, Severity severity, String key, String seen, String reason, String remedy)
         implements Finding {
     /** {@return the finding as one human-readable line} */
     public String describe() {
-        return "%-7s %s %s %s".formatted(severity, rule, sentence(message()), sentence(fix));
+        return "%-7s %s %s %s".formatted(severity, rule, sentence(message()), sentence(remedy));
     }
 
     /** {@return the level with the same name as the severity} */
@@ -34,12 +34,6 @@ public record AuditFinding(String rule, Severity severity, String key, String se
         String value = seen.isEmpty() ? "" : seen.equals("null") ? " is not set" : "=" + seen;
         String what = key.isEmpty() ? seen : key + value;
         return what.isEmpty() ? reason : what + ": " + reason;
-    }
-
-    /** {@return the same as {@link #fix()}} */
-    @Override
-    public String remedy() {
-        return fix;
     }
 
     private static String sentence(String text) {

@@ -73,14 +73,14 @@ public record AuditReport(ClientRole role, ClientGoal goal, List<AuditFinding> f
         for (AuditFinding one : findings) {
             boolean ofKey = one.seen().isEmpty();
             AuditFinding said =
-                    ofKey ? new AuditFinding(one.rule(), one.severity(), "", "", one.reason(), one.fix()) : one;
+                    ofKey ? new AuditFinding(one.rule(), one.severity(), "", "", one.reason(), one.remedy()) : one;
             keys.computeIfAbsent(said, _ -> new ArrayList<>()).add(one.key());
         }
         List<String> lines = new ArrayList<>();
         keys.forEach((said, names) -> {
             int rest = said.seen().isEmpty() && names.size() > MOST_KEYS ? names.size() - FIRST_KEYS : 0;
             for (String name : names.subList(0, names.size() - rest)) {
-                lines.add(new AuditFinding(said.rule(), said.severity(), name, said.seen(), said.reason(), said.fix())
+                lines.add(new AuditFinding(said.rule(), said.severity(), name, said.seen(), said.reason(), said.remedy())
                         .describe());
             }
             if (rest > 0) {

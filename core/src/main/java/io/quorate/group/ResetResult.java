@@ -25,7 +25,8 @@ public record ResetResult(ResetPlan plan, List<OffsetChange> applied, List<Reset
     }
 
     /** {@return whether all offsets were written} */
-    public boolean isComplete() {
+    @Override
+    public boolean isSuccess() {
         return problems.isEmpty();
     }
 
@@ -58,13 +59,8 @@ public record ResetResult(ResetPlan plan, List<OffsetChange> applied, List<Reset
      * @throws GroupResetException if the reset is incomplete; its message lists all reasons
      */
     public void throwIfIncomplete() {
-        if (!isComplete()) {
+        if (!isSuccess()) {
             throw new GroupResetException(this);
         }
-    }
-
-    @Override
-    public boolean isSuccess() {
-        return isComplete();
     }
 }

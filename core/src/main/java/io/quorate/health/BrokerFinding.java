@@ -77,7 +77,7 @@ public sealed interface BrokerFinding extends HealthFinding
         }
 
         @Override
-        public String what() {
+        public String message() {
             return Text.count(brokers.size(), "broker is", "brokers are") + " offline: " + Text.list(brokers) + ".";
         }
 
@@ -126,7 +126,7 @@ public sealed interface BrokerFinding extends HealthFinding
         }
 
         @Override
-        public String what() {
+        public String message() {
             return FindingPhrases.countWithExamples(brokers, "broker is", "brokers are") + " listed as online but "
                     + Text.plural(brokers.size(), "has", "have") + " not caught up with the metadata log for up to "
                     + Text.duration(longest) + ".";
@@ -174,7 +174,7 @@ public sealed interface BrokerFinding extends HealthFinding
         }
 
         @Override
-        public String what() {
+        public String message() {
             return FindingPhrases.countWithExamples(brokers, "broker has", "brokers have")
                     + " been fenced for more than " + Text.duration(after) + " and "
                     + Text.plural(brokers.size(), "hosts", "host") + " no replicas.";

@@ -31,7 +31,7 @@ record DefaultsIgnored(Map<Integer, List<String>> keys) implements SettingFindin
     }
 
     @Override
-    public String what() {
+    public String message() {
         return "Dynamic configs are not in effect: "
                 + Text.clauses(
                         keys.entrySet().stream()

@@ -58,7 +58,7 @@ public final class ExpiringCertificates implements SettingFinding {
     }
 
     @Override
-    public String what() {
+    public String message() {
         List<String> brokers = expiries.entrySet().stream()
                 .sorted(Map.Entry.comparingByValue())
                 .map(one -> "the certificate of broker " + one.getKey()
@@ -89,7 +89,7 @@ public final class ExpiringCertificates implements SettingFinding {
     public boolean equals(@Nullable Object other) {
         return other instanceof ExpiringCertificates that
                 && expiries.equals(that.expiries)
-                && what().equals(that.what());
+                && message().equals(that.message());
     }
 
     @Override
@@ -99,6 +99,6 @@ public final class ExpiringCertificates implements SettingFinding {
 
     @Override
     public String toString() {
-        return what();
+        return message();
     }
 }

@@ -34,11 +34,11 @@ public record HealthCause(HealthFinding finding, List<HealthFinding> effects) {
     }
 
     /** {@return the message of the finding, followed by the messages of any effects that are more severe than the finding} */
-    public String what() {
+    public String message() {
         return Stream.concat(
                         Stream.of(finding),
                         effects.stream().filter(effect -> effect.severity().compareTo(finding.severity()) > 0))
-                .map(HealthFinding::what)
+                .map(HealthFinding::message)
                 .collect(Collectors.joining(" "));
     }
 
@@ -47,7 +47,7 @@ public record HealthCause(HealthFinding finding, List<HealthFinding> effects) {
         return finding.describe()
                 + effects.stream()
                         .map(effect -> "\n  resulting in " + effect.severity() + " " + effect.id() + ": "
-                                + effect.what() + FindingPhrases.impact(effect, "    ")
+                                + effect.message() + FindingPhrases.impact(effect, "    ")
                                 + (needsItsOwnRemedy(effect) ? "\n    remedy:    " + effect.remedy() : ""))
                         .collect(Collectors.joining());
     }

@@ -47,13 +47,8 @@ public sealed interface HealthFinding extends Finding
     }
 
     /** {@return a human-readable description of the problem} The length of the description is bounded. */
-    String what();
-
-    /** {@return the same as {@link #what()}} */
     @Override
-    default String message() {
-        return what();
-    }
+    String message();
 
     /** {@return how producers are affected, as a sentence} */
     String producerImpact();
@@ -61,23 +56,13 @@ public sealed interface HealthFinding extends Finding
     /** {@return how consumers are affected, as a sentence} */
     String consumerImpact();
 
-    /** {@return the same as {@link #producerImpact()}} */
-    default String writers() {
-        return producerImpact();
-    }
-
-    /** {@return the same as {@link #consumerImpact()}} */
-    default String readers() {
-        return consumerImpact();
-    }
-
     /** {@return what to do, as sentences} */
     @Override
     String remedy();
 
     /** {@return the finding as human-readable text} */
     default String describe() {
-        return severity() + " " + id() + ": " + what() + FindingPhrases.impact(this, "  ") + "\n  remedy:    "
+        return severity() + " " + id() + ": " + message() + FindingPhrases.impact(this, "  ") + "\n  remedy:    "
                 + remedy();
     }
 }

@@ -29,7 +29,7 @@ final class HealthJson {
         JsonObject json = JsonObject.of("id", finding.id())
                 .put("severity", finding.severity().name())
                 .put("status", finding.status().name())
-                .put("what", finding.what())
+                .put("what", finding.message())
                 .put("writers", finding.producerImpact())
                 .put("readers", finding.consumerImpact())
                 .put("remedy", finding.remedy());

@@ -72,7 +72,7 @@ record InternalTopicsUncreatable(Map<InternalTopic, Integer> replicationFactors,
     }
 
     @Override
-    public String what() {
+    public String message() {
         return "With " + Text.count(brokerCount, "broker") + ", Kafka cannot create "
                 + replicationFactors.entrySet().stream()
                         .map(entry -> "%s (%s=%s)"

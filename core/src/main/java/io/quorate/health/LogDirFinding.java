@@ -45,7 +45,7 @@ public sealed interface LogDirFinding extends HealthFinding {
         }
 
         @Override
-        public String what() {
+        public String message() {
             return FindingPhrases.countWithExamples(logDirs, "log dir has", "log dirs have") + " failed: "
                     + FindingPhrases.truncate(problem) + ".";
         }
@@ -83,11 +83,11 @@ public sealed interface LogDirFinding extends HealthFinding {
 
     /**
      * Log dirs are low on disk space. For the fullest log dir, {@link #remedy()} suggests a kind of reassignment that would free space, and
-     * {@link #what()} names the largest topics. {@code what()} also reports how much of the volume is used by data other than the replicas
+     * {@link #message()} names the largest topics. {@code message()} also reports how much of the volume is used by data other than the replicas
      * in that log dir. This other data includes indexes, the metadata log, and other log dirs on the same volume. It also includes replicas
      * that are being deleted, and replicas that are being copied from another log dir.
      *
-     * <p>Only a health check supplies these details. If you call the constructor with a list that you built yourself, {@code what()}
+     * <p>Only a health check supplies these details. If you call the constructor with a list that you built yourself, {@code message()}
      * reports only the free space, and {@code remedy()} gives general advice. {@code equals} ignores the details.
      *
      * @param logDirs the affected log dirs, the fullest first
@@ -105,7 +105,7 @@ public sealed interface LogDirFinding extends HealthFinding {
         }
 
         @Override
-        public String what() {
+        public String message() {
             return Text.count(logDirs.size(), "log dir is", "log dirs are") + " low on disk space: "
                     + Text.list(logDirs) + "."
                     + fullest().map(disk -> " " + disk.contents()).orElse("");
@@ -158,7 +158,7 @@ public sealed interface LogDirFinding extends HealthFinding {
         }
 
         @Override
-        public String what() {
+        public String message() {
             return FindingPhrases.countWithExamples(logDirs, "log dir is", "log dirs are") + " cordoned.";
         }
 

@@ -38,7 +38,7 @@ public sealed interface PartitionFinding extends HealthFinding {
         }
 
         @Override
-        public String what() {
+        public String message() {
             return FindingPhrases.countWithExamples(partitions, "partition has", "partitions have") + " no leader.";
         }
 
@@ -85,7 +85,7 @@ public sealed interface PartitionFinding extends HealthFinding {
         }
 
         @Override
-        public String what() {
+        public String message() {
             return FindingPhrases.countWithExamples(partitions, "partition has", "partitions have")
                     + " fewer in-sync replicas than min.insync.replicas.";
         }
@@ -133,7 +133,7 @@ public sealed interface PartitionFinding extends HealthFinding {
         }
 
         @Override
-        public String what() {
+        public String message() {
             return FindingPhrases.countWithExamples(partitions, "partition has", "partitions have")
                     + " exactly min.insync.replicas in-sync replicas, with others out of sync.";
         }
@@ -180,7 +180,7 @@ public sealed interface PartitionFinding extends HealthFinding {
         }
 
         @Override
-        public String what() {
+        public String message() {
             boolean common = behind.size() == 1 && partitions.size() > 1;
             return FindingPhrases.countWithExamples(partitions, "partition is", "partitions are")
                     + " under-replicated. "

@@ -31,7 +31,7 @@ public sealed interface PlacementFinding extends HealthFinding {
         }
 
         @Override
-        public String what() {
+        public String message() {
             return FindingPhrases.countWithExamples(partitions, "partition has", "partitions have")
                     + " more replicas in one rack than necessary; the cluster has " + racks + " racks.";
         }
@@ -75,7 +75,7 @@ public sealed interface PlacementFinding extends HealthFinding {
         }
 
         @Override
-        public String what() {
+        public String message() {
             return FindingPhrases.countWithExamples(partitions, "partition has", "partitions have")
                     + " a single replica" + (internal > 0 ? ", " + internal + " of them in internal topics" : "") + ".";
         }
@@ -123,7 +123,7 @@ public sealed interface PlacementFinding extends HealthFinding {
         }
 
         @Override
-        public String what() {
+        public String message() {
             return FindingPhrases.countWithExamples(topics, "topic has", "topics have")
                     + " a min.insync.replicas equal to or above the replication factor.";
         }
@@ -176,7 +176,7 @@ public sealed interface PlacementFinding extends HealthFinding {
         }
 
         @Override
-        public String what() {
+        public String message() {
             return partitions + " of " + Text.count(of, "partition") + " ("
                     + FindingPhrases.percent((double) partitions / of) + ") " + Text.plural(partitions, "is", "are")
                     + " not led by the preferred leader.";

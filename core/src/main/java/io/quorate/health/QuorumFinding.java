@@ -39,7 +39,7 @@ public sealed interface QuorumFinding extends HealthFinding {
         }
 
         @Override
-        public String what() {
+        public String message() {
             return "The metadata quorum could not be read (" + gap.kind() + ": " + FindingPhrases.truncate(gap.cause())
                     + "). What brokers report about topics and each other may be out of date.";
         }
@@ -94,7 +94,7 @@ public sealed interface QuorumFinding extends HealthFinding {
         }
 
         @Override
-        public String what() {
+        public String message() {
             return "The metadata quorum of " + FindingPhrases.countWithExamples(voters, "voter", "voters")
                     + " has no leader in epoch " + epoch + ".";
         }
@@ -147,7 +147,7 @@ public sealed interface QuorumFinding extends HealthFinding {
         }
 
         @Override
-        public String what() {
+        public String message() {
             return behind.size() + " of " + Text.count(voters, "voter") + " (" + Text.list(behind) + ") "
                     + Text.plural(behind.size(), "is", "are") + " not caught up with the metadata log; "
                     + (spare() > 0
@@ -197,7 +197,7 @@ public sealed interface QuorumFinding extends HealthFinding {
         }
 
         @Override
-        public String what() {
+        public String message() {
             return "The metadata quorum has " + Text.count(voters, "voter") + " and cannot tolerate a failure.";
         }
 

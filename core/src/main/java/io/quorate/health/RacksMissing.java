@@ -17,7 +17,7 @@ record RacksMissing(List<String> racks, List<Integer> brokers) implements Broker
     }
 
     @Override
-    public String what() {
+    public String message() {
         return "No broker is online in " + (racks.size() == 1 ? "rack " : "racks ") + Text.list(racks) + ".";
     }
 

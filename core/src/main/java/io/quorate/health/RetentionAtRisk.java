@@ -50,7 +50,7 @@ record RetentionAtRisk(Map<Map<String, Long>, List<Integer>> brokers, boolean is
     }
 
     @Override
-    public String what() {
+    public String message() {
         return "A dynamic log setting may have made "
                 + Text.named(
                         "broker",

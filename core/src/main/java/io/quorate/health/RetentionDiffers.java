@@ -33,7 +33,7 @@ record RetentionDiffers(Map<Long, List<Integer>> brokers) implements SettingFind
     }
 
     @Override
-    public String what() {
+    public String message() {
         List<String> times = new ArrayList<>();
         brokers.forEach(
                 (time, ids) -> times.add(RetentionReset.describeRetention(time) + " on " + Text.named("broker", ids)));

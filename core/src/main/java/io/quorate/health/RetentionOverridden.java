@@ -104,7 +104,7 @@ record RetentionOverridden(Map<Times, List<Integer>> brokers) implements Setting
     }
 
     @Override
-    public String what() {
+    public String message() {
         return "A dynamic log.retention.ms overrides a longer retention: "
                 + clauses((times, ids) -> RetentionReset.describeRetention(times.dynamic()) + " instead of "
                         + (times.kind() == Kind.BROKER_BELOW_CLUSTER ? "the cluster's " : "the file's ")

@@ -44,7 +44,7 @@ public sealed interface SettingFinding extends HealthFinding
         }
 
         @Override
-        public String what() {
+        public String message() {
             return "Replication throttles are set although no reassignment is in progress. Rates: "
                     + (rates.isEmpty() ? "none" : Text.list(rates)) + "; topics: "
                     + (topics.isEmpty() ? "none" : Text.list(topics)) + ".";
@@ -82,7 +82,7 @@ public sealed interface SettingFinding extends HealthFinding
         }
 
         @Override
-        public String what() {
+        public String message() {
             return "The metadata quorum is static (kraft.version 0).";
         }
 
@@ -122,7 +122,7 @@ public sealed interface SettingFinding extends HealthFinding
         }
 
         @Override
-        public String what() {
+        public String message() {
             return "The finalized metadata.version is level " + finalized
                     + ", but the broker that responded supports level " + supported + ".";
         }
@@ -162,7 +162,7 @@ public sealed interface SettingFinding extends HealthFinding
         }
 
         @Override
-        public String what() {
+        public String message() {
             return claims.value()
                     .map(all -> "Tools are at work: " + Text.clauses(all, 10) + ".")
                     .orElseGet(

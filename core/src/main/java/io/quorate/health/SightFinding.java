@@ -29,7 +29,7 @@ public sealed interface SightFinding extends HealthFinding {
         }
 
         @Override
-        public String what() {
+        public String message() {
             return DiagnosedGap.diagnosisIn(gap)
                     .map(found -> "Cannot connect. " + found.summary())
                     .orElse((FailedLogins.isFailedLogin(gap) ? "The login failed (" : "No broker responded (")
@@ -81,7 +81,7 @@ public sealed interface SightFinding extends HealthFinding {
         }
 
         @Override
-        public String what() {
+        public String message() {
             return "Could not read: "
                     + Text.list(gaps.stream()
                             .map(gap -> FindingPhrases.truncate(
@@ -155,7 +155,7 @@ public sealed interface SightFinding extends HealthFinding {
         }
 
         @Override
-        public String what() {
+        public String message() {
             return "Not available on this cluster: "
                     + Text.list(gaps.stream()
                             .map(gap ->

@@ -37,7 +37,7 @@ public sealed interface TieredStorageFinding extends HealthFinding {
         }
 
         @Override
-        public String what() {
+        public String message() {
             return "Uploads to remote storage are behind in " + Text.count(partitions.size(), "partition")
                     + ": "
                     + Text.list(

@@ -41,7 +41,7 @@ public sealed interface TransactionFinding extends HealthFinding {
         }
 
         @Override
-        public String what() {
+        public String message() {
             List<String> places = transactions.stream()
                     .map(open -> open.partition() + " for "
                             + (open.since().isAfter(observedAt)

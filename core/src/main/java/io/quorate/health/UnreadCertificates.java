@@ -18,7 +18,7 @@ record UnreadCertificates(List<Gap> gaps) implements SettingFinding {
     }
 
     @Override
-    public String what() {
+    public String message() {
         return "Could not check the expiry of "
                 + Text.clauses(
                         gaps.stream()

@@ -19,7 +19,7 @@ public sealed interface DurabilityFinding extends TopologyFinding {
         }
 
         @Override
-        public String reason() {
+        public String message() {
             return "with default.replication.factor=" + replicationFactor + " over " + racks
                     + " racks, losing one rack leaves some partitions below min.insync.replicas="
                     + minInSyncReplicas;
@@ -45,7 +45,7 @@ public sealed interface DurabilityFinding extends TopologyFinding {
         }
 
         @Override
-        public String reason() {
+        public String message() {
             return "default.replication.factor=" + replicationFactor + " exceeds the number of racks (" + racks
                     + "): some replicas of a partition share a rack";
         }
@@ -70,7 +70,7 @@ public sealed interface DurabilityFinding extends TopologyFinding {
         }
 
         @Override
-        public String reason() {
+        public String message() {
             return key + "=" + replicationFactor + ", but the topology has " + Text.count(brokers, "broker")
                     + ": such topics cannot be created";
         }
@@ -96,7 +96,7 @@ public sealed interface DurabilityFinding extends TopologyFinding {
         }
 
         @Override
-        public String reason() {
+        public String message() {
             return key + "=" + minInSyncReplicas + " with replication factor " + replicationFactor
                     + ": every broker restart stops writes";
         }
@@ -119,7 +119,7 @@ public sealed interface DurabilityFinding extends TopologyFinding {
         }
 
         @Override
-        public String reason() {
+        public String message() {
             return key
                     + "=1: a record can be acknowledged while only one broker has it, and is lost if that broker fails";
         }
@@ -144,7 +144,7 @@ public sealed interface DurabilityFinding extends TopologyFinding {
         }
 
         @Override
-        public String reason() {
+        public String message() {
             return key + "=" + replicationFactor
                     + ": with fewer than three replicas, a partition cannot be both durable and available during a"
                     + " broker restart";
@@ -164,7 +164,7 @@ public sealed interface DurabilityFinding extends TopologyFinding {
         }
 
         @Override
-        public String reason() {
+        public String message() {
             return "unclean.leader.election.enable=true: an out-of-sync replica can become leader, which silently loses"
                     + " the records that it lacks";
         }
@@ -184,7 +184,7 @@ public sealed interface DurabilityFinding extends TopologyFinding {
         }
 
         @Override
-        public String reason() {
+        public String message() {
             return "auto.create.topics.enable=true: a misspelled name creates a topic with default settings";
         }
 

@@ -204,7 +204,7 @@ public final class FailureTolerance {
                 ? ""
                 : " If a rack is lost, " + after(Losses.racks(1)).describe() + "."
                         + unknownRacks(Losses.racks(1))
-                                .map(found -> " However, " + found.reason() + ".")
+                                .map(found -> " However, " + found.message() + ".")
                                 .orElse("");
         return "Writes tolerate " + Text.count(brokersForWrites(), "broker failure")
                 + "; acknowledged data survives " + Text.count(brokersForData(), "lost broker")
@@ -248,7 +248,7 @@ public final class FailureTolerance {
                     "writes " + describeWrites(degraded) + "; "
                             + describeDataSafety(after(degraded).data()) + "; quorum " + describeQuorum(degraded)));
         });
-        unknownRacks(Losses.racks(1)).ifPresent(found -> text.append("\nNote that " + found.reason() + ".\n"));
+        unknownRacks(Losses.racks(1)).ifPresent(found -> text.append("\nNote that " + found.message() + ".\n"));
         return text + dataSafetyCondition().map(words -> "\n" + words + "\n").orElse("");
     }
 

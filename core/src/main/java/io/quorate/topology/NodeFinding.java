@@ -30,7 +30,7 @@ public sealed interface NodeFinding extends TopologyFinding
         }
 
         @Override
-        public String reason() {
+        public String message() {
             return "no rack is set on " + Text.named("broker", nodeIds)
                     + ", unlike the others: replicas of a partition can then share a rack";
         }
@@ -58,7 +58,7 @@ public sealed interface NodeFinding extends TopologyFinding
         }
 
         @Override
-        public String reason() {
+        public String message() {
             return "storage is ephemeral on " + Text.named("node", nodeIds)
                     + ": acknowledged records and quorum state are lost when a node is moved" + " or recreated";
         }
@@ -83,7 +83,7 @@ public sealed interface NodeFinding extends TopologyFinding
         }
 
         @Override
-        public String reason() {
+        public String message() {
             return "listener " + listener + " for network " + network + " is not encrypted";
         }
 
@@ -112,7 +112,7 @@ public sealed interface NodeFinding extends TopologyFinding
         }
 
         @Override
-        public String reason() {
+        public String message() {
             return Text.named("broker", nodeIds) + Text.plural(nodeIds.size(), " is", " are")
                     + " not reachable from network " + network
                     + ", but others are: clients in that network fail on every partition that these brokers lead";

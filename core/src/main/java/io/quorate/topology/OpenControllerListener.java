@@ -29,7 +29,7 @@ public final class OpenControllerListener implements NodeFinding {
     }
 
     @Override
-    public String reason() {
+    public String message() {
         return OpenControllerListeners.describe(List.of(listener));
     }
 

@@ -18,7 +18,7 @@ public sealed interface QuorumFinding extends TopologyFinding {
         }
 
         @Override
-        public String reason() {
+        public String message() {
             return count == 1
                     ? "one controller: no leader elections or metadata changes are possible while it restarts"
                     : count + " controllers: losing either one loses the quorum, so two are worse than one";
@@ -42,7 +42,7 @@ public sealed interface QuorumFinding extends TopologyFinding {
         }
 
         @Override
-        public String reason() {
+        public String message() {
             return count + " controllers survive the loss of " + (count - 1) / 2 + ", the same as " + (count - 1)
                     + " controllers";
         }
@@ -70,7 +70,7 @@ public sealed interface QuorumFinding extends TopologyFinding {
         }
 
         @Override
-        public String reason() {
+        public String message() {
             return "broker and controller roles are combined on " + Text.named("node", nodeIds)
                     + ": a failure affects both roles, and load on one slows"
                     + " the other; Kafka's documentation advises against this in production";
@@ -99,7 +99,7 @@ public sealed interface QuorumFinding extends TopologyFinding {
         }
 
         @Override
-        public String reason() {
+        public String message() {
             return "only two racks (" + Text.and(racks)
                     + "): one of them holds at least half of the controllers, so the quorum does not survive its loss";
         }
@@ -124,7 +124,7 @@ public sealed interface QuorumFinding extends TopologyFinding {
         }
 
         @Override
-        public String reason() {
+        public String message() {
             return "rack " + rack + " has " + count + " of " + of + " controllers: losing it loses the quorum";
         }
 

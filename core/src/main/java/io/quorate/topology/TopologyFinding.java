@@ -19,7 +19,8 @@ public sealed interface TopologyFinding extends Finding permits QuorumFinding, D
     Severity severity();
 
     /** {@return a description of the risk, with the relevant values} */
-    String reason();
+    @Override
+    String message();
 
     /** {@return the remedy} */
     @Override
@@ -31,14 +32,8 @@ public sealed interface TopologyFinding extends Finding permits QuorumFinding, D
         return Level.valueOf(severity().name());
     }
 
-    /** {@return the same as {@link #reason()}} */
-    @Override
-    default String message() {
-        return reason();
-    }
-
     /** {@return the finding on one line} */
     default String describe() {
-        return severity() + ": " + reason() + ". " + remedy();
+        return severity() + ": " + message() + ". " + remedy();
     }
 }

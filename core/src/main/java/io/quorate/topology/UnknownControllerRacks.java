@@ -16,7 +16,7 @@ record UnknownControllerRacks(List<Integer> nodeIds) implements NodeFinding {
     }
 
     @Override
-    public String reason() {
+    public String message() {
         return "no rack is known for " + Text.named("controller", nodeIds)
                 + ": if a rack holds at least half of the controllers, its loss stops the quorum and the writes";
     }

@@ -209,7 +209,7 @@ class ClientAuditOfClusterTest {
                 "replication.factor=3");
         assertThat(audit(ClientRole.STREAMS, cluster, "application.id=a;replication.factor=3")
                         .findings())
-                .noneMatch(finding -> finding.fix().contains("replication.factor=3"));
+                .noneMatch(finding -> finding.remedy().contains("replication.factor=3"));
     }
 
     @Test
@@ -250,7 +250,7 @@ class ClientAuditOfClusterTest {
                 .as(report.describe())
                 .anyMatch(finding -> finding.rule().equals(rule)
                         && finding.severity() == severity
-                        && (finding.fix() + finding.reason()).contains(fix));
+                        && (finding.remedy() + finding.reason()).contains(fix));
     }
 
     /** Brokers k1 to k3 in racks of their own, and a topic "orders" of two partitions. */

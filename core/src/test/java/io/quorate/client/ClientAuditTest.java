@@ -213,7 +213,7 @@ class ClientAuditTest {
 
         assertThat(report.findings()).anySatisfy(finding -> {
             assertThat(finding.key()).isEqualTo(wrong);
-            assertThat(finding.fix())
+            assertThat(finding.remedy())
                     .isEqualTo("Did you mean " + right + "?"
                             + (right.equals("acks")
                                     ? " Check the value first: a running application has worked without it, and may fail or lose records with it"

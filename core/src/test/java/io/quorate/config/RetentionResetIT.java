@@ -126,7 +126,7 @@ class RetentionResetIT {
 
             HealthFinding finding = finding(quorate).orElseThrow();
             assertThat(finding.status()).isEqualTo(HealthStatus.DEGRADED);
-            assertThat(finding.what()).contains("may", "3.7.2, 3.8.1");
+            assertThat(finding.message()).contains("may", "3.7.2, 3.8.1");
             assertThat(finding.remedy())
                     .contains("ConfigUpdate.of(Configs.cluster()).set(\"log.retention.ms\", \"2592000000\")");
 

@@ -139,7 +139,7 @@ class BehindBrokerTest {
         assertThat(finding.behind()).extracting(BehindBroker::partitions).containsExactly(3, 1, 1);
         assertThat(finding.behind().get(0).lasting()).isEqualTo(Duration.ofMinutes(10));
         assertThat(finding.behind().get(1).lasting()).isZero();
-        assertThat(finding.what())
+        assertThat(finding.message())
                 .contains("Broker 3 is out of sync in 3 partitions for 10 min")
                 .doesNotContain("All other");
     }

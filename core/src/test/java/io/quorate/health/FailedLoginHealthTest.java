@@ -16,7 +16,7 @@ class FailedLoginHealthTest {
         Gap gap = AdminErrors.gap("quorum", new SaslAuthenticationException("expired"));
 
         assertThat(remedies(gap)).allMatch(text -> text.contains("login failed") && !text.contains("DESCRIBE"));
-        assertThat(new SightFinding.Unreachable(gap).what()).startsWith("The login failed");
+        assertThat(new SightFinding.Unreachable(gap).message()).startsWith("The login failed");
     }
 
     @Test

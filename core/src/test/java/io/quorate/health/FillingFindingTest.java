@@ -40,7 +40,7 @@ class FillingFindingTest {
 
     @Test
     void theFindingSaysWhatFillsTheFullestLogDir() {
-        assertThat(finding(List.of(dir(14, Map.of())), FULL).what())
+        assertThat(finding(List.of(dir(14, Map.of())), FULL).message())
                 .endsWith(
                         "On broker 2, /data holds 84.0 GiB of replicas (largest topics: orders 50.0 GiB, audit 31.0 GiB,"
                                 + " b 2.00 GiB); other files and reserved space take 8.00 GiB of its volume.");
@@ -48,7 +48,7 @@ class FillingFindingTest {
 
     @Test
     void compressedReplicasLeaveNoNegativeRest() {
-        assertThat(finding(List.of(dir(8, Map.of("orders-0", 200))), EMPTY).what())
+        assertThat(finding(List.of(dir(8, Map.of("orders-0", 200))), EMPTY).message())
                 .contains("take 0 B");
     }
 

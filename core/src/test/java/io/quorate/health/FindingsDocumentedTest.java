@@ -126,7 +126,7 @@ class FindingsDocumentedTest {
                     .isEqualTo(
                             Set.of(HealthStatus.CRITICAL, HealthStatus.UNKNOWN).contains(finding.status()));
             assertThat(finding.level() == Finding.Level.INFO).isEqualTo(finding.status() == HealthStatus.HEALTHY);
-            assertThat(finding.message()).isEqualTo(finding.what());
+            assertThat(finding.message()).isEqualTo(finding.message());
         });
     }
 
@@ -153,7 +153,7 @@ class FindingsDocumentedTest {
     @Test
     void everyKindSaysWhatItIsAndWhatItMeansInSentences() {
         assertThat(ALL)
-                .flatMap(finding -> List.of(finding.what(), finding.producerImpact(), finding.consumerImpact()))
+                .flatMap(finding -> List.of(finding.message(), finding.producerImpact(), finding.consumerImpact()))
                 .allMatch(FindingsDocumentedTest::isSentence);
         assertThat(ALL)
                 .allSatisfy(finding -> assertThat(finding.describe())

@@ -59,7 +59,7 @@ class MisleadingQuorumIT {
 
             assertThat(quorate.health().findings()).anySatisfy(finding -> {
                 assertThat(finding.status()).isEqualTo(HealthStatus.CRITICAL);
-                assertThat(finding.what()).contains("shorter than a broker's");
+                assertThat(finding.message()).contains("shorter than a broker's");
                 assertThat(finding.remedy()).doesNotStartWith("Start").contains("#controller-disks-are-lost");
             });
             assertThat(RestartSafety.check(quorate.observe(), Set.of(BROKER)).describe())

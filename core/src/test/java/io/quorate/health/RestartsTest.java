@@ -64,7 +64,7 @@ class RestartsTest {
             assertThat(cause.finding().id()).isEqualTo("brokers-missing");
             assertThat(cause.effects()).hasSize(3);
             assertThat(cause.status()).isEqualTo(HealthStatus.CRITICAL);
-            assertThat(cause.what())
+            assertThat(cause.message())
                     .startsWith("1 broker is offline: broker 3 is fenced. ")
                     .contains("the quorum is lost");
         });

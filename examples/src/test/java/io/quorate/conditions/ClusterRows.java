@@ -92,8 +92,8 @@ final class ClusterRows {
                 .filter(SightFinding.class::isInstance)
                 // An unverified topic list and a denied min ISR are noted without lowering the status.
                 .anyMatch(finding -> finding.severity() != HealthSeverity.INFO
-                        || finding.what().contains("topic list is unverified")
-                        || finding.what().contains("needs DESCRIBE_CONFIGS"));
+                        || finding.message().contains("topic list is unverified")
+                        || finding.message().contains("needs DESCRIBE_CONFIGS"));
         return new Result(partial ? Result.Status.PARTIAL : Result.Status.OK, health.describe(), f -> {
             var status = assertThat(health.status()).as(health.describe());
             if (f.oracle.partitions().stream().anyMatch(Oracle::isOffline)) {

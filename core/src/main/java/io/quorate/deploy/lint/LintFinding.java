@@ -10,9 +10,9 @@ import io.quorate.result.Finding;
  * @param severity the severity
  * @param place the file and line
  * @param breaks the run-time consequence, with the relevant values
- * @param fix the suggested change
+ * @param remedy the suggested change
  */
-public record LintFinding(LintRule rule, Severity severity, Place place, String breaks, String fix) implements Finding {
+public record LintFinding(LintRule rule, Severity severity, Place place, String breaks, String remedy) implements Finding {
     /** The severity of a finding. */
     public enum Severity {
         /** Records or the whole cluster will be lost, or the cluster will not start. */
@@ -34,9 +34,9 @@ public record LintFinding(LintRule rule, Severity severity, Place place, String 
         }
     }
 
-    /** {@return one line with the place, the severity, the rule, the consequence and the fix} */
+    /** {@return one line with the place, the severity, the rule, the consequence and the remedy} */
     public String describe() {
-        return place + ": " + severity + " " + rule + ": " + breaks + ". " + fix + (fix.endsWith("?") ? "" : ".");
+        return place + ": " + severity + " " + rule + ": " + breaks + ". " + remedy + (remedy.endsWith("?") ? "" : ".");
     }
 
     /** {@return the level with the same name as the severity} */
@@ -49,11 +49,5 @@ public record LintFinding(LintRule rule, Severity severity, Place place, String 
     @Override
     public String message() {
         return place + ": " + breaks;
-    }
-
-    /** {@return the same as {@link #fix()}} */
-    @Override
-    public String remedy() {
-        return fix;
     }
 }

@@ -23,7 +23,7 @@ final class LintJson {
     private static JsonObject finding(LintFinding finding) {
         return place(new JsonObject().put("rule", finding.rule()).put("severity", finding.severity()), finding.place())
                 .put("breaks", finding.breaks())
-                .put("fix", finding.fix());
+                .put("fix", finding.remedy());
     }
 
     private static JsonObject unreadable(LintReport.Unreadable file) {

@@ -356,7 +356,7 @@ final class MonitorCycle {
         return health.causes().stream()
                 .filter(cause -> cause.status() == health.status())
                 .limit(maxCauses)
-                .map(HealthCause::what)
+                .map(HealthCause::message)
                 .collect(Collectors.joining(" "));
     }
 }

@@ -20,7 +20,7 @@ final class Advice {
         for (int round = 0; round < MOST_ROUNDS; round++) {
             EditedFile next = current;
             for (LintFinding finding : current.findings()) {
-                next = write(next, finding.fix());
+                next = write(next, finding.remedy());
             }
             if (next.text().equals(current.text())) {
                 return current;

@@ -96,7 +96,7 @@ record EditedFile(String name, String text) {
     List<String> fixedBy(LintRule rule) {
         return findings().stream()
                 .filter(finding -> finding.rule() == rule)
-                .map(LintFinding::fix)
+                .map(LintFinding::remedy)
                 .toList();
     }
 

@@ -64,7 +64,7 @@ class ManifestLintTest {
         assertThat(report.findings()).allSatisfy(finding -> {
             assertThat(finding.place().file()).isEqualTo(lint.base());
             assertThat(finding.place().line()).isPositive();
-            assertThat(finding.fix()).isNotBlank();
+            assertThat(finding.remedy()).isNotBlank();
         });
     }
 

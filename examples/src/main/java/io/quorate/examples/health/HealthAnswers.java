@@ -85,7 +85,7 @@ final class HealthAnswers {
     private static JsonObject finding(HealthFinding finding) {
         return JsonObject.of("id", finding.id())
                 .put("severity", finding.severity())
-                .put("what", finding.what())
+                .put("what", finding.message())
                 .put("writers", finding.producerImpact())
                 .put("readers", finding.consumerImpact())
                 .put("remedy", finding.remedy());
