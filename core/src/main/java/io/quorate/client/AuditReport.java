@@ -80,8 +80,9 @@ public record AuditReport(ClientRole role, ClientGoal goal, List<AuditFinding> f
         keys.forEach((said, names) -> {
             int rest = said.seen().isEmpty() && names.size() > MOST_KEYS ? names.size() - FIRST_KEYS : 0;
             for (String name : names.subList(0, names.size() - rest)) {
-                lines.add(new AuditFinding(said.rule(), said.severity(), name, said.seen(), said.reason(), said.remedy())
-                        .describe());
+                lines.add(
+                        new AuditFinding(said.rule(), said.severity(), name, said.seen(), said.reason(), said.remedy())
+                                .describe());
             }
             if (rest > 0) {
                 lines.add("%-7s %s the same for %d more, such as %s"

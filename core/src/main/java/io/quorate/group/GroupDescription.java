@@ -7,7 +7,6 @@ import io.quorate.internal.json.JsonWriter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 
 /**

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
-import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 
 /**

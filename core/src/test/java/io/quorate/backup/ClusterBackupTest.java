@@ -335,6 +335,7 @@ class ClusterBackupTest {
                         GroupType.CONSUMER,
                         GroupPhase.STABLE,
                         OptionalInt.of(2),
-                        Observed.present(Map.of(ORDERS_0, committed, new TopicPartition("orders", 1), uncommitted)), Optional.empty())));
+                        Observed.present(Map.of(ORDERS_0, committed, new TopicPartition("orders", 1), uncommitted)),
+                        Optional.empty())));
     }
 }

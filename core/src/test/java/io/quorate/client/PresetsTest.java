@@ -124,7 +124,8 @@ class PresetsTest {
                 ProducerPreset.zeroLoss(SERVERS, "p").with("lingr.ms", 5).build();
 
         assertThat(config.asMap()).containsKey("lingr.ms");
-        assertThat(config.audit().findings()).anyMatch(finding -> finding.remedy().contains("linger.ms"));
+        assertThat(config.audit().findings())
+                .anyMatch(finding -> finding.remedy().contains("linger.ms"));
     }
 
     @Test

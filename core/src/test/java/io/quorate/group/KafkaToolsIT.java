@@ -4,7 +4,6 @@ package io.quorate.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.result.OperationResult;
 import io.quorate.Quorate;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
@@ -12,6 +11,7 @@ import io.quorate.config.ConfigUpdate;
 import io.quorate.config.Configs;
 import io.quorate.error.ClusterReadException;
 import io.quorate.observe.Live;
+import io.quorate.result.OperationResult;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.KafkaTest;
@@ -24,7 +24,6 @@ import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.apply.PartitionCondition;
 import io.quorate.topic.apply.RecordDeletion;
 import io.quorate.topic.apply.RecordDeletionPlan;
-import io.quorate.topic.apply.StepResult;
 import io.quorate.topic.apply.TopicOperationException;
 import io.quorate.topic.apply.TopicOperations;
 import io.quorate.topic.yaml.TopicPolicyFile;
@@ -195,14 +194,21 @@ class KafkaToolsIT {
                 .apply(quorate.topicDeletion().plan(doomed), new TopicConsent(doomed, Risk.DATA_LOSS));
 
         for (Runnable harm : List.<Runnable>of(
-                () -> quorate.topics().applyPlan(topics.planPartitions(name, offsets.partitionCount() + 1, Risk.ORDERING)).requireSuccess(),
+                () -> quorate.topics()
+                        .applyPlan(topics.planPartitions(name, offsets.partitionCount() + 1, Risk.ORDERING))
+                        .requireSuccess(),
                 () -> delete.apply(name).requireSuccess(),
-                () -> update.apply(ConfigUpdate.of(Configs.topic(name)).set("cleanup.policy", "delete")).requireSuccess(),
-                () -> update.apply(ConfigUpdate.of(Configs.topic(name)).remove("cleanup.policy")).requireSuccess(),
+                () -> update.apply(ConfigUpdate.of(Configs.topic(name)).set("cleanup.policy", "delete"))
+                        .requireSuccess(),
+                () -> update.apply(ConfigUpdate.of(Configs.topic(name)).remove("cleanup.policy"))
+                        .requireSuccess(),
                 () -> topics.create("__transaction_state"))) {
             assertThatThrownBy(harm::run).hasMessageContaining("one of Kafka's internal topics");
         }
-        update.apply(ConfigUpdate.of(Configs.topic(name)).set("cleanup.policy", "compact").set("segment.bytes", "104857600")).requireSuccess();
+        update.apply(ConfigUpdate.of(Configs.topic(name))
+                        .set("cleanup.policy", "compact")
+                        .set("segment.bytes", "104857600"))
+                .requireSuccess();
         delete.apply(topics.create("__mine").name()).requireSuccess();
     }
 

@@ -27,7 +27,8 @@ class LagSumTest {
                 OptionalInt.of(1),
                 Observed.present(Map.of(
                         new TopicPartition("a", 0), partition(new PartitionLag.BelowLogStart(first, 0)),
-                        new TopicPartition("a", 1), partition(new PartitionLag.BelowLogStart(second, 0)))), Optional.empty());
+                        new TopicPartition("a", 1), partition(new PartitionLag.BelowLogStart(second, 0)))),
+                Optional.empty());
     }
 
     @Test
@@ -41,7 +42,8 @@ class LagSumTest {
                         new TopicPartition("a", 0), partition(new PartitionLag.Lag(3)),
                         new TopicPartition("a", 1), partition(new PartitionLag.BelowLogStart(2, 5)),
                         new TopicPartition("b", 0), partition(new PartitionLag.NoCommit()),
-                        new TopicPartition("b", 1), partition(new PartitionLag.EndUnknown(Clusters.gap("end"))))), Optional.empty());
+                        new TopicPartition("b", 1), partition(new PartitionLag.EndUnknown(Clusters.gap("end"))))),
+                Optional.empty());
 
         assertThat(group.lag()).hasValue(new LagSum(8, 2, 1, 1, 0));
         assertThat(group.lagByTopic())
@@ -60,7 +62,8 @@ class LagSumTest {
                 GroupType.CLASSIC,
                 GroupPhase.UNKNOWN,
                 OptionalInt.empty(),
-                Observed.unavailable(Clusters.gap("offsets")), Optional.empty());
+                Observed.unavailable(Clusters.gap("offsets")),
+                Optional.empty());
 
         assertThat(group.lag()).isEmpty();
         assertThat(group.lagByTopic()).isEmpty();

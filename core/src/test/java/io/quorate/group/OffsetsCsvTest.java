@@ -244,6 +244,7 @@ class OffsetsCsvTest {
         return new ResetPlan(
                 ResetRequest.builder(group, SEVEN).build(),
                 List.of(new OffsetChange(ORDERS, OptionalLong.of(1), 7, 0, 9)),
-                problems, List.of());
+                problems,
+                List.of());
     }
 }

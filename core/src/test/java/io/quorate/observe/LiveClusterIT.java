@@ -85,7 +85,10 @@ class LiveClusterIT {
                 .isEmpty();
         assertThat(quorate.topicOperations().observe("entry")).isPresent();
         assertThat(quorate.groups().list().isComplete()).isTrue();
-        assertThat(quorate.groupChanges().delete(List.of("nobody")).describe()).as("a group that does not exist").startsWith("Not done: group nobody: ").hasLineCount(1);
+        assertThat(quorate.groupChanges().delete(List.of("nobody")).describe())
+                .as("a group that does not exist")
+                .startsWith("Not done: group nobody: ")
+                .hasLineCount(1);
 
         TopicPolicies declared = TopicPolicies.builder()
                 .topic(TopicPolicy.named("planned")

@@ -83,7 +83,8 @@ class PlanTest {
         var reset = new ResetPlan(
                 ResetRequest.builder("billing", new ResetTarget.Latest()).build(),
                 List.of(new OffsetChange(orders, OptionalLong.empty(), 9, 0, 9)),
-                List.of(), List.of());
+                List.of(),
+                List.of());
         var abort = new TransactionPlan(
                 List.of(new OpenTransaction(
                         orders,

@@ -12,7 +12,9 @@ class TopicPoliciesTest {
         TopicPolicies policies = TopicPolicies.builder()
                 .topic(TopicPolicy.named("b").config("segment.ms", "1").build())
                 .topic(TopicPolicy.named("a").minInSyncReplicas(1).build())
-                .topic(TopicPolicy.matching("c.*").config("compression.type", "lz4").build())
+                .topic(TopicPolicy.matching("c.*")
+                        .config("compression.type", "lz4")
+                        .build())
                 .clusterId("here")
                 .build();
 

@@ -134,9 +134,15 @@ class TopicPolicyTest {
 
     @Test
     void aTopicThatIsCompactedHasKeys() {
-        assertThat(TopicPolicy.named("a").config("cleanup.policy", "compact").build().isKeyed())
+        assertThat(TopicPolicy.named("a")
+                        .config("cleanup.policy", "compact")
+                        .build()
+                        .isKeyed())
                 .isTrue();
-        assertThat(TopicPolicy.named("a").config("cleanup.policy", "delete").build().isKeyed())
+        assertThat(TopicPolicy.named("a")
+                        .config("cleanup.policy", "delete")
+                        .build()
+                        .isKeyed())
                 .isFalse();
     }
 

@@ -10,7 +10,6 @@ import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
 import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.cluster.Topic;
 import io.quorate.policy.PolicyChanges;
 import io.quorate.policy.PolicyConsents;
 import io.quorate.topic.Mode;
@@ -26,8 +25,6 @@ import io.quorate.topic.apply.TopicStartUp;
 import io.quorate.topic.yaml.ClusterPolicyFile;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 
@@ -128,7 +125,6 @@ final class TopicRows {
     }
 
     /** Programs that use these calls must keep working with the same ACLs. The manual leaves them out. */
-
     private static Operation.Call delete(User planner) {
         Names names = planner.names;
         TopicDeletionPlan plan = planner.quorate().topicDeletion().plan(names.topic());

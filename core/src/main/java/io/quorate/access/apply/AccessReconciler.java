@@ -214,7 +214,8 @@ public final class AccessReconciler {
     public AccessResult apply(AccessPolicy policy, Mode mode, Set<AccessConsent> consents) {
         AccessReport before = observe(policy);
         AccessChanges changes = before.plan(mode, consents, caller);
-        List<AccessStepResult> results = run(changes, AccessReconciler::warnOfUnseen).steps();
+        List<AccessStepResult> results =
+                run(changes, AccessReconciler::warnOfUnseen).steps();
         return new AccessResult(before, changes, results, results.isEmpty() ? before : observe(policy));
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.plan;
 
-import org.apache.kafka.common.GroupType;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.GroupBackup;
 import io.quorate.backup.LogRange;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -169,7 +169,8 @@ final class OffsetRules {
             steps.keep("the offsets of " + Phrases.group(id) + " in " + Text.count(ahead, "partition")
                     + ", where it is ahead of the backup");
         }
-        RestoreStep.CommitOffsets step = new RestoreStep.CommitOffsets(id, commits, before, share ? SHARE : GroupType.CLASSIC.toString());
+        RestoreStep.CommitOffsets step =
+                new RestoreStep.CommitOffsets(id, commits, before, share ? SHARE : GroupType.CLASSIC.toString());
         addGroupStep(step, there, anySame, steps);
     }
 

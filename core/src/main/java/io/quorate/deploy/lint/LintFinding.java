@@ -12,7 +12,8 @@ import io.quorate.result.Finding;
  * @param breaks the run-time consequence, with the relevant values
  * @param remedy the suggested change
  */
-public record LintFinding(LintRule rule, Severity severity, Place place, String breaks, String remedy) implements Finding {
+public record LintFinding(LintRule rule, Severity severity, Place place, String breaks, String remedy)
+        implements Finding {
     /** The severity of a finding. */
     public enum Severity {
         /** Records or the whole cluster will be lost, or the cluster will not start. */

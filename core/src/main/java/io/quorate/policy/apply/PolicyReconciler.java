@@ -4,7 +4,6 @@ package io.quorate.policy.apply;
 import io.quorate.access.Caller;
 import io.quorate.access.apply.AccessReconciler;
 import io.quorate.access.apply.AccessResult;
-import io.quorate.access.apply.AccessStepResult;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.policy.PolicyChanges;
 import io.quorate.policy.PolicyConsents;
@@ -14,11 +13,9 @@ import io.quorate.topic.Mode;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.TopicConsent;
 import io.quorate.topic.apply.ReconcileResult;
-import io.quorate.topic.apply.StepResult;
 import io.quorate.topic.apply.TopicReconciler;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Compares a cluster with its policy and applies the changes that you allow: topics first, then ACLs and quotas. A policy declares the

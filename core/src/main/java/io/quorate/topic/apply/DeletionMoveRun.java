@@ -253,7 +253,8 @@ final class DeletionMoveRun {
                         reset.changes().stream()
                                 .filter(change -> change.from().orElse(change.to()) < change.to())
                                 .toList(),
-                        reset.problems(), List.of()))
+                        reset.problems(),
+                        List.of()))
                 .toList();
     }
 }

@@ -3,10 +3,7 @@ package io.quorate.topic.apply;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.resilience4j.core.IntervalFunction;
-import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ClusterState;
-import io.quorate.cluster.ConfigSet;
-import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.error.OutdatedPlanException;
@@ -23,20 +20,13 @@ import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicExistsException;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates or deletes one topic, for {@link TopicOperations} and {@link TopicDeletion}. A write that is refused or fails throws

@@ -189,8 +189,10 @@ final class Move {
 
     static Observed<Map<String, ConsumerGroup>> groups(
             String id, Observed<Map<TopicPartition, GroupPartition>> partitions) {
-        return Observed.present(
-                Map.of(id, new ConsumerGroup(id, GroupType.CLASSIC, GroupPhase.EMPTY, OptionalInt.of(0), partitions, Optional.empty())));
+        return Observed.present(Map.of(
+                id,
+                new ConsumerGroup(
+                        id, GroupType.CLASSIC, GroupPhase.EMPTY, OptionalInt.of(0), partitions, Optional.empty())));
     }
 
     static Observed<Map<RecordPosition, Optional<RecordStamp>>> next(

@@ -75,7 +75,10 @@ class OffsetRulesTest {
 
         assertThat(plan(RestoreOptions.defaults()).writes())
                 .containsExactly(new RestoreStep.CommitOffsets(
-                        "billing", Map.of(ORDERS_0, new CommittedOffset(6, Optional.of(4), "m")), Map.of(), GroupType.CLASSIC.toString()));
+                        "billing",
+                        Map.of(ORDERS_0, new CommittedOffset(6, Optional.of(4), "m")),
+                        Map.of(),
+                        GroupType.CLASSIC.toString()));
         assertThat(plan(RestoreOptions.defaults()).describe()).contains("create group billing: orders-0 6");
 
         SimulatedTopic again = SimulatedTopic.of(List.of(List.of(1)));
@@ -118,7 +121,10 @@ class OffsetRulesTest {
 
         assertThat(plan(byTime).writes())
                 .containsExactly(new RestoreStep.CommitOffsets(
-                        "billing", Map.of(ORDERS_0, new CommittedOffset(1, Optional.empty(), "m")), Map.of(), GroupType.CLASSIC.toString()));
+                        "billing",
+                        Map.of(ORDERS_0, new CommittedOffset(1, Optional.empty(), "m")),
+                        Map.of(),
+                        GroupType.CLASSIC.toString()));
 
         target.topics.put("orders", SimulatedTopic.of(List.of(List.of(1))));
         assertThat(warnings(plan(byTime))).singleElement().asString().contains("no record has a timestamp at or after");

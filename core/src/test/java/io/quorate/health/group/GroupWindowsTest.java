@@ -225,7 +225,12 @@ class GroupWindowsTest {
     @Test
     void aGroupWhoseCommitsCannotBeReadHasNoLag() {
         ConsumerGroup group = new ConsumerGroup(
-                "billing", GroupType.CLASSIC, GroupPhase.STABLE, OptionalInt.of(1), Observed.unavailable(SILENT), Optional.empty());
+                "billing",
+                GroupType.CLASSIC,
+                GroupPhase.STABLE,
+                OptionalInt.of(1),
+                Observed.unavailable(SILENT),
+                Optional.empty());
 
         GroupHealth health = looks.look(group);
 

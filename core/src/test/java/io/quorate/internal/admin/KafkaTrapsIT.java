@@ -268,7 +268,8 @@ class KafkaTrapsIT {
                     .contains("coordinator is offline");
             assertThat(Quorate.using(admin)
                             .groupChanges()
-                            .delete(List.of("billing")).describe())
+                            .delete(List.of("billing"))
+                            .describe())
                     .contains("coordinator of billing is offline");
             assertThat(requests(two, "FindCoordinator")).isZero();
         }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.text;
 
-import org.apache.kafka.common.GroupType;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.access.AccessChanges;
@@ -56,6 +55,7 @@ import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -248,7 +248,8 @@ class OutlierProperties {
                                 Map.of(
                                         new TopicPartition("orders", 0),
                                         new CommittedOffset(one.value(), Optional.empty(), "")),
-                                Map.of(), GroupType.CLASSIC.toString()))));
+                                Map.of(),
+                                GroupType.CLASSIC.toString()))));
         texts.put(
                 "restore without consent",
                 restore(each(

@@ -87,7 +87,8 @@ class DeletionRulesTest {
                 GroupType.SHARE,
                 GroupPhase.EMPTY,
                 OptionalInt.of(0),
-                Observed.of(Map.of(ORDERS, hidden, new TopicPartition("jobs", 0), hidden), List.of(outage)), Optional.empty()));
+                Observed.of(Map.of(ORDERS, hidden, new TopicPartition("jobs", 0), hidden), List.of(outage)),
+                Optional.empty()));
 
         assertThat(DeletionRules.shareGapsOfOtherTopics(groups, Set.of("audit")))
                 .containsExactly(outage);
@@ -132,7 +133,12 @@ class DeletionRulesTest {
         GroupPartition position = new GroupPartition(
                 Optional.of(new CommittedOffset(commit, Optional.empty(), "")), new PartitionLag.Lag(lag));
         ConsumerGroup group = new ConsumerGroup(
-                "billing", type, GroupPhase.EMPTY, OptionalInt.of(0), Observed.present(Map.of(ORDERS, position)), Optional.empty());
+                "billing",
+                type,
+                GroupPhase.EMPTY,
+                OptionalInt.of(0),
+                Observed.present(Map.of(ORDERS, position)),
+                Optional.empty());
         return DeletionRules.affected(CUTS, Observed.present(Map.of("billing", group)));
     }
 }

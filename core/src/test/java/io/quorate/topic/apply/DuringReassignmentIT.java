@@ -6,7 +6,6 @@ import static io.quorate.observe.Live.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.topic.Risk;
 import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.TopicBackup;
@@ -25,6 +24,7 @@ import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.security.Security;
 import io.quorate.topic.ExistingTopics;
+import io.quorate.topic.Risk;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
 import io.quorate.topic.TopicReport;
@@ -163,7 +163,9 @@ class DuringReassignmentIT {
 
     private static void growToTwoPartitions(Admin admin, String topic) {
         Quorate quorate = Quorate.using(admin);
-        quorate.topics().applyPlan(quorate.topicOperations().planPartitions(topic, 2, Risk.ORDERING)).requireSuccess();
+        quorate.topics()
+                .applyPlan(quorate.topicOperations().planPartitions(topic, 2, Risk.ORDERING))
+                .requireSuccess();
     }
 
     @Test

@@ -2,11 +2,7 @@
 package io.quorate.topic.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.quorate.result.OperationResult;
-import io.quorate.config.ConfigUpdate;
-import io.quorate.config.Configs;
 import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.execute.ClusterRestore;
@@ -14,9 +10,12 @@ import io.quorate.backup.observe.ClusterExport;
 import io.quorate.backup.plan.RestoreOptions;
 import io.quorate.backup.plan.RestoreSection;
 import io.quorate.backup.plan.RestoreStep;
+import io.quorate.config.ConfigUpdate;
+import io.quorate.config.Configs;
 import io.quorate.observe.ClusterCondition;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.observe.Live;
+import io.quorate.result.OperationResult;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.topic.Mode;
@@ -48,7 +47,9 @@ class EligibleLeadersIT {
             TopicOperations operations = TopicOperations.using(live.admin());
             Configs topicConfigs = Quorate.using(live.admin()).configs();
             ConfigUpdate update = ConfigUpdate.of(Configs.topic("pinned"));
-            topicConfigs.apply(topicConfigs.plan(update.remove("min.insync.replicas"))).requireSuccess();
+            topicConfigs
+                    .apply(topicConfigs.plan(update.remove("min.insync.replicas")))
+                    .requireSuccess();
             live.produce("pinned", 1, Live.LONG_ENOUGH);
             TopicPolicies policies = TopicPolicies.builder()
                     .topic(TopicPolicy.named("pinned")

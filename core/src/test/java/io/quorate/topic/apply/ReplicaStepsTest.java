@@ -85,8 +85,9 @@ class ReplicaStepsTest {
                             started.add(request.replicationFactors());
                             return engine;
                         },
-                (found, factors) -> found.start(new TopicReassigner.Request(
-                        null, Duration.ZERO, null, factors, java.util.OptionalLong.empty()), null),
+                (found, factors) -> found.start(
+                        new TopicReassigner.Request(null, Duration.ZERO, null, factors, java.util.OptionalLong.empty()),
+                        null),
                 Duration.ZERO);
     }
 

@@ -4,12 +4,12 @@ package io.quorate.topic.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.internal.admin.AdminCalls;
-import io.quorate.config.ConfigUpdate;
-import io.quorate.config.Configs;
 import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
+import io.quorate.config.ConfigUpdate;
+import io.quorate.config.Configs;
+import io.quorate.internal.admin.AdminCalls;
 import io.quorate.observe.ClusterCondition;
 import io.quorate.observe.Live;
 import io.quorate.testkit.cluster.TestCluster;
@@ -403,10 +403,10 @@ class TopicReconcilerIT {
         assertThat(operations.offsetsAt("single.a", Instant.EPOCH)).containsExactly(Map.entry(0, 0L));
         assertThat(operations.offsetsAt("single.a", Instant.parse("2100-01-01T00:00:00Z")))
                 .containsExactly(Map.entry(0, 10L));
-        assertThat(configs.apply(configs.plan(update.set("segment.ms", "-5"))).isSuccess()).isFalse();
+        assertThat(configs.apply(configs.plan(update.set("segment.ms", "-5"))).isSuccess())
+                .isFalse();
         TopicEdits edits = new TopicEdits(new AdminCalls(live.admin(), Live.CALL.multipliedBy(4)));
-        assertThatThrownBy(() -> edits.delete("single.a", Uuid.randomUuid()))
-                .hasMessageContaining("a different topic");
+        assertThatThrownBy(() -> edits.delete("single.a", Uuid.randomUuid())).hasMessageContaining("a different topic");
         assertThatThrownBy(() -> edits.delete("single.none", topic.id())).hasMessageContaining("does not exist");
         assertThat(operations.observe("single.a")).isPresent();
 

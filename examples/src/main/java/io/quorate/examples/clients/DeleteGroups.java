@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.clients;
 
-import io.quorate.result.OperationResult;
 import io.quorate.Quorate;
-import io.quorate.cluster.Gap;
 import io.quorate.examples.connection.Connection;
+import io.quorate.result.OperationResult;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

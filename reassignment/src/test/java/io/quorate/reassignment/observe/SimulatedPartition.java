@@ -114,6 +114,7 @@ final class SimulatedPartition {
                 GroupType.CLASSIC,
                 GroupPhase.STABLE,
                 OptionalInt.of(1),
-                Observed.present(Map.of(NAME, new GroupPartition(commit, new PartitionLag.Lag(0)))), Optional.empty());
+                Observed.present(Map.of(NAME, new GroupPartition(commit, new PartitionLag.Lag(0)))),
+                Optional.empty());
     }
 }

@@ -124,7 +124,8 @@ class ComparedOffsetsTest {
                         type,
                         GroupPhase.EMPTY,
                         OptionalInt.empty(),
-                        Observed.present(Map.of(new TopicPartition("t0", 0), partition)), Optional.empty())));
+                        Observed.present(Map.of(new TopicPartition("t0", 0), partition)),
+                        Optional.empty())));
     }
 
     private static ConsumerGroup unreadable(Gap.Kind why) {
@@ -133,7 +134,8 @@ class ComparedOffsetsTest {
                 GroupType.CLASSIC,
                 GroupPhase.EMPTY,
                 OptionalInt.empty(),
-                Observed.unavailable(new Gap("offsets of group payments", why, "said so")), Optional.empty());
+                Observed.unavailable(new Gap("offsets of group payments", why, "said so")),
+                Optional.empty());
     }
 
     private List<String> warningsOfARoll() {
