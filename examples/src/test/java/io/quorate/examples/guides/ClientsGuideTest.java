@@ -9,11 +9,13 @@ import io.quorate.client.ProducerPreset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated
+@Tag("sweep")
 class ClientsGuideTest {
     @Test
     void theAuditFailsOnAFileWhoseRoleIsUnknown(@TempDir Path directory) throws Exception {

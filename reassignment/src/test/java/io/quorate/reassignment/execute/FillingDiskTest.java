@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Replicas of 100 MB are copied to a disk of 1,000 MB, which something else fills meanwhile. */
+@Tag("sweep")
 class FillingDiskTest {
     private static final String RECEIVER = "3/data";
     private static final String SECOND_DISK = "1/other";
@@ -106,7 +107,6 @@ class FillingDiskTest {
     }
 
     @Test
-    @Tag("sweep")
     void manySmallCopiesLeaveRoomForProducers() {
         ReassignmentPlan plan = toBroker3(100);
         cluster.logDirs.total = 20_000 * MB;

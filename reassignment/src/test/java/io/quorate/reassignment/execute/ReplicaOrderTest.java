@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Kafka's cancellation of {@code [1, 2] -> [3, 2]} leaves {@code [2, 1]}, and the run puts the order right. */
+@Tag("sweep")
 class ReplicaOrderTest {
     private final Rig rig = new Rig();
     private final ControllerModel cluster =

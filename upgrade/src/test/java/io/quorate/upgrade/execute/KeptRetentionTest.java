@@ -25,12 +25,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rollbacks of a value that holds records. The simulation fails a test in which a broker starts with a retention that deletes some. */
+@Tag("sweep")
 class KeptRetentionTest {
     private static final String HOURS = "log.retention.hours";
     private static final String THREADS = "num.io.threads";

@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Controllers that can call the others, and that nobody can call. An election needs a majority of sound ones. */
+@Tag("sweep")
 class LostQuorumTest {
     private static final String KEYSTORE = "ssl.keystore.location";
     private static final String HOURS = "log.retention.hours";
@@ -335,7 +336,6 @@ class LostQuorumTest {
     }
 
     @Test
-    @Tag("sweep")
     void aPlanThatReplacesARevertedRunGetsNoneOfItsControllers() {
         Scene scene = new Scene(NodeRole.CONTROLLER, 3);
         scene.set("plugin.mode", "old");
@@ -588,7 +588,6 @@ class LostQuorumTest {
         assertThat(scene.cluster.rounds.getFirst()).doesNotContain(onlyReplica);
     }
 
-    @Tag("sweep")
     @ParameterizedTest
     @CsvSource({"CONTROLLER,true", "COMBINED,true", "CONTROLLER,false"})
     void aRunThatIsKilledAtAnyRecordIsRolledBackOrRepeated(NodeRole role, boolean rollsBack) {

@@ -18,12 +18,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that is down is restored first, and a fault that the run's own change has caused does not block undoing that change. */
+@Tag("sweep")
 class RollbackArrivesTest {
     private static final String KEY = "replica.selector.class";
     private static final Duration PATIENCE = Duration.ofMinutes(1);
