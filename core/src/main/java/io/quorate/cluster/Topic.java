@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.RandomAccess;
-import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -260,35 +259,6 @@ public final class Topic {
      */
     public TopicPartition topicPartition(int index) {
         return new TopicPartition(name, index);
-    }
-
-    /**
-     * Returns the projected state of the topic after the given nodes stop. The nodes leave every ISR. If a stopped node led a partition,
-     * another ISR member becomes the leader. If a partition loses its last in-sync replica, the partition has no leader and keeps its ISR.
-     * This matches Kafka's behavior without eligible leader replicas (ELR). With ELR, Kafka moves the last in-sync replica to the ELR, but
-     * this method does not model that move.
-     *
-     * @param nodeIds the nodes that stop
-     * @return the projected topic
-     */
-    public Topic without(Set<Integer> nodeIds) {
-        Builder after = new Builder(name).id(id);
-        after.internal = internal;
-        for (Partition partition : partitions()) {
-            List<Integer> left = new ArrayList<>(partition.isr());
-            left.removeAll(nodeIds);
-            Partition.Builder projected = partition.toBuilder();
-            if (left.isEmpty()) {
-                projected.leader(Partition.NO_LEADER);
-            } else {
-                projected.isr(left);
-                if (nodeIds.contains(partition.leader())) {
-                    projected.leader(left.getFirst());
-                }
-            }
-            after.partition(projected.build());
-        }
-        return after.build();
     }
 
     @Override

@@ -36,14 +36,6 @@ record ResetObservation(
         this(group, commits, logs, leftOut, atTime, Map.of());
     }
 
-    ResetObservation(
-            Observed<Optional<Standing>> group,
-            Observed<Map<TopicPartition, Long>> commits,
-            Map<TopicPartition, Observed<Range>> logs,
-            Map<TopicPartition, Observed<Long>> atTime) {
-        this(group, commits, logs, Set.of(), atTime);
-    }
-
     /** Compares the type by name, because older clients lack the constant. */
     boolean isShare() {
         return group.value()
@@ -53,11 +45,7 @@ record ResetObservation(
     }
 
     /** {@code protocol} is empty for a group that never had members; {@code members} is -1 if they are unknown. */
-    record Standing(GroupType type, GroupPhase phase, int members, String protocol) {
-        Standing(GroupType type, GroupPhase phase, int members) {
-            this(type, phase, members, "consumer");
-        }
-    }
+    record Standing(GroupType type, GroupPhase phase, int members, String protocol) {}
 
     /**
      * A log's start and end offsets. {@code acknowledged} counts the offsets that a share group has acknowledged after its own start

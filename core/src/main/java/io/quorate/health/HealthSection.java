@@ -3,7 +3,6 @@ package io.quorate.health;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -58,10 +57,5 @@ public enum HealthSection {
             case LOG_DIRS -> Optional.of(state.logDirs());
             case TRANSACTIONS, TIERED_STORAGE -> Optional.empty();
         };
-    }
-
-    /** The section as words for people. */
-    String words() {
-        return name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 }

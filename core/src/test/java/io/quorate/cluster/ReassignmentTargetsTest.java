@@ -14,7 +14,6 @@ import io.quorate.observe.ClusterConditions;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
 import java.util.List;
-import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
@@ -44,8 +43,9 @@ class ReassignmentTargetsTest {
     @Test
     void aMoveIsUnderReplicatedOnlyIfTheIsrIsSmallerThanTheTarget() {
         assertThat(orders.partition(0).isUnderReplicated()).isFalse();
-        assertThat(orders.without(Set.of(2)).partition(0).targetReplicas()).isEqualTo(TARGET);
-        assertThat(orders.without(Set.of(2)).partition(0).isUnderReplicated()).isTrue();
+        Partition shrunk = orders.partition(0).toBuilder().isr(List.of(1, 3)).build();
+        assertThat(shrunk.targetReplicas()).isEqualTo(TARGET);
+        assertThat(shrunk.isUnderReplicated()).isTrue();
         assertThat(moving.describe()).doesNotContain("under-replicated");
     }
 

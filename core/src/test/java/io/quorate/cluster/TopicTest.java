@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
-import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
@@ -60,58 +59,6 @@ class TopicTest {
                 .isThrownBy(() -> orders.partition(third))
                 .withMessageContaining("partition 2 to topic orders")
                 .withMessageContaining("expected partition 0");
-    }
-
-    @Test
-    void isLedByAnotherInSyncReplicaWithoutItsLeader() {
-        Topic after = topic("orders", partition(0, List.of(1, 2, 3), List.of(1, 2, 3)))
-                .without(Set.of(1));
-
-        assertThat(after.partition(0).leader()).isEqualTo(2);
-        assertThat(after.partition(0).isr()).containsExactly(2, 3);
-        assertThat(after.partition(0).replicas()).containsExactly(1, 2, 3);
-    }
-
-    @Test
-    void keepsItsLeaderWithoutAFollower() {
-        Topic after = topic("orders", partition(0, List.of(1, 2, 3), List.of(1, 2, 3)))
-                .without(Set.of(3));
-
-        assertThat(after.partition(0).leader()).isEqualTo(1);
-        assertThat(after.partition(0).isr()).containsExactly(1, 2);
-    }
-
-    @Test
-    void keepsTheLastIsrOfAPartitionThatGoesOffline() {
-        Topic after =
-                topic("orders", partition(0, List.of(1, 2, 3), List.of(2))).without(Set.of(2));
-
-        assertThat(after.partition(0).isOffline()).isTrue();
-        assertThat(after.partition(0).isr()).containsExactly(2);
-    }
-
-    @Test
-    void staysOfflineWithoutANodeThatHasNothingToDoWithIt() {
-        Partition offline =
-                Partition.builder(0).replicas(List.of(1, 2)).isr(List.of(2)).build();
-
-        assertThat(topic("orders", offline).without(Set.of(1)).partition(0)).isEqualTo(offline);
-    }
-
-    @Test
-    void staysWhatItIsWhenNodesGo() {
-        Topic internal = Topic.builder("__consumer_offsets")
-                .id(ID)
-                .internal()
-                .partition(partition(0, List.of(1, 2), List.of(1, 2)))
-                .build();
-
-        Topic after = internal.without(Set.of(1));
-
-        assertThat(after.isInternal()).isTrue();
-        assertThat(after.id()).isEqualTo(ID);
-        assertThat(after.name()).isEqualTo("__consumer_offsets");
-        assertThat(internal.without(Set.of(9))).isEqualTo(internal).hasSameHashCodeAs(internal);
     }
 
     @Test

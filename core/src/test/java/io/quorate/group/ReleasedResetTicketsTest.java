@@ -52,12 +52,14 @@ class ReleasedResetTicketsTest {
 
     /** Plans as {@link ResetRun} does, from what it would have read. */
     private static ResetPlan plan(ResetRequest.Builder request, GroupPhase phase) {
-        var group = new ResetObservation.Standing(GroupType.CLASSIC, phase, phase == GroupPhase.EMPTY ? 0 : 1);
+        var group =
+                new ResetObservation.Standing(GroupType.CLASSIC, phase, phase == GroupPhase.EMPTY ? 0 : 1, "consumer");
         var log = Observed.present(new ResetObservation.Range(10, 100));
         var observed = new ResetObservation(
                 Observed.present(Optional.of(group)),
                 Observed.present(Map.of(COMMITTED, 40L)),
                 Map.of(COMMITTED, log, UNCOMMITTED, log),
+                Set.of(),
                 Map.of());
         var origin = new PlanOrigin("cluster", Map.of("orders", new Uuid(7, 1)));
         return ResetTruncation.withLeaderEpochs(

@@ -34,11 +34,11 @@ class ResetDecisionTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final ResetObservation.Range TEN_TO_HUNDRED = new ResetObservation.Range(10, 100);
     private static final ResetObservation.Standing EMPTY =
-            new ResetObservation.Standing(GroupType.CLASSIC, GroupPhase.EMPTY, 0);
+            new ResetObservation.Standing(GroupType.CLASSIC, GroupPhase.EMPTY, 0, "consumer");
 
     @Test
     void plansAndRefusalsAreThoseOfTheGoldenFile() {
-        var running = new ResetObservation.Standing(GroupType.CLASSIC, GroupPhase.STABLE, 1);
+        var running = new ResetObservation.Standing(GroupType.CLASSIC, GroupPhase.STABLE, 1, "consumer");
         ResetPlan allowed = decide(request(new ResetTarget.Earliest()), seen(EMPTY, 40L, 60L));
         ResetPlan refused = decide(request(new ResetTarget.Offset(500)), seen(running, 40L, 60L));
 
@@ -144,17 +144,22 @@ class ResetDecisionTest {
         ResetTarget earliest = new ResetTarget.Earliest();
         assertThat(kinds(decide(
                         request(earliest),
-                        seen(new ResetObservation.Standing(GroupType.CONSUMER, GroupPhase.STABLE, 2), 40L, 60L))))
+                        seen(
+                                new ResetObservation.Standing(GroupType.CONSUMER, GroupPhase.STABLE, 2, "consumer"),
+                                40L,
+                                60L))))
                 .containsExactly(ResetProblem.Kind.GROUP_NOT_EMPTY);
     }
 
     @Test
     void shareAndStreamsGroupsAreResetAndTheStateOfStreamsIsToldOf() {
         ResetRequest earliest = request(new ResetTarget.Earliest());
-        ResetPlan share =
-                decide(earliest, seen(new ResetObservation.Standing(GroupType.SHARE, GroupPhase.EMPTY, 0), 40L, 60L));
-        ResetPlan streams =
-                decide(earliest, seen(new ResetObservation.Standing(GroupType.STREAMS, GroupPhase.EMPTY, 0), 40L, 60L));
+        ResetPlan share = decide(
+                earliest,
+                seen(new ResetObservation.Standing(GroupType.SHARE, GroupPhase.EMPTY, 0, "consumer"), 40L, 60L));
+        ResetPlan streams = decide(
+                earliest,
+                seen(new ResetObservation.Standing(GroupType.STREAMS, GroupPhase.EMPTY, 0, "consumer"), 40L, 60L));
 
         assertThat(share.problems()).isEmpty();
         assertThat(share.notes()).isEmpty();
@@ -168,6 +173,7 @@ class ResetDecisionTest {
                 Observed.present(Optional.empty()),
                 Observed.present(Map.of()),
                 Map.of(ORDERS, Observed.present(TEN_TO_HUNDRED)),
+                Set.of(),
                 Map.of());
         ResetRequest create = ResetRequest.builder("billing", new ResetTarget.Earliest())
                 .createGroup()
@@ -196,14 +202,16 @@ class ResetDecisionTest {
                 Observed.unavailable(Clusters.gap("group")),
                 Observed.unavailable(Clusters.gap("commits")),
                 Map.of(),
+                Set.of(),
                 Map.of());
         ResetObservation noLog = new ResetObservation(
                 Observed.present(Optional.of(EMPTY)),
                 Observed.present(Map.of(ORDERS, 40L)),
                 Map.of(ORDERS, Observed.unavailable(Clusters.gap("log"))),
+                Set.of(),
                 Map.of());
         ResetObservation nothing = new ResetObservation(
-                Observed.present(Optional.of(EMPTY)), Observed.present(Map.of()), Map.of(), Map.of());
+                Observed.present(Optional.of(EMPTY)), Observed.present(Map.of()), Map.of(), Set.of(), Map.of());
 
         assertThat(kinds(decide(request(new ResetTarget.Earliest()), blind)))
                 .containsExactly(ResetProblem.Kind.UNREADABLE, ResetProblem.Kind.UNREADABLE);
@@ -226,6 +234,7 @@ class ResetDecisionTest {
                 Observed.present(Optional.of(EMPTY)),
                 Observed.present(Map.of(ORDERS, 40L)),
                 Map.of(ORDERS, Observed.present(new ResetObservation.Range(11, 100))),
+                Set.of(),
                 Map.of());
         assertThat(ResetDecision.problemsSincePlanning(plan, shorter))
                 .extracting(ResetProblem::kind)
@@ -250,6 +259,7 @@ class ResetDecisionTest {
                 Observed.present(Optional.of(EMPTY)),
                 Observed.present(Map.of(ORDERS, 100L, quiet, 99L)),
                 Map.of(ORDERS, Observed.present(TEN_TO_HUNDRED), quiet, Observed.present(TEN_TO_HUNDRED)),
+                Set.of(),
                 Map.of(ORDERS, Observed.present(60L), quiet, Observed.present(-1L)));
         ResetRequest lastHour = request(new ResetTarget.Ago(Duration.ofHours(1)));
 
@@ -327,15 +337,17 @@ class ResetDecisionTest {
 
         for (Optional<ResetObservation.Standing> group :
                 List.of(Optional.of(running), Optional.of(left), Optional.<ResetObservation.Standing>empty())) {
-            assertThat(ResetRun.hasNoCommits(
-                            decide(current, new ResetObservation(Observed.present(group), none, Map.of(), Map.of()))))
+            assertThat(ResetRun.hasNoCommits(decide(
+                            current,
+                            new ResetObservation(Observed.present(group), none, Map.of(), Set.of(), Map.of()))))
                     .isTrue();
-            assertThat(ResetRun.hasNoCommits(
-                            decide(current, new ResetObservation(Observed.present(group), hidden, Map.of(), Map.of()))))
+            assertThat(ResetRun.hasNoCommits(decide(
+                            current,
+                            new ResetObservation(Observed.present(group), hidden, Map.of(), Set.of(), Map.of()))))
                     .isFalse();
         }
         ResetObservation unread =
-                new ResetObservation(Observed.unavailable(Clusters.gap("group")), none, Map.of(), Map.of());
+                new ResetObservation(Observed.unavailable(Clusters.gap("group")), none, Map.of(), Set.of(), Map.of());
         assertThat(ResetRun.hasNoCommits(decide(current, unread))).isFalse();
         assertThat(ResetRun.hasNoCommits(decide(current, seen(running, 40L, -1L))))
                 .isFalse();
@@ -362,7 +374,7 @@ class ResetDecisionTest {
 
     @Test
     void aTicketOfARunningGroupNeedsItsStopAndNoOtherProblem() {
-        var running = new ResetObservation.Standing(GroupType.CLASSIC, GroupPhase.STABLE, 1);
+        var running = new ResetObservation.Standing(GroupType.CLASSIC, GroupPhase.STABLE, 1, "consumer");
 
         assertThat(ResetDecision.problemsSincePlanning(filedWhileRunning(20), seen(running, 40L, 60L)))
                 .extracting(ResetProblem::kind)
@@ -376,7 +388,7 @@ class ResetDecisionTest {
         ResetObservation before = seen(EMPTY, 40L, 60L);
         Map<TopicPartition, Observed<ResetObservation.Range>> logs = new HashMap<>(before.logs());
         logs.replaceAll((partition, log) -> Observed.present(new ResetObservation.Range(30, 100)));
-        ResetObservation later = new ResetObservation(before.group(), before.commits(), logs, Map.of());
+        ResetObservation later = new ResetObservation(before.group(), before.commits(), logs, Set.of(), Map.of());
 
         ResetPlan earliest = StoredReset.afterRetention(filedWhileRunning(new ResetTarget.Earliest()), later);
 
@@ -395,8 +407,8 @@ class ResetDecisionTest {
         var commits = Observed.present(
                 Map.of(old, 40L, new TopicPartition(old.topic(), 7), 5L, new TopicPartition("other", 0), 1L));
 
-        ResetPlan plan =
-                StoredReset.afterStop(filed, new ResetObservation(before.group(), commits, before.logs(), Map.of()));
+        ResetPlan plan = StoredReset.afterStop(
+                filed, new ResetObservation(before.group(), commits, before.logs(), Set.of(), Map.of()));
 
         assertThat(new ResetResult(plan, plan.changes(), List.of()).describe())
                 .contains("-7 stays at 5")
@@ -408,7 +420,7 @@ class ResetDecisionTest {
     }
 
     private static ResetPlan filedWhileRunning(ResetTarget target) {
-        var running = new ResetObservation.Standing(GroupType.CLASSIC, GroupPhase.STABLE, 1);
+        var running = new ResetObservation.Standing(GroupType.CLASSIC, GroupPhase.STABLE, 1, "consumer");
         ResetRequest request = ResetRequest.builder("billing", target)
                 .build()
                 .withOrigin(Optional.of(new PlanOrigin("cluster", Map.of())));
@@ -425,6 +437,7 @@ class ResetDecisionTest {
                 Observed.present(Optional.of(EMPTY)),
                 Observed.of(Map.of(ORDERS, 40L), List.of(Clusters.gap("topics"))),
                 Map.of(ORDERS, Observed.present(TEN_TO_HUNDRED)),
+                Set.of(),
                 Map.of());
 
         assertThatThrownBy(() -> OffsetsCsv.of(decide(request(new ResetTarget.Current()), seen)))
@@ -435,9 +448,11 @@ class ResetDecisionTest {
 
     private static ResetObservation acknowledged(long done) {
         return new ResetObservation(
-                Observed.present(Optional.of(new ResetObservation.Standing(GroupType.SHARE, GroupPhase.EMPTY, 0))),
+                Observed.present(
+                        Optional.of(new ResetObservation.Standing(GroupType.SHARE, GroupPhase.EMPTY, 0, "consumer"))),
                 Observed.present(Map.of(ORDERS, 10L)),
                 Map.of(ORDERS, Observed.present(new ResetObservation.Range(10, 100, done))),
+                Set.of(),
                 Map.of());
     }
 
@@ -454,6 +469,7 @@ class ResetDecisionTest {
                 Observed.present(Optional.of(standing)),
                 Observed.present(commit == null ? Map.of() : Map.of(ORDERS, commit)),
                 Map.of(ORDERS, Observed.present(TEN_TO_HUNDRED)),
+                Set.of(),
                 Map.of(ORDERS, Observed.present(atTime)));
     }
 

@@ -9,6 +9,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
 import net.jqwik.api.Arbitraries;
@@ -66,7 +67,7 @@ class HealthProperties {
     @Property(tries = 300)
     void aClusterThatWasNotSeenCompletelyIsNotHealthy(
             @ForAll HealthSection hidden, @ForAll Gap.Kind kind, @ForAll("topics") Topic topic) {
-        Gap gap = new Gap(hidden.words(), kind, "no answer");
+        Gap gap = new Gap(hidden.name().toLowerCase(Locale.ROOT).replace('_', ' '), kind, "no answer");
         ClusterState state = hide(Seen.with(topic), hidden, gap);
 
         ClusterHealth health = HealthCheck.with(HealthPolicy.defaults())
