@@ -183,7 +183,7 @@ class KafkaToolsIT {
 
     @Test
     void kafkasInternalTopicsAreProtected(TestCluster cluster, @KafkaTopic String topic) throws Exception {
-        GroupChangesIT.commit(cluster, topic, new TopicPartition(topic, 0), 0);
+        GroupChangesCases.commit(cluster, topic, new TopicPartition(topic, 0), 0);
         Quorate quorate = Quorate.using(cluster.admin());
         TopicOperations topics = quorate.topicOperations();
         Topic offsets = topics.observe("__consumer_offsets").orElseThrow();
@@ -214,7 +214,7 @@ class KafkaToolsIT {
 
     @Test
     void offsetsAreThoseOfTheScript(TestCluster cluster, @KafkaTopic(partitions = 2) String topic) throws Exception {
-        GroupChangesIT.write(cluster, topic, 10);
+        GroupChangesCases.write(cluster, topic, 10);
         TopicOperations topics = Quorate.using(cluster.admin()).topicOperations();
 
         Map.of(
@@ -245,8 +245,8 @@ class KafkaToolsIT {
 
     @Test
     void aGroupIsDescribedAsByTheScript(TestCluster cluster, @KafkaTopic String topic) throws Exception {
-        GroupChangesIT.write(cluster, topic, 10);
-        GroupChangesIT.commit(cluster, topic, new TopicPartition(topic, 0), 4);
+        GroupChangesCases.write(cluster, topic, 10);
+        GroupChangesCases.commit(cluster, topic, new TopicPartition(topic, 0), 4);
         ConsumerGroups groups = Quorate.using(cluster.admin()).groups();
         Map<String, Object> config = new HashMap<>(cluster.clientConfig());
         config.putAll(Map.of("group.id", topic, "enable.auto.commit", "false"));
@@ -271,11 +271,11 @@ class KafkaToolsIT {
     @Test
     void offsetFilesGoBothWays(TestCluster cluster, @KafkaTopic String topic, @TempDir Path directory)
             throws Exception {
-        GroupChangesIT.write(cluster, topic, 10);
+        GroupChangesCases.write(cluster, topic, 10);
         TopicPartition partition = new TopicPartition(topic, 0);
         String odd = "a,\"b\"";
-        GroupChangesIT.commit(cluster, topic, partition, 4);
-        GroupChangesIT.commit(cluster, odd, partition, 5);
+        GroupChangesCases.commit(cluster, topic, partition, 4);
+        GroupChangesCases.commit(cluster, odd, partition, 5);
         GroupChanges changes = Quorate.using(cluster.admin()).groupChanges();
         Path file = directory.resolve("offsets.csv");
 
@@ -348,10 +348,10 @@ class KafkaToolsIT {
     @Test
     void recordsAreDeletedAsByTheScriptAndGroupsAreMoved(
             TestCluster cluster, @KafkaTopic String topic, @TempDir Path directory) throws Exception {
-        GroupChangesIT.write(cluster, topic, 100);
+        GroupChangesCases.write(cluster, topic, 100);
         TopicPartition partition = new TopicPartition(topic, 0);
-        GroupChangesIT.commit(cluster, topic + "-slow", partition, 20);
-        GroupChangesIT.commit(cluster, topic + "-fast", partition, 90);
+        GroupChangesCases.commit(cluster, topic + "-slow", partition, 20);
+        GroupChangesCases.commit(cluster, topic + "-fast", partition, 90);
         RecordDeletion deletion = Quorate.using(cluster.admin()).recordDeletion();
         TopicConsent consent = new TopicConsent(topic, Risk.DATA_LOSS);
 
@@ -366,7 +366,7 @@ class KafkaToolsIT {
                 .hasValue(List.of(new RecordDeletionPlan.AffectedGroup(
                         topic + "-slow", partition, OptionalLong.of(20), 40, true)));
         assertThat(deletion.apply(stale).describe()).contains("Did not delete", "DATA_LOSS");
-        GroupChangesIT.commit(cluster, topic + "-slow", partition, 15);
+        GroupChangesCases.commit(cluster, topic + "-slow", partition, 15);
         assertThat(deletion.apply(stale, consent).describe()).contains("Did not delete", "would lose 45");
         assertThat(start(cluster, partition)).isEqualTo(10);
 
@@ -384,7 +384,7 @@ class KafkaToolsIT {
     @Test
     void aDeletionStopsAtAnOpenTransactionAndRefusesWhatKafkaWould(TestCluster cluster, @KafkaTopic String topic)
             throws Exception {
-        GroupChangesIT.write(cluster, topic, 10);
+        GroupChangesCases.write(cluster, topic, 10);
         TopicPartition partition = new TopicPartition(topic, 0);
         Quorate quorate = Quorate.using(cluster.admin());
         RecordDeletion deletion = quorate.recordDeletion();
@@ -434,7 +434,7 @@ class KafkaToolsIT {
         topics.create(new NewTopic("lenient", Map.of(0, List.of(1, 2))));
         topics.create(new NewTopic("alone", Map.of(0, List.of(2))));
         Live.until(() -> topics.observe("strict").filter(topic -> topic.inSyncCount(0) == 2), Optional::isPresent);
-        GroupChangesIT.write(cluster, "strict", 10);
+        GroupChangesCases.write(cluster, "strict", 10);
 
         List<String> printed = KafkaTools.run(cluster, "LogDirsCommand", "--describe", "--topic-list", "strict");
         List<Long> sizes = Pattern.compile("\"size\":(\\d+)")

@@ -27,9 +27,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A partition waits for one of its eligible leader replicas, and a write of its min.insync.replicas would end that wait. */
+@Tag("full")
 class EligibleLeadersIT {
     private static final Map<String, String> MIN_ISR = Live.minIsr(2);
 

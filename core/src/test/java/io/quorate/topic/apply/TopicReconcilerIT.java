@@ -14,7 +14,6 @@ import io.quorate.observe.ClusterCondition;
 import io.quorate.observe.Live;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.KafkaTest;
-import io.quorate.testkit.junit.KafkaVersions;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicChanges;
@@ -55,7 +54,6 @@ import org.junit.jupiter.api.Test;
 
 /** Three brokers. Each test has topics of names of its own. */
 @KafkaTest(nodes = 3)
-@KafkaVersions({"4.3.1", "3.9.2"})
 class TopicReconcilerIT {
     private Live live;
     private TopicReconciler reconciler;

@@ -9,4 +9,4 @@ import org.junit.jupiter.api.Tag;
 @KafkaTest(nodes = 1)
 @KafkaVersions({"4.3.1", "3.9.2"})
 @Tag("full")
-class GroupChangesIT extends GroupChangesCases {}
+class GroupChangesOnOlderReleasesIT extends GroupChangesCases {}
