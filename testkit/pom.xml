@@ -10,7 +10,7 @@
 
   <artifactId>quorate-testkit</artifactId>
   <name>Quorate :: testkit</name>
-  <description>JUnit 5 tests against real Apache Kafka brokers without Docker, with fault injection and checks for lost, duplicated and reordered records</description>
+  <description>JUnit 5 and 6 tests against real Apache Kafka brokers without Docker, with fault injection and checks for lost, duplicated and reordered records</description>
 
   <properties>
     <!-- Some of its classes run inside the nodes, and Kafka before 3.9.1 has no SASL on Java 24 or later. -->
