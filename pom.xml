@@ -62,7 +62,7 @@
     <!-- The highest JIT tier of unit tests. The optimizing compiler (4) pays off only in a module with long simulations. -->
     <quorate.unit.jit>1</quorate.unit.jit>
     <quorate.boot.skip>true</quorate.boot.skip>
-    <snakeyaml.engine.version>2.10</snakeyaml.engine.version>
+    <snakeyaml.engine.version>3.2</snakeyaml.engine.version>
     <j2html.version>1.6.0</j2html.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <picocli.version>4.7.7</picocli.version>

@@ -19,17 +19,6 @@
     <quorate.pure.classes>io.quorate.upgrade.plan.*:io.quorate.upgrade.version.*</quorate.pure.classes>
   </properties>
 
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <!-- What kubernetes-client was built with. Core has 2.10: 3.x has another module name, which would break modular applications. -->
-        <groupId>org.snakeyaml</groupId>
-        <artifactId>snakeyaml-engine</artifactId>
-        <version>3.1.1</version>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
-
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testkit.cluster.TestCluster;
+import io.quorate.testkit.distribution.Artifacts;
 import io.quorate.testkit.junit.TestClusterExtension;
 import io.quorate.testkit.security.Security;
 import java.io.File;
@@ -99,6 +100,24 @@ class ModularApplicationIT {
             }
             """);
 
+    private static final String YAML_SOURCE = """
+            package shop;
+
+            import io.quorate.topic.yaml.TopicPolicyFile;
+
+            public class Shop {
+                public static void main(String[] args) {
+                    var policies = TopicPolicyFile.parse("topics: {orders: {partitions: 12}}", "topics.yaml");
+                    System.out.println(TopicPolicyFile.write(policies));
+                    try {
+                        TopicPolicyFile.parse("topics:\\n  orders: ]", "broken.yaml");
+                    } catch (IllegalArgumentException e) {
+                        System.out.println(e.getMessage());
+                    }
+                }
+            }
+            """;
+
     @Test
     void requiresOurJarsAlone(@TempDir Path directory) throws Exception {
         TestCluster cluster = KAFKA.cluster();
@@ -125,12 +144,7 @@ class ModularApplicationIT {
             Files.createDirectories(file.getParent());
             Files.writeString(file, source.getValue());
         }
-        String modules = Stream.concat(
-                        Stream.of(jar("core"), jar("reassignment"), jar("upgrade"))
-                                .map(Path::toString),
-                        Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-                                .filter(entry -> entry.matches(DEPENDENCIES)))
-                .collect(Collectors.joining(File.pathSeparator));
+        String modules = modulePath(List.of(jar("core"), jar("reassignment"), jar("upgrade")));
 
         // As in a build: kafka-clients brings zstd-jni for run time only.
         String forCompiler = Stream.of(modules.split(File.pathSeparator))
@@ -150,6 +164,24 @@ class ModularApplicationIT {
                 .contains(
                         "[cluster-unreachable]\ntrue\nwill change the replication factor of topic a from 1 to 2\ntrue\n",
                         "gzip\nsnappy\nlz4\nzstd\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2.10, org.snakeyaml.engine.v2", "3.2, org.snakeyaml.engine"})
+    void readsAndWritesYamlWithTheEngineThatTheApplicationBrings(String version, String module, @TempDir Path directory)
+            throws Exception {
+        Files.writeString(
+                directory.resolve("module-info.java"),
+                "module shop { requires io.quorate.core; requires " + module + "; }");
+        Files.writeString(directory.resolve("Shop.java"), YAML_SOURCE);
+        Path engine =
+                Artifacts.resolve("org.snakeyaml:snakeyaml-engine:" + version).getFirst();
+        String modules = modulePath(List.of(jar("core"), engine));
+
+        run(directory, "javac", "-p", modules, "-d", "classes", "module-info.java", "Shop.java");
+        String said = run(directory, "java", "-p", modules + File.pathSeparator + "classes", "-m", "shop/shop.Shop");
+
+        assertThat(said).contains("partitions: 12", "broken.yaml:2");
     }
 
     @ParameterizedTest
@@ -195,6 +227,15 @@ class ModularApplicationIT {
                 .filteredOn(export -> export.targets().contains("io.quorate." + module))
                 .map(ModuleDescriptor.Exports::source)
                 .containsAll(used);
+    }
+
+    /** Returns these jars, and those that every application gets with ours. */
+    private static String modulePath(List<Path> jars) {
+        return Stream.concat(
+                        jars.stream().map(Path::toString),
+                        Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
+                                .filter(entry -> entry.matches(DEPENDENCIES)))
+                .collect(Collectors.joining(File.pathSeparator));
     }
 
     /** What Maven has just built, not the classes: they alone have the descriptor. */

@@ -25,7 +25,10 @@ public enum OptionalJar {
      */
     public void require(String messageStart) {
         try {
-            Class.forName(probeClassName, false, OptionalJar.class.getClassLoader());
+            Class<?> probe = Class.forName(probeClassName, false, OptionalJar.class.getClassLoader());
+            // Our module-info can require only one name, and the module of snakeyaml-engine 2 has another than that of
+            // 3.
+            OptionalJar.class.getModule().addReads(probe.getModule());
         } catch (ClassNotFoundException e) {
             throw new IllegalStateException(
                     messageStart + ": " + artifact + " is not on the class path. Add it to your dependencies.", e);
