@@ -18,11 +18,6 @@
       <property name="tokens" value="METHOD_DEF, CTOR_DEF"/>
       <property name="ignoreOverriddenMethods" value="true"/>
     </module>
-    <!-- What was released and is deprecated keeps its parameters. -->
-    <module name="SuppressionXpathSingleFilter">
-      <property name="checks" value="ParameterNumber"/>
-      <property name="query" value="//*[./MODIFIERS/ANNOTATION/IDENT[@text='Deprecated']]/IDENT"/>
-    </module>
     <!-- A constructor that only wires internal parts together needs no parameter object. -->
     <module name="SuppressionXpathSingleFilter">
       <property name="checks" value="ParameterNumber"/>

@@ -240,8 +240,7 @@ class GuardedCallsIT {
                         "accounts", topic -> assertThat(topic.partitions()).hasSize(1));
         assertThat(TopicOperations.class.getMethods())
                 .filteredOn(method -> method.getName().matches("(set|remove|add|delete).*"))
-                .hasSize(4)
-                .allMatch(method -> method.isAnnotationPresent(Deprecated.class));
+                .isEmpty();
     }
 
     @Test
