@@ -19,8 +19,6 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
         implements Finding {
     /**
      * The kinds of differences.
-     *
-     * <p>Later releases may add constants.
      */
     public enum Kind {
         /** A declared ALLOW ACL is missing. */

@@ -6,8 +6,6 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * The resource types that have dynamic configs. A backup of a cluster's metadata groups the configs by these types.
- *
- * <p>Later releases may add constants.
  */
 public enum ConfigScope {
     /** Topics, by name. */

@@ -4,8 +4,6 @@ package io.quorate.client;
 /**
  * The goal that a client is tuned for. {@link ClientAudit} checks a client's configuration against the goal, because a setting can be right
  * for one goal and wrong for another.
- *
- * <p>Later releases may add constants.
  */
 public enum ClientGoal {
     /** No goal was specified. Only settings that are wrong for every goal are errors. */

@@ -3,8 +3,6 @@ package io.quorate.client;
 
 /**
  * The kind of network between a client and the brokers.
- *
- * <p>Later releases may add constants.
  */
 public enum ClientNetwork {
     /** Idle connections are not dropped, and broker addresses are stable. */

@@ -5,8 +5,6 @@ import java.util.Locale;
 
 /**
  * The kind of a client.
- *
- * <p>Later releases may add constants.
  */
 public enum ClientRole {
     /** Writes records. */

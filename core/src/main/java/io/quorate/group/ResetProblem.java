@@ -18,8 +18,6 @@ import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 public record ResetProblem(Kind kind, String subject, String detail) implements Finding {
     /**
      * The kind of problem.
-     *
-     * <p>Later releases may add constants.
      */
     public enum Kind {
         /** There is no such group. */

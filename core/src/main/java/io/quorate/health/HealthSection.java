@@ -8,8 +8,6 @@ import java.util.Optional;
 /**
  * The sections of the cluster state that a health check uses. A section is one kind of data, such as the topic configs. If a section is
  * intentionally hidden from the principal, the check's settings ({@link HealthPolicy}) can exclude that section.
- *
- * <p>Later releases may add constants.
  */
 public enum HealthSection {
     /** The registered brokers. */

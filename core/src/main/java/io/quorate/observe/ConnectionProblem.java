@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.observe;
 
-/** Why a Kafka client cannot connect, as determined by a {@link ConnectionDiagnosis}. Later releases may add constants. */
+/** Why a Kafka client cannot connect, as determined by a {@link ConnectionDiagnosis}. */
 public enum ConnectionProblem {
     /** Kafka's client would refuse the settings before it connects. */
     INVALID_SETTINGS,

@@ -3,8 +3,6 @@ package io.quorate.observe;
 
 /**
  * A section of cluster state that can be read independently. The brokers are always read.
- *
- * <p>Later releases may add constants.
  */
 public enum Section {
     /** The metadata quorum. Needs Kafka 3.3 or later in KRaft mode. */

@@ -37,8 +37,6 @@ public record TopologyDiff(List<Difference> differences, List<Gap> gaps) {
             implements Finding {
         /**
          * The kind of difference.
-         *
-         * <p>Later releases may add constants.
          */
         public enum Kind {
             /** The cluster id differs. */

@@ -3,8 +3,6 @@ package io.quorate.backup.cutover;
 
 /**
  * The preconditions for switching clients from a source cluster to its mirror (the target), in the order in which they are checked.
- *
- * <p>Later releases may add constants.
  */
 public enum CutoverRule {
     /** Producers have stopped writing to the source. */

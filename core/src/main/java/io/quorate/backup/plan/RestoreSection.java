@@ -3,8 +3,6 @@ package io.quorate.backup.plan;
 
 /**
  * The stages of restoring a metadata backup to a cluster, in execution order. Each stage handles one kind of metadata.
- *
- * <p>Later releases may add constants.
  */
 public enum RestoreSection {
     /** The cluster id and the finalized features are compared with the backup; nothing is written. */

@@ -3,8 +3,6 @@ package io.quorate.deploy.lint;
 
 /**
  * The rules that {@link ManifestLint} checks in deployment files, such as Compose files and Kubernetes manifests.
- *
- * <p>Later releases may add constants.
  */
 public enum LintRule {
     /** Pods do not get unique, numeric node ids. */

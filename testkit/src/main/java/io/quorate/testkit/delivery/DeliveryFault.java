@@ -2,7 +2,7 @@
 package io.quorate.testkit.delivery;
 
 /**
- * The built-in faults of a {@link DeliveryCheck}. Later releases may add constants.
+ * The built-in faults of a {@link DeliveryCheck}.
  *
  * <p>A delivery check submits {@linkplain Item items} (units of test input, such as orders) to an application, injects these faults, and
  * looks for the items in the application's output.

@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /**
  * A fault that a {@link FaultSchedule} can inject into a test cluster. Network faults need the cluster builder's {@code links()} option,
- * which puts a proxy in front of every listener. Later releases may add constants.
+ * which puts a proxy in front of every listener.
  */
 public enum FaultKind {
     /** Kills the node with SIGKILL, then restarts it. */

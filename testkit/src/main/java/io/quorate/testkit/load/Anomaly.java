@@ -14,7 +14,7 @@ import org.apache.kafka.common.TopicPartition;
  *     committed offset that was observed
  */
 public record Anomaly(Kind kind, TopicPartition partition, String producer, int sequence, long offset) {
-    /** The kinds of anomaly. Later releases may add constants. */
+    /** The kinds of anomaly. */
     public enum Kind {
         /** The record was acknowledged but is not in the log. */
         LOST,

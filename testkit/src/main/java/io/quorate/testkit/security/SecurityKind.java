@@ -3,7 +3,7 @@ package io.quorate.testkit.security;
 
 import java.util.Optional;
 
-/** Common {@link Security} configurations, for use where a constant is required. Later releases may add constants. */
+/** Common {@link Security} configurations, for use where a constant is required. */
 public enum SecurityKind {
     /** Plaintext, without authentication. */
     NONE,
