@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The immutable offsets of a {@link GroupBackup}, with the partitions whose record time was not checked for transaction markers. The map
- * carries these marks because the released records of a backup cannot gain a component.
+ * carries these marks, so a copy of it loses them.
  */
 final class MarkedOffsets extends AbstractMap<TopicPartition, OffsetBackup> {
     private final Map<TopicPartition, OffsetBackup> offsets;

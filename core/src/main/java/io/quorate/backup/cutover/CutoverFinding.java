@@ -14,7 +14,7 @@ import io.quorate.result.Finding;
  *     the text starts with {@code Optional:}
  */
 public record CutoverFinding(String subject, String seen, String remedy) implements Finding {
-    // The record is released and cannot get a component for the level, so the remedy carries it.
+    // The record has no component for the level, so the remedy carries it.
     private static final String OPTIONAL = "Optional: ";
 
     /** Returns a copy with an optional remedy, for a rule that the caller has accepted as unknown. */

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Remembers that a group lost records, because its jump over them would otherwise look like catching up. */
 final class RecentLoss {
-    /** {@link GroupHealth} is a released record, so these words in its reason carry the loss. */
+    /** {@link GroupHealth} has no component for the loss, so these words in its reason carry it. */
     static final String REASON = "lost unread records to retention or a purge in ";
 
     /** Six minutes with the monitor's default, which bridges the five between two retention checks of a broker. */

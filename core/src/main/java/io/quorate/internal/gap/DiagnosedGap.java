@@ -7,8 +7,7 @@ import java.util.Optional;
 
 /**
  * The diagnosis of a failed connection, in the form in which it is appended to the cause of a {@link Gap} or to an exception's message:
- * {@code CAUSE Diagnosis: SUMMARY Remedy: REMEDY}. It travels as text because {@code Gap} is a released record, which cannot get new
- * components.
+ * {@code CAUSE Diagnosis: SUMMARY Remedy: REMEDY}. It travels as text because {@code Gap} has no component for it.
  *
  * <p>Calls and observations append it when they cannot connect. Health findings parse it again, to show the summary and the remedy
  * separately.

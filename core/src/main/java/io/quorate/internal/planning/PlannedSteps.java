@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * An immutable list that carries hidden extra data. Plans and reports are released records, which cannot get a new component. So a planner
+ * An immutable list that carries hidden extra data. Plans and reports are records that have no component for it. So a planner
  * passes this list as the record's list of steps, the record's constructor keeps it with {@link #copyOf}, and the code that applies or
  * describes the plan reads the data back with the static methods here. Some lists of drifts and log dirs use it in the same way.
  *

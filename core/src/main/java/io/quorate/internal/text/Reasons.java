@@ -14,8 +14,8 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers which type of exception the reason for a failure stands for. Released records hold reasons as strings, and
- * cannot gain a component, so the type is weakly attached to the identity of a private copy of the string. The text
+ * Remembers which type of exception the reason for a failure stands for. Records hold reasons as strings,
+ * so the type is weakly attached to the identity of a private copy of the string. The text
  * is never parsed. Concatenation loses the type: use {@link #from} or {@link #concat}.
  *
  * <p>Only the type is kept. A cause repeats the start of the message that is thrown, so it cannot show what was redacted from that.
