@@ -470,6 +470,21 @@ public final class CommandLifecycle implements BrokerLifecycle {
     @Override
     public Observed<Map<String, Double>> metrics(int nodeId, String pattern, String attribute) {
         String input = inputLine(nodeId, pattern) + inputLine(nodeId, attribute);
+        // The metrics command of a script without a version can end a broker. ScriptVersionCheck does not see such a
+        // script behind a failed status, or behind a status command of the user's own.
+        if (commands.callsScript(CommandKind.METRICS)) {
+            Observed<Boolean> hasVersion =
+                    fromStatus(nodeId, "metrics", answer -> Optional.of(answer.scriptVersion().isPresent()));
+            if (!hasVersion.orElse(false)) {
+                return Observed.unavailable(hasVersion.gaps().stream()
+                        .findFirst()
+                        .orElseGet(() -> new Gap(
+                                "metrics of node " + nodeId,
+                                Gap.Kind.UNSUPPORTED,
+                                "quorate-node may be too old, because the status command prints no line script=;"
+                                        + " install the current script, and let the status command call it")));
+            }
+        }
         return commands.read(
                 nodeId, CommandKind.METRICS, input, printed -> MetricLines.read(printed.lines(), attribute));
     }

@@ -42,7 +42,8 @@ final class ScriptVersionCheck {
         return Optional.of("its quorate-node is too old (expected script=" + OLDEST_SUPPORTED + " or later, found "
                 + version.map(found -> "script=" + found).orElse("no version")
                 + "). Extract the current one with \"unzip -j quorate-upgrade-*.jar '*/quorate-node'\", and install it over the"
-                + " old one, for example with \"install -m 755 quorate-node /usr/local/bin/\". Kafka can keep running");
+                + " old one, for example with \"install -m 755 quorate-node /usr/local/bin/\". Kafka can keep running. If"
+                + " your status command filters the output of the script, keep the line script=");
     }
 
     void remember(int nodeId, NodeAnswer status) {

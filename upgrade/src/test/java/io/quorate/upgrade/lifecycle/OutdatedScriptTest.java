@@ -62,6 +62,24 @@ class OutdatedScriptTest {
         assertThat(host.config()).hasContent("a=2");
     }
 
+    @ParameterizedTest
+    @CsvSource({"exit 255, false", "echo state=STOPPED, false", "echo script=5; echo state=STOPPED, true"})
+    void theScriptIsAskedForMetricsOnlyAfterAStatusWithAVersion(String ownStatus, boolean isAsked) throws IOException {
+        Path calls = Files.createFile(root.resolve("calls"));
+        Path script = install(ScriptHost.CURRENT_SCRIPT).program("quorate-node.sh", "echo $1 >>" + quoted(calls));
+        CommandLifecycle lifecycle = CommandLifecycle.builder(Map.of(1, "here"))
+                .status("sh", "-c", ownStatus)
+                .stop("true")
+                .install("true")
+                .configure("true")
+                .start("true")
+                .metrics("sh", script.toString(), "metrics")
+                .build();
+
+        assertThat(lifecycle.metrics(1, "a:b=c", "Value").isComplete()).isEqualTo(isAsked);
+        assertThat(Files.readAllLines(calls).contains("metrics")).isEqualTo(isAsked);
+    }
+
     @Test
     void aWrapperDoesNotHideAnOldVersion() throws IOException {
         ScriptHost host = install(ReleasedFile.of("6597e731/quorate-node").path());
