@@ -238,7 +238,7 @@ public final class AccessReconciler {
                 .apply(caller);
         awaitReportedByBrokers(
                 results.stream()
-                        .filter(AccessStepResult::isDone)
+                        .filter(AccessStepResult::isSuccess)
                         .map(AccessStepResult::step)
                         .toList(),
                 ifUnseen);

@@ -50,7 +50,7 @@ public record AccessResult(
     public List<PlanReport.Entry> explain() {
         Map<AccessStep, Decision> outcomes = new HashMap<>();
         results.forEach(result -> outcomes.put(
-                result.step(), new Decision(result.isDone() ? Status.DONE : Status.FAILED, result.detail())));
+                result.step(), new Decision(result.isSuccess() ? Status.DONE : Status.FAILED, result.detail())));
         List<PlanReport.Entry> all = new ArrayList<>(changes.explain(before, outcomes));
         Set<AccessDrift> seen = new HashSet<>(before.drifts());
         after.violations().stream()

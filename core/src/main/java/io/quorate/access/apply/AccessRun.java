@@ -68,7 +68,7 @@ final class AccessRun {
         writeOrRefuse(CreateAcl.class::isInstance);
         writeOrRefuse(ChangeLimit.class::isInstance);
         // Remove ACLs only if every creation succeeded: a new ACL may be the replacement for one that is removed.
-        if (results.values().stream().allMatch(result -> result.isDone() || !(result.step() instanceof CreateAcl))) {
+        if (results.values().stream().allMatch(result -> result.isSuccess() || !(result.step() instanceof CreateAcl))) {
             // ALLOW ACLs go first, because a DENY ACL must stay until the unwanted ALLOW ACLs that it restricts are
             // gone.
             writeOrRefuse(goesLast.negate().and(AccessRun::isRemovalOfAllow));
@@ -125,7 +125,7 @@ final class AccessRun {
 
     private List<AccessStep> doneSteps() {
         return results.values().stream()
-                .filter(AccessStepResult::isDone)
+                .filter(AccessStepResult::isSuccess)
                 .map(AccessStepResult::step)
                 .toList();
     }

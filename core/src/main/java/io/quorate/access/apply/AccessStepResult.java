@@ -30,7 +30,8 @@ public record AccessStepResult(AccessStep step, Outcome outcome, String detail) 
     }
 
     /** {@return whether the change is in effect, regardless of which client made it} */
-    public boolean isDone() {
+    @Override
+    public boolean isSuccess() {
         return outcome == Outcome.DONE || outcome == Outcome.DONE_BY_ANOTHER;
     }
 
@@ -38,10 +39,5 @@ public record AccessStepResult(AccessStep step, Outcome outcome, String detail) 
     @Override
     public String describe() {
         return Reasons.from(outcome + ": " + step.describe() + (detail.isEmpty() ? "" : " (" + detail + ")"), detail);
-    }
-
-    @Override
-    public boolean isSuccess() {
-        return isDone();
     }
 }
