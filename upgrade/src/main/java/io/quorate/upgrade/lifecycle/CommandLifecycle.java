@@ -473,8 +473,10 @@ public final class CommandLifecycle implements BrokerLifecycle {
         // The metrics command of a script without a version can end a broker. ScriptVersionCheck does not see such a
         // script behind a failed status, or behind a status command of the user's own.
         if (commands.callsScript(CommandKind.METRICS)) {
-            Observed<Boolean> hasVersion =
-                    fromStatus(nodeId, "metrics", answer -> Optional.of(answer.scriptVersion().isPresent()));
+            Observed<Boolean> hasVersion = fromStatus(
+                    nodeId,
+                    "metrics",
+                    answer -> Optional.of(answer.scriptVersion().isPresent()));
             if (!hasVersion.orElse(false)) {
                 return Observed.unavailable(hasVersion.gaps().stream()
                         .findFirst()
