@@ -54,18 +54,12 @@ public record FailureImpact(
         List<TopicPartition> underMinIsr = new ArrayList<>();
         List<Gap> gaps = new ArrayList<>();
         for (UnsafeReason loss : losses) {
-            switch (loss) {
-                case UnsafeReason.PartitionOffline found -> offline.add(found.partition());
-                case UnsafeReason.UnderMinIsr found -> underMinIsr.add(found.partition());
-                case UnsafeReason.NotObserved found -> gaps.add(found.gap());
-                case UnsafeReason.TooFewInSync _,
-                        UnsafeReason.QuorumNotKept _,
-                        UnsafeReason.NoVoterToSpare _,
-                        UnsafeReason.ActiveController _,
-                        UnsafeReason.NodeDown _,
-                        UnsafeReason.SilentNode _,
-                        UnsafeReason.UnknownNode _,
-                        UnsafeReason.Claimed _ -> {}
+            if (loss instanceof UnsafeReason.PartitionOffline found) {
+                offline.add(found.partition());
+            } else if (loss instanceof UnsafeReason.UnderMinIsr found) {
+                underMinIsr.add(found.partition());
+            } else if (loss instanceof UnsafeReason.NotObserved found) {
+                gaps.add(found.gap());
             }
         }
         gaps.addAll(state.quorum().gaps());

@@ -15,23 +15,15 @@ record ConfigEdit(TopicDrift drift, String key, Optional<String> value) {
         if (drift.severity() == TopicDrift.Severity.REMARK || !drift.isFixableOnline()) {
             return Optional.empty();
         }
-        return switch (drift) {
-            case TopicDrift.Config config ->
-                Optional.of(new ConfigEdit(drift, config.key(), Optional.of(config.declared())));
-            case TopicDrift.Inherited pinned ->
-                Optional.of(new ConfigEdit(
-                        drift, pinned.key(), Optional.of(pinned.seen().value())));
-            case TopicDrift.UndeclaredOverride override ->
-                Optional.of(new ConfigEdit(drift, override.key(), Optional.empty()));
-            case TopicDrift.Missing _,
-                    TopicDrift.NotReadable _,
-                    TopicDrift.Recreated _,
-                    TopicDrift.NameCollision _,
-                    TopicDrift.TooFewPartitions _,
-                    TopicDrift.TooManyPartitions _,
-                    TopicDrift.ReplicationFactor _,
-                    TopicDrift.Undeclared _,
-                    TopicDrift.RuleBroken _ -> Optional.empty();
-        };
+        if (drift instanceof TopicDrift.Config config) {
+            return Optional.of(new ConfigEdit(drift, config.key(), Optional.of(config.declared())));
+        }
+        if (drift instanceof TopicDrift.Inherited pinned) {
+            return Optional.of(new ConfigEdit(
+                    drift, pinned.key(), Optional.of(pinned.seen().value())));
+        }
+        return drift instanceof TopicDrift.UndeclaredOverride override
+                ? Optional.of(new ConfigEdit(drift, override.key(), Optional.empty()))
+                : Optional.empty();
     }
 }
