@@ -11,6 +11,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.topic.yaml.TopicPolicyFile;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -115,6 +116,29 @@ class HarmTest {
             assertThat(fails(durable, seen.state())).isEqualTo(own);
             assertThat(fails(durable.failingIfUnsafe(), seen.state())).isEqualTo(own);
         }
+    }
+
+    @Test
+    void aTopicThatIsMissingOrAnotherOneIsUnsafe() {
+        assertThat(List.of(
+                        new TopicDrift.Missing(TopicPolicy.named("orders").build()),
+                        new TopicDrift.Recreated("orders", new Uuid(1, 1), new Uuid(2, 2)),
+                        new TopicDrift.NameCollision("new.orders", "new_orders")))
+                .allMatch(Harm::isUnsafe);
+    }
+
+    @Test
+    void anotherNumberOfPartitionsOrAnUndeclaredTopicIsNotUnsafe() {
+        PartitionRange six = new PartitionRange(6, 6);
+        ConfigValue inherited = new ConfigValue("2", ConfigValue.Source.DEFAULT);
+
+        assertThat(List.of(
+                        new TopicDrift.TooFewPartitions("orders", six, 3, Risk.ORDERING),
+                        new TopicDrift.TooManyPartitions("orders", six, 12),
+                        new TopicDrift.Inherited(
+                                "orders", "min.insync.replicas", inherited, TopicDrift.Severity.VIOLATION),
+                        new TopicDrift.Undeclared("orders", TopicDrift.Severity.VIOLATION)))
+                .noneMatch(Harm::isUnsafe);
     }
 
     @Test

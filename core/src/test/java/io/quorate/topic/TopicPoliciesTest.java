@@ -8,6 +8,21 @@ import org.junit.jupiter.api.Test;
 
 class TopicPoliciesTest {
     @Test
+    void declarationsAreEqualIfTheirPoliciesAre() {
+        assertThat(ordersWithPartitions(3))
+                .isEqualTo(ordersWithPartitions(3))
+                .hasSameHashCodeAs(ordersWithPartitions(3))
+                .isNotEqualTo(ordersWithPartitions(6))
+                .isNotEqualTo(TopicPolicy.named("orders").partitions(3).build());
+    }
+
+    private static TopicPolicies ordersWithPartitions(int count) {
+        return TopicPolicies.builder()
+                .topic(TopicPolicy.named("orders").partitions(count).build())
+                .build();
+    }
+
+    @Test
     void whatMustBeReadIsWhatIsDeclared() {
         TopicPolicies policies = TopicPolicies.builder()
                 .topic(TopicPolicy.named("b").config("segment.ms", "1").build())
