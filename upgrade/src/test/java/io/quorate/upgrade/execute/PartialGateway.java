@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
-import io.quorate.claim.Claims;
-import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Observed;
@@ -65,11 +63,6 @@ interface PartialGateway extends ClusterGateway {
 
     @Override
     default void deleteProbeTopic() {}
-
-    @Override
-    default HeldClaim claim(Claims.Work work, Set<Integer> nodes, String purpose) {
-        return HeldClaim.none();
-    }
 
     @Override
     default List<String> metricsSubscriptions() {

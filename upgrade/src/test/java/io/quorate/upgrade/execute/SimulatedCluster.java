@@ -2,13 +2,14 @@
 package io.quorate.upgrade.execute;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.claim.Claims;
+import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.ConfigValue.Source;
-import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
@@ -122,11 +123,17 @@ final class SimulatedCluster implements PartialGateway, Time {
     /** Is told of each node that a run stops, while it still runs. */
     IntConsumer beforeStop = nodeId -> {};
 
+    /** Is told of each node that a run has started, even if the process exits at once. */
+    IntConsumer afterStart = nodeId -> {};
+
     /** Is told of each partition for which a run has asked for an election. */
     Consumer<SimulatedPartition> afterElection = partition -> {};
 
     /** Whether reading an offline broker's static settings times out, so that a run waits for the broker before its last checks. */
     boolean staticSettingsNeedOnlineBroker;
+
+    final SimulatedBrokerList brokerList = new SimulatedBrokerList();
+    final SimulatedClaims claims = new SimulatedClaims();
 
     boolean mayNotDescribeBrokers;
     int minIsr = 2;
@@ -307,17 +314,12 @@ final class SimulatedCluster implements PartialGateway, Time {
     }
 
     private Observed<List<Broker>> brokers() {
-        List<Broker> brokers = new ArrayList<>();
-        for (SimulatedNode node : nodes.values()) {
-            if (node.role.isBroker()) {
-                brokers.add(new Broker(
-                        node.nodeId,
-                        new Endpoint("localhost", 9000 + node.nodeId),
-                        node.rack.orElse(null),
-                        !node.isOnline(now)));
-            }
-        }
-        return Observed.present(brokers);
+        return brokerList.describe(nodes.values(), now);
+    }
+
+    @Override
+    public HeldClaim claim(Claims.Work work, Set<Integer> nodeIds, String purpose) {
+        return claims.take(work, nodeIds);
     }
 
     @Override

@@ -216,6 +216,7 @@ final class SimulatedLifecycle implements BrokerLifecycle {
             Map<String, String> before = Map.copyOf(node.loaded);
             node.start(cluster.nanos());
             cluster.losses.started(node, before);
+            cluster.afterStart.accept(nodeId);
             if ((broken.contains(nodeId) && node.installed.major() >= 4) || node.files.containsValue(FATAL)) {
                 node.running = false;
             }
