@@ -2,8 +2,8 @@
 package io.quorate.upgrade.execute;
 
 import io.quorate.upgrade.internal.AuthorizerSettings;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
@@ -32,9 +32,6 @@ import java.util.UUID;
 final class CorrectedMigration {
     /** An optional value of RUN_BEGUN: the digest of the settings that the run was started with. */
     private static final String DIGEST = "settingsDigest";
-
-    /** The key of the intent that holds the digest of the latest correction. */
-    private static final String CORRECTION_KEY = "corrected settings";
 
     private final MigrationPlan plan;
     private final RunJournal journal;
@@ -81,7 +78,7 @@ final class CorrectedMigration {
     /** Records that the unfinished run continues with the plan's settings. */
     void recordIfChanged() {
         if (!recordedDigest().equals(digest())) {
-            journal.recordIntent(Action.MIGRATION, CORRECTION_KEY, journalValues());
+            journal.recordIntent(JournalKey.CORRECTED_MIGRATION, journalValues());
         }
     }
 
@@ -117,7 +114,7 @@ final class CorrectedMigration {
     }
 
     private String recordedDigest() {
-        return journal.intent(Action.MIGRATION, CORRECTION_KEY)
+        return journal.intent(JournalKey.CORRECTED_MIGRATION)
                 .map(values -> values.get(DIGEST))
                 .orElseGet(() -> journal.runValue(DIGEST));
     }

@@ -3,9 +3,9 @@ package io.quorate.upgrade.execute;
 
 import io.quorate.upgrade.internal.phase.PreviousSettings;
 import io.quorate.upgrade.internal.phase.UpgradeRollback;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.secret.PlanKeys;
 import io.quorate.upgrade.plan.Rollback;
 import io.quorate.upgrade.plan.UpgradePlan;
@@ -110,18 +110,17 @@ record EarlierUpgrade(RunJournal run, List<RunJournal> laterRuns, List<RunJourna
     void copyPreviousSettingsTo(RunJournal journal, UpgradePlan plan) {
         plan.nodeIds().stream()
                 .filter(run::mayBeUpdated)
-                .map(String::valueOf)
-                .forEach(node -> run.intent(Action.SETTINGS, node)
-                        .ifPresent(values -> journal.recordIntent(Action.SETTINGS, node, values)));
-        run.intent(Action.PINS, "").ifPresent(values -> journal.recordIntent(Action.PINS, "", values));
+                .map(JournalKey::previousSettings)
+                .forEach(key -> run.intent(key).ifPresent(values -> journal.recordIntent(key, values)));
+        run.intent(JournalKey.PINS).ifPresent(values -> journal.recordIntent(JournalKey.PINS, values));
     }
 
     /** The same as {@link #copyPreviousSettingsTo}, as values for the first record of a new run. */
     Map<String, String> encodePreviousSettings(UpgradePlan plan) {
-        Map<String, String> values = new TreeMap<>(run.encodeIntentForNextRun(Action.PINS, ""));
+        Map<String, String> values = new TreeMap<>(run.encodeIntentForNextRun(JournalKey.PINS));
         plan.nodeIds().stream()
                 .filter(run::mayBeUpdated)
-                .forEach(node -> values.putAll(run.encodeIntentForNextRun(Action.SETTINGS, String.valueOf(node))));
+                .forEach(node -> values.putAll(run.encodeIntentForNextRun(JournalKey.previousSettings(node))));
         return values;
     }
 

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.execute;
 
 import io.quorate.upgrade.internal.migration.MigrationJournal;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.internal.secret.PlanKeys;
@@ -132,7 +133,7 @@ final class MigrationOpening {
         values.put("runId", UUID.randomUUID().toString());
         values.put("plan", journalKey());
         values.put("clusterId", plan.clusterId());
-        values.put(RunJournal.FIRST_CHANGE, MigrationJournal.FIRST_CHANGE);
+        values.put(RunJournal.FIRST_CHANGE, JournalKey.MIGRATION_STEP.toString());
         values.put(
                 MigrationJournal.BROKERS,
                 plan.brokerIds().stream().map(String::valueOf).collect(Collectors.joining(",")));

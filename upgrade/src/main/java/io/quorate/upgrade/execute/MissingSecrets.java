@@ -3,16 +3,12 @@ package io.quorate.upgrade.execute;
 
 import io.quorate.upgrade.internal.run.RunClaims;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.lifecycle.FencedException;
 import io.quorate.upgrade.lifecycle.LifecycleException;
-import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.internal.Changes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Builds the refusal for a plan that is started or resumed without the values of its secrets. The operator may need a long time to find
@@ -39,7 +35,7 @@ record MissingSecrets(RunContext context) {
      * from the node's recorded update and from its process whether to restart it again.
      */
     private String tryStartAndDescribe(int nodeId) {
-        if (!isSafeToStart(nodeId)) {
+        if (!context.journal().node(nodeId).isSafeToStart()) {
             return "Node " + nodeId + " stays down, because its update was interrupted or has failed."
                     + " To restore it without the secrets, call rollBack(plan).";
         }
@@ -55,21 +51,5 @@ record MissingSecrets(RunContext context) {
             // The message may quote a secret, which cannot be hidden without knowing it.
             return "Node " + nodeId + " is down and could not be started. Check its log.";
         }
-    }
-
-    /**
-     * Whether no update of the node was begun, or one of its updates (an upgrade, restart or rollback) was completed and no revert of
-     * that update was begun. Half an update may be a new release without its pinned protocol version.
-     */
-    private boolean isSafeToStart(int nodeId) {
-        RunJournal journal = context.journal();
-        List<String> restarts = Stream.of(Roll.Purpose.BINARIES, Roll.Purpose.RESTART, Roll.Purpose.BACK)
-                .map(roll -> RunJournal.restartKey(roll.name(), nodeId))
-                .filter(restart -> journal.hasIntent(Action.SWAP, restart))
-                .toList();
-        return restarts.isEmpty()
-                || restarts.stream()
-                        .anyMatch(restart -> journal.hasResult(Action.SWAP, restart)
-                                && !journal.hasIntent(Action.BACK_OUT, restart));
     }
 }

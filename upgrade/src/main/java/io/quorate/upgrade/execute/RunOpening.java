@@ -9,10 +9,10 @@ import io.quorate.upgrade.internal.phase.MetadataInUse;
 import io.quorate.upgrade.internal.phase.UpgradeRollback;
 import io.quorate.upgrade.internal.phase.UpgradeRun;
 import io.quorate.upgrade.internal.roll.NodeRoller;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.internal.secret.PlanDigestCache;
 import io.quorate.upgrade.internal.secret.PlanKeys;
@@ -205,8 +205,7 @@ final class RunOpening {
                             .map(PreflightFinding::describe)
                             .toList());
             journal.recordIntent(
-                    Action.AMEND,
-                    "",
+                    JournalKey.CORRECTED_PLAN,
                     Map.of(
                             PlanKeys.PLAN_KEY,
                             key,
@@ -325,7 +324,7 @@ final class RunOpening {
     /** Whether the unfinished run has changed nothing, or has restored what it changed. */
     private boolean changedNothing() {
         return !UpgradeRollback.mayHaveFinalized(journal)
-                && !journal.hasAnyIntent(Action.MIGRATION)
+                && !journal.hasMigrationIntent()
                 && journal.nodesWithStopIntent().stream()
                         .allMatch(node -> !journal.mayBeUpdated(node)
                                 && context.status(node).isRunning()
@@ -340,7 +339,7 @@ final class RunOpening {
 
     /** Whether a rollback has left a stop of the node's present process without a result. A new run would not start that node once it has exited. */
     private boolean mayBeStoppingInRollback(int node) {
-        return mode() == Mode.ROLL_BACK && UpgradeRollback.mayBeStopping(journal, context.status(node));
+        return mode() == Mode.ROLL_BACK && journal.node(node).mayBeStopping(context.status(node));
     }
 
     /**
@@ -428,18 +427,16 @@ final class RunOpening {
             // The nodes have the plan's settings already, so only the earlier run knows the previous ones.
             plan.nodeIds().stream()
                     .filter(journal::mayBeUpdated)
-                    .forEach(node ->
-                            values.putAll(journal.encodeIntentForNextRun(Action.SETTINGS, String.valueOf(node))));
+                    .forEach(node -> values.putAll(journal.encodeIntentForNextRun(JournalKey.previousSettings(node))));
         }
         if (isSamePlan || !journal.isSettled()) {
             // Carry over the list of changes to pins (dynamic configs that work around KAFKA-17584).
-            values.putAll(journal.encodeIntentForNextRun(Action.PINS, ""));
+            values.putAll(journal.encodeIntentForNextRun(JournalKey.PINS));
         }
         // A run that replaces an unfinished one with the same goal keeps the approval and the soak of each roll.
         if (RunRecognition.hasSameGoal(key, journal) && !journal.isSettled()) {
             plan.rolls()
-                    .forEach(roll -> values.putAll(journal.encodeIntentForNextRun(
-                            Action.PAUSES, roll.purpose().name())));
+                    .forEach(roll -> values.putAll(journal.encodeIntentForNextRun(JournalKey.pauses(roll.purpose()))));
         }
         values.putAll(valuesOfEarlierRun);
         journal.beginRun(values);

@@ -2,8 +2,8 @@
 package io.quorate.upgrade.execute;
 
 import io.quorate.upgrade.internal.migration.MigrationJournal;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
@@ -186,8 +186,7 @@ final class UpgradeToKafka4 {
             RunJournal journal = new RunJournal(session, coordinator.launcher().time());
             if (journal.isSettled()) {
                 journal.recordIntent(
-                        Action.MIGRATION,
-                        PART,
+                        JournalKey.PART_OF_WAY,
                         Map.of(
                                 PART,
                                 way.part().name(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.architecture.ReleasedFile;
 import io.quorate.time.Time;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.journal.FileUpgradeJournal;
@@ -12,6 +13,7 @@ import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeJournal;
 import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.migration.state.BrokerMode;
+import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.io.IOException;
@@ -23,7 +25,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Journals that releases wrote: of {@link SimulatedMigration} up to the finalization, and of a real takeover that failed. */
@@ -72,36 +73,36 @@ class ReleasedMigrationTest {
                 .containsExactly(records.getFirst());
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "migration-journal-failover, 1setTs_VQkOKgQ1aZO8fpg, 72, MIGRATION, controller failover",
-        "upgrade-journal-rollback, c2FtcGxlcy0wZDFmNmNmZQ, 24, FOLLOWERS, 2"
-    })
-    void aRollbackKeepsItsEntries(String name, String cluster, int size, RunJournal.Action action, String of)
-            throws IOException {
-        List<UpgradeRecord> records = FileUpgradeJournal.in(
-                        ReleasedFile.of("0d1f6cfe/" + name).copyTo(directory))
-                .read(cluster);
-
-        assertThat(records).hasSize(size);
-        assertThat(new RunJournal(records, Time.system()).hasIntent(action, of)).isTrue();
+    @Test
+    void aRollbackKeepsItsEntries() throws IOException {
+        assertThat(replay("0d1f6cfe/migration-journal-failover", "1setTs_VQkOKgQ1aZO8fpg", 72)
+                        .hasIntent(JournalKey.ACTIVE_CONTROLLER_RESTART))
+                .isTrue();
+        assertThat(replay("0d1f6cfe/upgrade-journal-rollback", "c2FtcGxlcy0wZDFmNmNmZQ", 24)
+                        .hasIntent(JournalKey.followers(2)))
+                .isTrue();
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "upgrade-journal-followers, 17, STOP, RESTART/2, ifFollowersLost, true",
-        "upgrade-journal-restored, 26, EXPECTED_SETTINGS, saved/2, log.retention.hours, 900"
-    })
-    void aRestartKeepsItsIntents(ArgumentsAccessor row) throws IOException {
-        List<UpgradeRecord> records = FileUpgradeJournal.in(
-                        ReleasedFile.of("e1bf81cc/" + row.getString(0)).copyTo(directory))
-                .read("c2FtcGxlcy1lMWJmODFjYw");
+    @Test
+    void aRestartKeepsItsIntents() throws IOException {
+        String cluster = "c2FtcGxlcy1lMWJmODFjYw";
 
-        assertThat(records).hasSize(row.getInteger(1));
-        assertThat(new RunJournal(records, Time.system())
-                        .intent(row.get(2, RunJournal.Action.class), row.getString(3))
+        assertThat(replay("e1bf81cc/upgrade-journal-followers", cluster, 17)
+                        .node(2)
+                        .restart(Roll.Purpose.RESTART)
+                        .stopDetails())
+                .containsEntry("ifFollowersLost", "true");
+        assertThat(replay("e1bf81cc/upgrade-journal-restored", cluster, 26)
+                        .intent(JournalKey.savedSettings(2))
                         .orElseThrow())
-                .containsEntry(row.getString(4), row.getString(5));
+                .containsEntry("log.retention.hours", "900");
+    }
+
+    private RunJournal replay(String sample, String cluster, int size) throws IOException {
+        List<UpgradeRecord> records =
+                FileUpgradeJournal.in(ReleasedFile.of(sample).copyTo(directory)).read(cluster);
+        assertThat(records).hasSize(size);
+        return new RunJournal(records, Time.system());
     }
 
     @Test
@@ -112,9 +113,7 @@ class ReleasedMigrationTest {
 
         assertThat(records).hasSize(19);
         assertThat(new RunJournal(records, Time.system())
-                        .intent(
-                                RunJournal.Action.EXPECTED_SETTINGS,
-                                "access/before-5cd78d7f-b917-45f2-ac98-bb78f5036967/2")
+                        .intent(JournalKey.accessSettings("before-5cd78d7f-b917-45f2-ac98-bb78f5036967", 2))
                         .orElseThrow())
                 .containsEntry("super.users", "User:ops;User:leaver")
                 .containsEntry("authorizer.class.name", "");
@@ -129,7 +128,7 @@ class ReleasedMigrationTest {
         RunJournal run = new RunJournal(records, Time.system());
 
         assertThat(run.runId()).isEqualTo("aa96640c-191d-46aa-959f-770efeafee36");
-        assertThat(run.hasIntent(RunJournal.Action.MIGRATION, "takeover")).isTrue();
+        assertThat(run.hasIntent(JournalKey.TAKEOVER)).isTrue();
         assertThat(run.outcome()).contains(Outcome.BLOCKED);
         assertThat(run.isSettled()).isFalse();
         assertThat(run.interruptedNodes()).containsExactly(1);

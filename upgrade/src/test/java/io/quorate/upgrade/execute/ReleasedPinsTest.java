@@ -4,12 +4,13 @@ package io.quorate.upgrade.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.architecture.ReleasedFile;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.journal.FileUpgradeJournal;
 import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.json.UpgradePlanJson;
+import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.io.ByteArrayOutputStream;
@@ -65,7 +66,7 @@ class ReleasedPinsTest {
         RunJournal run = run("upgrade-journal-pins");
 
         assertThat(run.outcome()).contains(Outcome.FINISHED);
-        assertThat(run.intent(Action.PINS, "").orElseThrow()).containsAllEntriesOf(PINS);
+        assertThat(run.intent(JournalKey.PINS).orElseThrow()).containsAllEntriesOf(PINS);
         assertMatchesTicket(RunOpening.savedPlan(run, Map.of()));
     }
 
@@ -74,7 +75,8 @@ class ReleasedPinsTest {
         RunJournal run = run("upgrade-journal-defaults");
 
         assertThat(run.interruptedNodes()).containsExactly(1);
-        assertThat(run.intent(Action.IGNORED_DEFAULTS, "RESTART/1").orElseThrow())
+        assertThat(run.intent(JournalKey.ignoredDefaults(Roll.Purpose.RESTART, 1))
+                        .orElseThrow())
                 .containsEntry("keys", "log.retention.ms,message.max.bytes,num.replica.fetchers");
         assertThat(RunOpening.savedPlan(run, Map.of()).isExecutable()).isTrue();
     }

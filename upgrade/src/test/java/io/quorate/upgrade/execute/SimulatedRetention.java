@@ -14,6 +14,7 @@ import io.quorate.topology.ClusterTopologyBuilder;
 import io.quorate.topology.Durability;
 import io.quorate.topology.QuorumKind;
 import io.quorate.topology.TopologyChange;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -66,7 +67,7 @@ final class SimulatedRetention extends RetentionScene {
     /** The configs, and the pins that an unfinished run hands on to the next. */
     List<Object> identity() {
         RunJournal run = new RunJournal(simulation.journal().read(SimulatedCluster.ID), cluster);
-        return List.of(state(), run.intent(RunJournal.Action.PINS, "").filter(_ -> !run.isSettled()));
+        return List.of(state(), run.intent(JournalKey.PINS).filter(_ -> !run.isSettled()));
     }
 
     private Map<Integer, Map<String, List<ConfigValue>>> settings() {

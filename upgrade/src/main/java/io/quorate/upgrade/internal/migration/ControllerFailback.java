@@ -4,9 +4,9 @@ package io.quorate.upgrade.internal.migration;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.upgrade.internal.run.ControllerProbe;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.run.VisibilityGuard;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
@@ -40,10 +40,6 @@ import org.apache.kafka.common.KafkaException;
  * Between that stop and the election there is no controller either, so no broker is stopped, and an abort or a pause is deferred.
  */
 final class ControllerFailback {
-    private static final String QUORUM_EPOCH_KEY = MigrationJournal.QUORUM_EPOCH_KEY;
-
-    /** The prefix of the journal key whose intent says whether a broker failed the latest {@link IsrProbe}. It also counts for later runs. */
-    private static final String STUCK_LEADER_KEY = "restart first";
 
     private static final String WRITE_BEHIND_LAG_METRIC = "kafka.controller:type=KafkaController,name=ZkWriteBehindLag";
     private static final Pattern RECORDED_EPOCH = Pattern.compile("\"kraft_controller_epoch\"\\s*:\\s*(\\d+)");
@@ -87,7 +83,7 @@ final class ControllerFailback {
         if (!isBrokerInCharge()) {
             if (new Controllers(context, scope).hasRunningMajority()) {
                 preparePartitionsAndQuorum();
-            } else if (!context.journal().hasIntent(Action.MIGRATION, QUORUM_EPOCH_KEY)) {
+            } else if (!context.journal().hasIntent(JournalKey.QUORUM_EPOCH)) {
                 // The quorum is down, and not because an earlier call prepared the failback and stopped it.
                 prepareWithoutQuorum();
             }
@@ -158,7 +154,7 @@ final class ControllerFailback {
      * The journal keeps the epoch for a call that resumes after the quorum was stopped. From this intent on, the run can only roll back.
      */
     private void recordQuorumEpoch(String epoch) {
-        context.journal().recordIntent(Action.MIGRATION, QUORUM_EPOCH_KEY, Map.of("quorum", epoch));
+        context.journal().recordIntent(JournalKey.QUORUM_EPOCH, Map.of("quorum", epoch));
     }
 
     /**
@@ -218,7 +214,7 @@ final class ControllerFailback {
         affected.addAll(stuckLeaders);
         for (int node : affected) {
             Map<String, String> values = Map.of("stuck", String.valueOf(stuckLeaders.contains(node)));
-            context.journal().recordIntent(Action.MIGRATION, STUCK_LEADER_KEY + "/" + node, values);
+            context.journal().recordIntent(JournalKey.stuckLeader(node), values);
         }
     }
 
@@ -229,7 +225,7 @@ final class ControllerFailback {
     Set<Integer> recordedStuckLeaders() {
         return scope.brokers().stream()
                 .filter(node -> context.journal()
-                        .intentOfAnyRun(Action.MIGRATION, STUCK_LEADER_KEY + "/" + node)
+                        .intentOfAnyRun(JournalKey.stuckLeader(node))
                         // The marks of earlier releases have no value.
                         .filter(values -> Boolean.parseBoolean(values.getOrDefault("stuck", "true")))
                         .isPresent())
@@ -286,7 +282,7 @@ final class ControllerFailback {
      */
     private void raiseControllerEpoch() {
         long quorumEpoch = context.journal()
-                .intent(Action.MIGRATION, QUORUM_EPOCH_KEY)
+                .intent(JournalKey.QUORUM_EPOCH)
                 .map(values -> Long.parseLong(values.getOrDefault("quorum", "0")))
                 .orElse(0L);
         long zooKeeperEpoch =

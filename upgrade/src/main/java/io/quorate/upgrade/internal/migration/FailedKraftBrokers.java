@@ -2,9 +2,8 @@
 package io.quorate.upgrade.internal.migration;
 
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.run.Restart;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.migration.state.BrokerMode;
@@ -43,24 +42,30 @@ record FailedKraftBrokers(RunContext context, MigrationScope scope) {
 
     /** The other brokers are the evidence if this run did not take the broker out of ZooKeeper mode, as after a migration by hand. */
     private boolean mayHaveEnteredKraft(int node, MigrationSigns signs) {
-        return positionOf(Action.STOP, Purpose.KRAFT_MODE, node) > positionOf(Action.SWAP, Purpose.MIGRATION_MODE, node)
-                || positionOf(Action.STOP, Purpose.BACK_TO_MIGRATION_MODE, node)
-                        > positionOf(Action.SWAP, Purpose.MIGRATION_MODE, node)
-                || (!journal().isIntended(Action.SWAP, Purpose.MIGRATION_MODE, node)
-                        && !signs.in(BrokerMode.KRAFT).isEmpty());
+        Restart.Step enteringMigration =
+                journal().restart(Purpose.MIGRATION_MODE, node).update();
+        return journal().restart(Purpose.KRAFT_MODE, node).stop().wasBegunAfter(enteringMigration)
+                || journal()
+                        .restart(Purpose.BACK_TO_MIGRATION_MODE, node)
+                        .stop()
+                        .wasBegunAfter(enteringMigration)
+                || (!enteringMigration.isBegun() && !signs.in(BrokerMode.KRAFT).isEmpty());
     }
 
     private boolean isRestored(int node) {
-        return hasRestoredFile(node) && journal().isDone(Action.TURN, Purpose.BACK_TO_MIGRATION_MODE, node);
+        return hasRestoredFile(node)
+                && journal().restart(Purpose.BACK_TO_MIGRATION_MODE, node).isDone();
     }
 
     /** Whether this run has put back the file of migration mode, and neither a later start nor a revert has replaced it. */
     boolean hasRestoredFile(int node) {
-        return journal().isDone(Action.SWAP, Purpose.BACK_TO_MIGRATION_MODE, node)
-                && positionOf(Action.SWAP, Purpose.BACK_TO_MIGRATION_MODE, node)
-                        > Math.max(
-                                positionOf(Action.STOP, Purpose.KRAFT_MODE, node),
-                                positionOf(Action.SWAP, Purpose.RESTART, node));
+        Restart.Step restore =
+                journal().restart(Purpose.BACK_TO_MIGRATION_MODE, node).update();
+        return restore.isDone()
+                && restore.wasBegunAfter(
+                        journal().restart(Purpose.KRAFT_MODE, node).stop())
+                && restore.wasBegunAfter(
+                        journal().restart(Purpose.RESTART, node).update());
     }
 
     static MigrationSigns countAsKraft(MigrationSigns signs, Set<Integer> brokers) {
@@ -76,7 +81,9 @@ record FailedKraftBrokers(RunContext context, MigrationScope scope) {
             // the broker, or take the next process of a crash loop for the restored one.
             if (!hasRestoredFile(node)) {
                 journal().intendRestart(Purpose.BACK_TO_MIGRATION_MODE, context.status(node));
-                context.journal().recordIntent(Action.SWAP, key(Purpose.BACK_TO_MIGRATION_MODE, node), Map.of());
+                context.journal()
+                        .recorderOf(Purpose.BACK_TO_MIGRATION_MODE, node)
+                        .recordUpdateIntent();
             }
         }
         try {
@@ -98,14 +105,6 @@ record FailedKraftBrokers(RunContext context, MigrationScope scope) {
                     + " restored first.");
             throw new RunStoppedException(e.outcome(), reasons);
         }
-    }
-
-    private int positionOf(Action action, Purpose purpose, int node) {
-        return context.journal().positionOfIntent(action, key(purpose, node));
-    }
-
-    private static String key(Purpose purpose, int node) {
-        return RunJournal.restartKey(purpose.name(), node);
     }
 
     private MigrationJournal journal() {

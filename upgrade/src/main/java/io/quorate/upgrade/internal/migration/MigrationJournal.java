@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
+import io.quorate.upgrade.internal.run.JournalKey;
+import io.quorate.upgrade.internal.run.Restart;
+import io.quorate.upgrade.internal.run.RestartRecorder;
 import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.MigrationStep;
@@ -18,8 +20,6 @@ import java.util.stream.Stream;
  * Interprets the run's journal for a migration: which step and which restarts were interrupted, and whether the run may still change its
  * direction. A call asks this when it opens the run and when it resumes work. The phase is not in the journal, because it is observed.
  *
- * <p>A node's restart is journaled for each purpose of a roll, with these actions: {@code STOP} is its stop, {@code SWAP} the change of its
- * settings, {@code BACK_OUT} its revert, and {@code TURN} the whole restart, including the checks after the start.
  */
 public record MigrationJournal(RunJournal journal) {
     /** A value of RUN_BEGUN: the brokers when the run began, separated by commas. */
@@ -27,21 +27,6 @@ public record MigrationJournal(RunJournal journal) {
 
     /** A value of RUN_BEGUN: the id of an abandoned run whose saved configs this run uses. */
     public static final String SAVED_BY = "savedBy";
-
-    /** The intent that precedes every change of a migration. */
-    public static final String FIRST_CHANGE = Action.MIGRATION + "/step";
-
-    /** The key of the current step. All steps share it, so the intent of a step replaces the record of the previous one. */
-    static final String STEP_KEY = "step";
-
-    /** The key of the quorum's epoch, which {@link ControllerFailback} records just before it stops the quorum. */
-    static final String QUORUM_EPOCH_KEY = "controller epoch";
-
-    /** Followed by a controller's id, the key whose intent says whether the finalization has taken the migration flag from its file. */
-    private static final String FLAG_KEY_PREFIX = "migration flag/";
-
-    /** The key whose intent says whether a failback has yet to align the partition epochs. It also counts for later runs. */
-    private static final String ALIGNMENT_KEY = "epoch alignment";
 
     /** The purpose of the step's roll. Empty for a step without a roll. */
     static Optional<Roll.Purpose> rollPurposeOf(MigrationStep step) {
@@ -56,13 +41,13 @@ public record MigrationJournal(RunJournal journal) {
     }
 
     private Optional<MigrationStep> lastStep() {
-        return journal.intent(Action.MIGRATION, STEP_KEY)
+        return journal.intent(JournalKey.MIGRATION_STEP)
                 .map(values -> MigrationStep.valueOf(values.getOrDefault("name", "")));
     }
 
     /** The last step, if it has an intent and no result. */
     Optional<MigrationStep> interruptedStep() {
-        return lastStep().filter(step -> !journal.hasResult(Action.MIGRATION, STEP_KEY));
+        return lastStep().filter(step -> !journal.hasResult(JournalKey.MIGRATION_STEP));
     }
 
     /** The nodes whose restart in the interrupted step was begun and not completed. */
@@ -71,7 +56,8 @@ public record MigrationJournal(RunJournal journal) {
         interruptedStep()
                 .flatMap(MigrationJournal::rollPurposeOf)
                 .ifPresent(purpose -> journal.nodesWithStopIntent().stream()
-                        .filter(node -> isIntended(Action.STOP, purpose, node) && !isDone(Action.TURN, purpose, node))
+                        .filter(node -> restart(purpose, node).stop().isBegun()
+                                && !restart(purpose, node).isDone())
                         .forEach(nodes::add));
         return nodes;
     }
@@ -79,31 +65,31 @@ public record MigrationJournal(RunJournal journal) {
     /** Whether the controllers may have been stopped for a failback that is not complete. */
     public boolean isInFailback() {
         return interruptedStep().equals(Optional.of(MigrationStep.HAND_OVER))
-                && journal.hasIntent(Action.MIGRATION, QUORUM_EPOCH_KEY);
+                && journal.hasIntent(JournalKey.QUORUM_EPOCH);
     }
 
     /** Whether a failback, in this run or an abandoned one, may have elected a broker without aligning the {@link PartitionEpochs}. */
     boolean isAlignmentPending() {
-        return journal.intentOfAnyRun(Action.MIGRATION, ALIGNMENT_KEY)
+        return journal.intentOfAnyRun(JournalKey.EPOCH_ALIGNMENT)
                 .filter(values -> Boolean.parseBoolean(values.get("pending")))
                 .isPresent();
     }
 
     /** Must precede the election of a failback. */
     void recordAlignmentPending() {
-        journal.recordIntent(Action.MIGRATION, ALIGNMENT_KEY, Map.of("pending", "true"));
+        journal.recordIntent(JournalKey.EPOCH_ALIGNMENT, Map.of("pending", "true"));
     }
 
     /** Records that the epochs are aligned, or that every broker has restarted in ZooKeeper mode, which has the same effect. */
     void clearPendingAlignment() {
         if (isAlignmentPending()) {
-            journal.recordIntent(Action.MIGRATION, ALIGNMENT_KEY, Map.of("pending", "false"));
+            journal.recordIntent(JournalKey.EPOCH_ALIGNMENT, Map.of("pending", "false"));
         }
     }
 
     /** Whether a rollback has begun to remove the quorum, after which it can only be completed. */
     public boolean isRollbackCommitted() {
-        return journal.hasIntent(Action.MIGRATION, QUORUM_EPOCH_KEY)
+        return journal.hasIntent(JournalKey.QUORUM_EPOCH)
                 || lastStep()
                         .filter(step ->
                                 step == MigrationStep.BACK_TO_ZOOKEEPER || step == MigrationStep.REMOVE_CONTROLLERS)
@@ -117,39 +103,30 @@ public record MigrationJournal(RunJournal journal) {
     public boolean isFinalizationCommitted() {
         Roll.Purpose purpose = Roll.Purpose.WITHOUT_ZOOKEEPER;
         return journal.nodesWithStopIntent().stream()
-                .filter(node -> isIntended(Action.STOP, purpose, node))
-                .anyMatch(node -> isDone(Action.TURN, purpose, node) || mayLackFlag(node));
+                .filter(node -> restart(purpose, node).stop().isBegun())
+                .anyMatch(node -> restart(purpose, node).isDone() || mayLackFlag(node));
     }
 
-    /**
-     * Whether a finalization, in this run or an earlier one, may have left the controller's file without the migration flag. Journals of
-     * earlier releases do not record that, so the fallback is a change of the file after which no revert has started the controller.
-     * Only that start shows that the revert has restored the file.
-     */
+    /** Whether a finalization, in this run or an earlier one, may have left the controller's file without the migration flag. */
     boolean mayLackFlag(int controller) {
-        String restart = RunJournal.restartKey(Roll.Purpose.WITHOUT_ZOOKEEPER.name(), controller);
-        String revert = RunJournal.restartKey(Roll.Purpose.RESTART.name(), controller);
-        return journal.intentOfAnyRun(Action.MIGRATION, FLAG_KEY_PREFIX + controller)
-                .map(values -> Boolean.parseBoolean(values.get("removed")))
-                .orElseGet(() -> journal.positionOfIntent(Action.SWAP, restart)
-                        > journal.positionOfIntent(Action.START, revert));
+        return journal.mayLackMigrationFlag(controller);
     }
 
     /** Must precede the removal of the flag from the controller's file. */
     void recordFlagRemoval(int controller) {
-        journal.recordIntent(Action.MIGRATION, FLAG_KEY_PREFIX + controller, Map.of("removed", "true"));
+        journal.recordIntent(JournalKey.migrationFlag(controller), Map.of("removed", "true"));
     }
 
     /** Records that a node runs unchanged again, as a revert does, so that the run no longer counts it as left in its restart. */
     void recordRestartUndone(int nodeId) {
         if (journal.interruptedNodes().contains(nodeId)) {
-            journal.recordResult(Action.TURN, RunJournal.restartKey(Roll.Purpose.RESTART.name(), nodeId), Map.of());
+            journal.recorderOf(Roll.Purpose.RESTART, nodeId).recordDone();
         }
     }
 
     /** Records that the controller's file has the flag. */
     void recordFlagPresent(int controller) {
-        journal.recordIntent(Action.MIGRATION, FLAG_KEY_PREFIX + controller, Map.of("removed", "false"));
+        journal.recordIntent(JournalKey.migrationFlag(controller), Map.of("removed", "false"));
     }
 
     /**
@@ -168,12 +145,8 @@ public record MigrationJournal(RunJournal journal) {
                 : Stream.of(recorded.split(",")).map(Integer::valueOf).collect(Collectors.toSet());
     }
 
-    boolean isIntended(Action action, Roll.Purpose purpose, int nodeId) {
-        return journal.hasIntent(action, RunJournal.restartKey(purpose.name(), nodeId));
-    }
-
-    boolean isDone(Action action, Roll.Purpose purpose, int nodeId) {
-        return journal.hasResult(action, RunJournal.restartKey(purpose.name(), nodeId));
+    Restart restart(Roll.Purpose purpose, int nodeId) {
+        return journal.node(nodeId).restart(purpose);
     }
 
     /**
@@ -181,9 +154,8 @@ public record MigrationJournal(RunJournal journal) {
      * the node is stopped, that roll treats it as interrupted, and starts it before it stops any other.
      */
     void intendRestart(Roll.Purpose purpose, NodeStatus status) {
-        String key = RunJournal.restartKey(purpose.name(), status.nodeId());
-        journal.recordIntent(Action.TURN, key, Map.of());
-        journal.recordIntent(
-                Action.STOP, key, Map.of("startId", status.startId().orElse("")));
+        RestartRecorder recorder = journal.recorderOf(purpose, status.nodeId());
+        recorder.recordDueAgain();
+        recorder.recordStopIntent(status.startId().orElse(""), Map.of());
     }
 }

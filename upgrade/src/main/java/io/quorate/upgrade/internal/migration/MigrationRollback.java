@@ -2,8 +2,8 @@
 package io.quorate.upgrade.internal.migration;
 
 import io.quorate.upgrade.internal.roll.BaselineVerifier;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.migration.plan.MigrationStep;
 import io.quorate.upgrade.migration.state.BrokerMode;
@@ -44,9 +44,6 @@ final class MigrationRollback {
 
     private static final String STRANDED_BROKER_GUIDE =
             "'A broker that cannot run in migration mode' in docs/zookeeper-to-kraft.md";
-
-    /** The journal key which records that this run has tried to start a quorum that was down. */
-    private static final String QUORUM_START_ATTEMPTED_KEY = "controllers restarted";
 
     private final MigrationAccess access;
     private final RunContext context;
@@ -399,11 +396,10 @@ final class MigrationRollback {
             return controllers.awaitLeaderWhileMajorityRuns();
         }
         // No broker needs the quorum, and this run has already made its one attempt.
-        if (signs.in(BrokerMode.KRAFT).isEmpty()
-                && context.journal().hasIntent(Action.MIGRATION, QUORUM_START_ATTEMPTED_KEY)) {
+        if (signs.in(BrokerMode.KRAFT).isEmpty() && context.journal().hasIntent(JournalKey.QUORUM_START)) {
             return false;
         }
-        context.journal().recordIntent(Action.MIGRATION, QUORUM_START_ATTEMPTED_KEY, Map.of());
+        context.journal().recordIntent(JournalKey.QUORUM_START, Map.of());
         controllers.startStoppedWithExistingStorage();
         if (!controllers.awaitLeaderWhileMajorityRuns()) {
             return false;

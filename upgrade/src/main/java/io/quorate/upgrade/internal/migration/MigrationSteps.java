@@ -4,9 +4,9 @@ package io.quorate.upgrade.internal.migration;
 import io.quorate.upgrade.internal.roll.BaselineVerifier;
 import io.quorate.upgrade.internal.roll.NodeRoller;
 import io.quorate.upgrade.internal.run.ClusterGateway;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.zookeeper.ZooKeeperIdentity;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
@@ -38,7 +38,7 @@ import java.util.TreeSet;
  * each with the context that it needs.
  */
 final class MigrationSteps {
-    /** The subject of the approval that the operator may have to give before the copy. Also its key in the journal. */
+    /** The subject of the approval that the operator may have to give before the copy.  */
     private static final String COPY_APPROVAL = "the copy of the metadata";
 
     private final MigrationScope scope;
@@ -64,8 +64,8 @@ final class MigrationSteps {
         beginStep(step);
         // Record that the copy needs an approval, so that a coordinator that resumes the run asks for it, even if that
         // coordinator was built without approvals.
-        if (context.settings().needsApproval() && !context.journal().hasIntent(Action.MIGRATION, COPY_APPROVAL)) {
-            context.journal().recordIntent(Action.MIGRATION, COPY_APPROVAL, Map.of("approval", "needed"));
+        if (context.settings().needsApproval() && !context.journal().hasIntent(JournalKey.COPY_APPROVAL)) {
+            context.journal().recordIntent(JournalKey.COPY_APPROVAL, Map.of("approval", "needed"));
         }
         switch (step) {
             case START_CONTROLLERS -> startAndCheckControllers();
@@ -88,7 +88,7 @@ final class MigrationSteps {
                 zooKeeper.delete(Place.MIGRATION);
             }
         }
-        context.journal().recordResult(Action.MIGRATION, MigrationJournal.STEP_KEY, Map.of());
+        context.journal().recordResult(JournalKey.MIGRATION_STEP);
     }
 
     /** Reports the step, and records its intent. That replaces the record of the previous step, and so of its interrupted restarts. */
@@ -99,7 +99,7 @@ final class MigrationSteps {
             case BACK_TO_MIGRATION, HAND_OVER, BACK_TO_ZOOKEEPER, REMOVE_CONTROLLERS -> RunPhase.ROLLING_BACK;
         };
         context.tracker().enterPhase(phase, step.describe());
-        context.journal().recordIntent(Action.MIGRATION, MigrationJournal.STEP_KEY, Map.of("name", step.name()));
+        context.journal().recordIntent(JournalKey.MIGRATION_STEP, Map.of("name", step.name()));
     }
 
     /**
@@ -124,7 +124,7 @@ final class MigrationSteps {
             MigrationSigns signs = readSigns();
             // Leave out the nodes whose settings were not changed, or that report their old mode. They need a whole
             // restart, which is left to the step.
-            nodes.removeIf(node -> !journal.isDone(Action.SWAP, purpose, node)
+            nodes.removeIf(node -> !journal.restart(purpose, node).update().isDone()
                     || (hasResponded(signs, node)
                             && !nodesInTargetMode(purpose, signs).contains(node)));
         } else {
@@ -359,8 +359,12 @@ final class MigrationSteps {
                 && signs.controllersWithoutFlag().isEmpty()
                 && brokers.stream()
                         .allMatch(node -> signs.brokers().containsKey(node)
-                                || (journal.isDone(Action.SWAP, Roll.Purpose.MIGRATION_MODE, node)
-                                        && !journal.isIntended(Action.SWAP, Roll.Purpose.KRAFT_MODE, node)));
+                                || (journal.restart(Roll.Purpose.MIGRATION_MODE, node)
+                                                .update()
+                                                .isDone()
+                                        && !journal.restart(Roll.Purpose.KRAFT_MODE, node)
+                                                .update()
+                                                .isBegun()));
     }
 
     private void startAndCheckControllers() {
@@ -388,7 +392,7 @@ final class MigrationSteps {
     }
 
     private boolean needsCopyApproval() {
-        return context.journal().hasIntent(Action.MIGRATION, COPY_APPROVAL)
+        return context.journal().hasIntent(JournalKey.COPY_APPROVAL)
                 && !context.journal().isApproved(COPY_APPROVAL);
     }
 
@@ -456,16 +460,17 @@ final class MigrationSteps {
         Set<Integer> finishedNodes = nodesInTargetMode(roll.purpose(), readSigns());
         RunContext rollContext = contextFor(roll);
         // A node that this run has restarted also needs the request's settings, and not only the right mode.
-        finishedNodes.removeIf(node -> journal.isIntended(Action.STOP, roll.purpose(), node)
-                && !rollContext
-                        .nodeUpdate()
-                        .describeSettingMismatches(rollContext, node, roll)
-                        .isEmpty());
+        finishedNodes.removeIf(
+                node -> journal.restart(roll.purpose(), node).stop().isBegun()
+                        && !rollContext
+                                .nodeUpdate()
+                                .describeSettingMismatches(rollContext, node, roll)
+                                .isEmpty());
         // The roller skips a node whose restart the journal records as done. Renew the intent for each running node
         // that this run has already tried to restart, and that still lacks the roll's mode or settings.
         for (NodeStep step : roll.steps()) {
             if (!finishedNodes.contains(step.nodeId())
-                    && journal.isIntended(Action.STOP, roll.purpose(), step.nodeId())) {
+                    && journal.restart(roll.purpose(), step.nodeId()).stop().isBegun()) {
                 NodeStatus status = context.lifecycle().status(step.nodeId());
                 if (status.isRunning()) {
                     journal.intendRestart(roll.purpose(), status);

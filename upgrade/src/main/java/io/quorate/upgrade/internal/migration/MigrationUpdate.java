@@ -7,7 +7,6 @@ import io.quorate.upgrade.internal.run.FinalizingWrite;
 import io.quorate.upgrade.internal.run.HostWait;
 import io.quorate.upgrade.internal.run.NodeUpdate;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.Fence;
@@ -159,7 +158,10 @@ final class MigrationUpdate implements NodeUpdate {
     public boolean mayBeApplied(RunContext context, int nodeId) {
         return (stepPurpose == Roll.Purpose.BACK_TO_MIGRATION_MODE
                         && scope.brokers().contains(nodeId))
-                || new MigrationJournal(context.journal()).isIntended(Action.SWAP, stepPurpose, nodeId);
+                || new MigrationJournal(context.journal())
+                        .restart(stepPurpose, nodeId)
+                        .update()
+                        .isBegun();
     }
 
     /** Reads back only the settings that come from the request. The run observes the node's mode itself, after each step. */
@@ -237,7 +239,8 @@ final class MigrationUpdate implements NodeUpdate {
         MigrationJournal journal = new MigrationJournal(context.journal());
         // The forward restart was interrupted before it saved the file. A file is saved before it is changed, so there
         // is nothing to undo.
-        if (journal.isIntended(Action.STOP, forward, nodeId) && !journal.isDone(Action.SWAP, forward, nodeId)) {
+        if (journal.restart(forward, nodeId).stop().isBegun()
+                && !journal.restart(forward, nodeId).update().isDone()) {
             return;
         }
         ConfigChange change = derivedChange.get();

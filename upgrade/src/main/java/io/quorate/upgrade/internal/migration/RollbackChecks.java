@@ -4,7 +4,6 @@ package io.quorate.upgrade.internal.migration;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.migration.plan.MigrationSettings;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.migration.state.MigrationPhase;
@@ -84,7 +83,7 @@ final class RollbackChecks {
         List<String> problems = new ArrayList<>();
         for (int node : signs.in(BrokerMode.KRAFT)) {
             // This run moved the broker to KRaft mode, and saved its previous file first.
-            if (journal.isDone(Action.SWAP, Roll.Purpose.KRAFT_MODE, node)) {
+            if (journal.restart(Roll.Purpose.KRAFT_MODE, node).update().isDone()) {
                 continue;
             }
             if (!journal.initialBrokers(scope.plan()).contains(node)) {

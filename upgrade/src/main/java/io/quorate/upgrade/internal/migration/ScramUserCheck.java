@@ -4,8 +4,8 @@ package io.quorate.upgrade.internal.migration;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.EncodedUserNames;
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.ZooKeeperException;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
@@ -37,8 +37,6 @@ import org.apache.kafka.common.KafkaException;
  * check has passed. Users that cannot be read only cause a warning.
  */
 final class ScramUserCheck {
-    /** The journal key of the names that were listed before a sync. Each value is a mechanism's encoded names, separated by commas. */
-    private static final String LISTED_USERS_KEY = "scram users";
 
     /** The value of that intent which names its attempt to migrate. A run that continues an abandoned one is the same attempt. */
     private static final String ATTEMPT = "attempt";
@@ -82,7 +80,7 @@ final class ScramUserCheck {
         }
         if (pendingCheck().isPresent()) {
             // An empty intent ends the check, because a later run does not see results.
-            context.journal().recordIntent(Action.MIGRATION, LISTED_USERS_KEY, Map.of());
+            context.journal().recordIntent(JournalKey.SCRAM_USERS, Map.of());
         }
     }
 
@@ -171,7 +169,7 @@ final class ScramUserCheck {
     /** The intent of a check that has not passed, in this run or in an abandoned one that it continues. */
     private Optional<Map<String, String>> pendingCheck() {
         return context.journal()
-                .intentOfAnyRun(Action.MIGRATION, LISTED_USERS_KEY)
+                .intentOfAnyRun(JournalKey.SCRAM_USERS)
                 .filter(values -> attemptId().equals(values.get(ATTEMPT)));
     }
 
@@ -203,7 +201,7 @@ final class ScramUserCheck {
                                 .limit(RECORDED_NAMES_PER_MECHANISM)
                                 .map(EncodedUserNames::encode)
                                 .collect(Collectors.joining(","))));
-        context.journal().recordIntent(Action.MIGRATION, LISTED_USERS_KEY, values);
+        context.journal().recordIntent(JournalKey.SCRAM_USERS, values);
     }
 
     private static Map<String, Set<String>> usersByMechanism(Set<Credential> credentials) {

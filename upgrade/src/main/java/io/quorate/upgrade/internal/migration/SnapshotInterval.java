@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.internal.Changes;
 import java.util.Map;
@@ -20,8 +20,8 @@ record SnapshotInterval(RunContext context, MigrationScope scope, int controller
     void saveOperatorsValue() {
         if (scope.plan().settings().finalized().unset().contains(KEY)) {
             readOperatorsValue()
-                    .ifPresent(value ->
-                            context.journal().recordIntent(Action.MIGRATION, journalKey(), Map.of("value", value)));
+                    .ifPresent(value -> context.journal()
+                            .recordIntent(JournalKey.snapshotInterval(controller), Map.of("value", value)));
         }
     }
 
@@ -32,7 +32,7 @@ record SnapshotInterval(RunContext context, MigrationScope scope, int controller
         }
         return readOperatorsValue()
                 .or(() -> context.journal()
-                        .intentOfAnyRun(Action.MIGRATION, journalKey())
+                        .intentOfAnyRun(JournalKey.snapshotInterval(controller))
                         .map(values -> values.get("value")))
                 .map(value -> Changes.merge(finalization, ConfigChange.setting(KEY, value)))
                 .orElse(finalization);
@@ -46,9 +46,5 @@ record SnapshotInterval(RunContext context, MigrationScope scope, int controller
                 .map(next -> next.settings().get(KEY))
                 .filter(value -> !value.equals(
                         scope.plan().settings().controller(controller).set().get(KEY)));
-    }
-
-    private String journalKey() {
-        return "snapshot interval/" + controller;
     }
 }

@@ -2,8 +2,8 @@
 package io.quorate.upgrade.internal.migration;
 
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.Roll;
@@ -22,8 +22,6 @@ import java.util.TreeSet;
  * <p>The journal marks these brokers, because the step of the failback replaces the record of the interrupted one.
  */
 record StrandedBrokers(RunContext context, MigrationScope scope) {
-    /** Followed by a broker's id. The intent precedes the attempt to start the broker, and the result follows its restoration. */
-    private static final String KEY_PREFIX = "stranded broker/";
 
     /** Marks the brokers, and runs {@code completeRestarts} unless an earlier call has done so and they are down again. */
     void tryCompleteRestarts(Set<Integer> brokers, Runnable completeRestarts) {
@@ -52,7 +50,7 @@ record StrandedBrokers(RunContext context, MigrationScope scope) {
     /** Marks nothing in a cluster with one broker, which has no other to hand over to. */
     void mark(int broker) {
         if (scope.brokers().size() > 1) {
-            context.journal().recordIntent(Action.MIGRATION, KEY_PREFIX + broker, Map.of());
+            context.journal().recordIntent(JournalKey.strandedBroker(broker), Map.of());
         }
     }
 
@@ -60,9 +58,9 @@ record StrandedBrokers(RunContext context, MigrationScope scope) {
     Set<Integer> stoppedIds() {
         MigrationJournal journal = new MigrationJournal(context.journal());
         Set<Integer> brokers = new TreeSet<>(context.journal().nodesWithStopIntent());
-        brokers.removeIf(node -> !context.journal().hasIntent(Action.MIGRATION, KEY_PREFIX + node)
-                || context.journal().hasResult(Action.MIGRATION, KEY_PREFIX + node)
-                || journal.isIntended(Action.STOP, Roll.Purpose.KRAFT_MODE, node)
+        brokers.removeIf(node -> !context.journal().hasIntent(JournalKey.strandedBroker(node))
+                || context.journal().hasResult(JournalKey.strandedBroker(node))
+                || journal.restart(Roll.Purpose.KRAFT_MODE, node).stop().isBegun()
                 || MigrationScope.statusIfKnown(context, node)
                         .filter(NodeStatus::isStopped)
                         .isEmpty());
@@ -70,6 +68,6 @@ record StrandedBrokers(RunContext context, MigrationScope scope) {
     }
 
     void recordRestored(int broker) {
-        context.journal().recordResult(Action.MIGRATION, KEY_PREFIX + broker, Map.of());
+        context.journal().recordResult(JournalKey.strandedBroker(broker));
     }
 }

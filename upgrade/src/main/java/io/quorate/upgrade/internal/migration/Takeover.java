@@ -4,8 +4,8 @@ package io.quorate.upgrade.internal.migration;
 import io.quorate.cluster.Gap;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.upgrade.internal.roll.ServerLog;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.List;
@@ -22,8 +22,6 @@ import java.util.regex.Pattern;
  * would wait for its timeout during an outage, and then blame another cause.
  */
 record Takeover(RunContext context, MigrationScope scope, ControllerFailback failback) {
-    /** In the journal, the intent means that the brokers were found waiting for the quorum, and the result that they have heard from it. */
-    private static final String JOURNAL_KEY = "takeover";
 
     /** Kafka 3.9 logs these errors if it cannot build its client, cannot log in, or is not authorized. */
     private static final Pattern FAILED_CALL = Pattern.compile(
@@ -41,7 +39,7 @@ record Takeover(RunContext context, MigrationScope scope, ControllerFailback fai
     Optional<String> pollAndDescribeWait() {
         if (brokersReachAController()) {
             if (isPending()) {
-                context.journal().recordResult(Action.MIGRATION, JOURNAL_KEY, Map.of());
+                context.journal().recordResult(JournalKey.TAKEOVER);
             }
             return Optional.empty();
         }
@@ -88,17 +86,17 @@ record Takeover(RunContext context, MigrationScope scope, ControllerFailback fai
      */
     void recordPending() {
         if (!isPending()) {
-            context.journal().recordIntent(Action.MIGRATION, JOURNAL_KEY, Map.of());
+            context.journal().recordIntent(JournalKey.TAKEOVER, Map.of());
         }
     }
 
     /** Whether this run has ever found the brokers waiting for the quorum, even if that wait is over. */
     boolean wasDelayed() {
-        return context.journal().hasIntent(Action.MIGRATION, JOURNAL_KEY);
+        return context.journal().hasIntent(JournalKey.TAKEOVER);
     }
 
     private boolean isPending() {
-        return wasDelayed() && !context.journal().hasResult(Action.MIGRATION, JOURNAL_KEY);
+        return wasDelayed() && !context.journal().hasResult(JournalKey.TAKEOVER);
     }
 
     /** Tests the connection with a read of the reassignments, because only the active controller can list them. */

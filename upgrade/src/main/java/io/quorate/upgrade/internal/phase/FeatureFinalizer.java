@@ -16,11 +16,11 @@ import io.quorate.upgrade.internal.FormerControllers;
 import io.quorate.upgrade.internal.roll.BaselineVerifier;
 import io.quorate.upgrade.internal.roll.NodeRoller;
 import io.quorate.upgrade.internal.run.ClusterGateway.FeatureChange;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunClaims;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.run.VisibilityGuard;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -120,8 +120,9 @@ public final class FeatureFinalizer {
     private void rollWithoutSetting(Roll.Purpose purpose, String key) {
         RunJournal journal = context.journal();
         List<Roll> rolls = context.plan().rolls();
-        boolean hasRollBegun = journal.nodesWithStopIntent().stream()
-                .anyMatch(node -> journal.hasIntent(Action.STOP, RunJournal.restartKey(purpose.name(), node)));
+        boolean hasRollBegun = !journal.nodesWhere(
+                        node -> node.restart(purpose).stop().isBegun())
+                .isEmpty();
         Optional<Roll> plannedRoll =
                 rolls.stream().filter(roll -> roll.purpose() == purpose).findFirst();
         // The journal calls for the roll if the finalization has begun, and either this roll has begun too or the plan
@@ -217,12 +218,11 @@ public final class FeatureFinalizer {
         }
         context.journal()
                 .recordIntent(
-                        Action.FEATURE,
-                        step.feature(),
+                        JournalKey.feature(step.feature()),
                         Map.of("from", String.valueOf(level), "to", String.valueOf(step.toLevel())));
         requestFeatureChange(step, FeatureChange.RAISE);
         awaitLevelOnEveryBroker(step);
-        context.journal().recordResult(Action.FEATURE, step.feature(), Map.of());
+        context.journal().recordResult(JournalKey.feature(step.feature()));
         context.tracker().note("Raised " + step.feature() + " from " + level + " to " + step.toLevel());
         if (step.feature().equals(ReleaseTable.ELR_VERSION)) {
             // Enabling ELR can change the topics' effective min.insync.replicas, which the verification compares.

@@ -5,7 +5,6 @@ import io.quorate.upgrade.internal.roll.BaselineVerifier;
 import io.quorate.upgrade.internal.roll.NodeRoller;
 import io.quorate.upgrade.internal.run.FoundReleases;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.NodeStep;
@@ -91,9 +90,10 @@ record ForwardRolls(RunContext context, BaselineVerifier verifier) {
             }
             NodeStatus status = context.lifecycle().status(step.nodeId());
             boolean hasRestartBegun = context.journal()
-                    .hasIntent(
-                            RunJournal.Action.STOP,
-                            RunJournal.restartKey(roll.purpose().name(), step.nodeId()));
+                    .node(step.nodeId())
+                    .restart(roll.purpose())
+                    .stop()
+                    .isBegun();
             if (status.isRunning() && status.version().equals(roll.version()) && !hasRestartBegun) {
                 context.tracker()
                         .note("Node " + step.nodeId() + " already runs "

@@ -14,8 +14,6 @@ import io.quorate.internal.text.Text;
 import io.quorate.topic.Risk;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.NodeStatus;
@@ -33,7 +31,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Decides which values a rollback keeps: a longer retention, or tiered storage, if the previous value would delete records. It journals
@@ -216,7 +213,9 @@ record KeptRetention(RunContext context, Roll undoRoll) {
                 .isPresent();
         if (tiered.stream()
                         .filter(broker -> !broker.isOnlyStaged())
-                        .anyMatch(broker -> isUsed || (!areTopicsKnown && hasCompletedRestart(broker.node())))
+                        .anyMatch(broker -> isUsed
+                                || (!areTopicsKnown
+                                        && context.journal().node(broker.node()).isForwardRestartDone()))
                 && tiered.stream().allMatch(this::canKeepTiering)) {
             keep(tiered, key -> TIERING_PREFIXES.stream().anyMatch(key::startsWith));
         }
@@ -283,8 +282,7 @@ record KeptRetention(RunContext context, Roll undoRoll) {
     void skipNodesWithNothingToRestore() {
         for (int node : context.plan().nodeIds()) {
             if (context.journal().mayBeUpdated(node) && hasNothingToRestore(node)) {
-                context.journal()
-                        .recordResult(Action.TURN, RunJournal.restartKey(Roll.Purpose.BACK.name(), node), Map.of());
+                context.journal().recorderOf(Roll.Purpose.BACK, node).recordDone();
             }
         }
     }
@@ -292,7 +290,7 @@ record KeptRetention(RunContext context, Roll undoRoll) {
     private boolean hasNothingToRestore(int node) {
         ConfigChange kept = new KeptSettings(context, node).values();
         if (kept.isEmpty()
-                || !hasCompletedRestart(node)
+                || !context.journal().node(node).isForwardRestartDone()
                 || context.journal().interruptedNodes().contains(node)) {
             return false;
         }
@@ -311,11 +309,6 @@ record KeptRetention(RunContext context, Roll undoRoll) {
                 && context.readNextStart(node).stream()
                         .allMatch(file -> PendingEdits.between(keptValues, file, ConfigChange.NONE)
                                 .isEmpty());
-    }
-
-    private boolean hasCompletedRestart(int node) {
-        return Stream.of(Roll.Purpose.BINARIES, Roll.Purpose.RESTART)
-                .anyMatch(roll -> context.journal().hasResult(Action.TURN, RunJournal.restartKey(roll.name(), node)));
     }
 
     /** A value that is not a number is no longer retention, and may be what keeps its broker from starting. */

@@ -2,9 +2,9 @@
 package io.quorate.upgrade.internal.phase;
 
 import io.quorate.internal.config.PrefixedKeys;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import java.util.Map;
 import java.util.Optional;
@@ -40,17 +40,16 @@ record KeptSettings(RunContext context, int nodeId) {
         if (areOnlyStaged) {
             entries.put(STAGED, "true");
         }
-        context.journal().recordIntent(Action.SETTINGS, subject(), entries);
+        context.journal().recordIntent(JournalKey.keptSettings(nodeId), entries);
     }
 
     private Map<String, String> entries() {
         RunJournal journal = context.journal();
         boolean applies = journal.mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK))
-                && journal.positionOfIntent(Action.SETTINGS, subject()) > journal.positionOfIntent(Action.AMEND, "");
-        return journal.intent(Action.SETTINGS, subject()).filter(_ -> applies).orElse(Map.of());
-    }
-
-    private String subject() {
-        return "kept/" + nodeId;
+                && journal.positionOfIntent(JournalKey.keptSettings(nodeId))
+                        > journal.positionOfIntent(JournalKey.CORRECTED_PLAN);
+        return journal.intent(JournalKey.keptSettings(nodeId))
+                .filter(_ -> applies)
+                .orElse(Map.of());
     }
 }

@@ -3,9 +3,9 @@ package io.quorate.upgrade.internal.phase;
 
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.Recheck;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.Map;
@@ -52,12 +52,12 @@ final class MinIsrGuard {
                             + " quorate.configs() and Configs.cluster(), then finalize again.");
         }
         int value = distinctValues.iterator().next();
-        context.journal().recordIntent(Action.MIN_ISR, "", Map.of("value", String.valueOf(value)));
+        context.journal().recordIntent(JournalKey.MIN_ISR, Map.of("value", String.valueOf(value)));
         AdminCalls.writeAndRecheck(() -> context.gateway().setClusterMinIsr(value), () -> {
             Integer clusterWideValue = readMinIsrValues().get(CLUSTER_WIDE);
             return Recheck.fromAppliedOrUnchanged(Objects.equals(clusterWideValue, value), clusterWideValue == null);
         });
-        context.journal().recordResult(Action.MIN_ISR, "", Map.of());
+        context.journal().recordResult(JournalKey.MIN_ISR);
         context.tracker()
                 .note("Set min.insync.replicas=" + value
                         + " cluster-wide to match the brokers' static value, so that ELR does not change it");

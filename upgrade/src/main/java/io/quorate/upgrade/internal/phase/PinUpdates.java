@@ -9,10 +9,10 @@ import io.quorate.internal.config.BrokerRelease;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.UpgradeRequest;
@@ -60,7 +60,7 @@ record PinUpdates(RunContext context) {
             Map<String, String> entries = new TreeMap<>(changesToRecord);
             PinChange.parse(changesToRecord)
                     .forEach(pin -> entries.put(originalTimeName(pin), String.valueOf(findOriginalTime(pin))));
-            journal.recordIntent(Action.PINS, "", entries);
+            journal.recordIntent(JournalKey.PINS, entries);
         }
         // Once the restarts have begun, every pending change waits until they are complete.
         if (!journal.nodesWithStopIntent().isEmpty()) {
@@ -304,7 +304,7 @@ record PinUpdates(RunContext context) {
                     pin, "before Kafka 2.4.1, that can drop the topics' own retention (KAFKA-9254)");
             return;
         }
-        context.journal().recordIntent(Action.PINS, journalKey(pin), Map.of());
+        context.journal().recordIntent(JournalKey.pin(pin), Map.of());
         try {
             AdminCalls.writeAndRecheck(() -> context.gateway().changePin(pin), () -> Recheck.appliedIf(isApplied(pin)));
         } catch (KafkaException e) {
@@ -362,7 +362,7 @@ record PinUpdates(RunContext context) {
     /** Returns the run's changes of pins from the journal, in the format of {@link PinChange#toStoredForm}. */
     private Map<String, String> journaledChanges() {
         Map<String, String> pins =
-                new TreeMap<>(context.journal().intent(Action.PINS, "").orElse(Map.of()));
+                new TreeMap<>(context.journal().intent(JournalKey.PINS).orElse(Map.of()));
         // Drops the fields that the journal adds to every intent. The name of a pin is SCOPE/KEY.
         pins.keySet().removeIf(name -> !name.contains("/"));
         return pins;
@@ -373,7 +373,7 @@ record PinUpdates(RunContext context) {
      * it replaces, unless somebody else has changed the pin in between.
      */
     private long findOriginalTime(PinChange pin) {
-        boolean isCorrected = context.journal().hasAnyIntent(Action.AMEND);
+        boolean isCorrected = context.journal().hasIntent(JournalKey.CORRECTED_PLAN);
         return PinChange.parse(journaledChanges()).stream()
                 .filter(earlier -> originalTimeName(earlier).equals(originalTimeName(pin)))
                 .filter(earlier -> earlier.equals(pin)
@@ -388,7 +388,7 @@ record PinUpdates(RunContext context) {
     /** Returns the pin's time before the run's first change of it. Journals of earlier releases have only that of the latest change. */
     private long originalTime(PinChange pin) {
         return context.journal()
-                .intent(Action.PINS, "")
+                .intent(JournalKey.PINS)
                 .map(entries -> entries.get(originalTimeName(pin)))
                 .map(Long::valueOf)
                 .orElse(pin.from());
@@ -410,7 +410,7 @@ record PinUpdates(RunContext context) {
 
     /** Whether this run or an earlier one has journaled the intent to write this change. */
     private boolean wasAttempted(PinChange pin) {
-        return context.journal().intentOfAnyRun(Action.PINS, journalKey(pin)).isPresent();
+        return context.journal().intentOfAnyRun(JournalKey.pin(pin)).isPresent();
     }
 
     /**
@@ -419,7 +419,7 @@ record PinUpdates(RunContext context) {
      */
     private List<PinChange> pendingChanges() {
         return PinChange.parse(journaledChanges()).stream()
-                .filter(pin -> !context.journal().hasResult(Action.PINS, journalKey(pin))
+                .filter(pin -> !context.journal().hasResult(JournalKey.pin(pin))
                         || (pin.isRaise()
                                 && plannedChanges().contains(pin)
                                 && readTimes(pin, PinChange::dynamicMillis).equals(Set.of(pin.from()))))
@@ -427,10 +427,6 @@ record PinUpdates(RunContext context) {
     }
 
     private void recordDone(PinChange pin) {
-        context.journal().recordResult(Action.PINS, journalKey(pin), Map.of());
-    }
-
-    private static String journalKey(PinChange pin) {
-        return pin.scope() + "/" + pin.key() + "/" + pin.to();
+        context.journal().recordResult(JournalKey.pin(pin));
     }
 }

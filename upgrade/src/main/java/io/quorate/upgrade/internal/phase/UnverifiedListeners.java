@@ -5,9 +5,9 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.NodeListeners;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.internal.BrokerListeners;
@@ -99,7 +99,7 @@ record UnverifiedListeners(RunContext context, Roll roll) {
                         .filter(broker -> listeners.isAdvertisedAt(listenerName, broker.endpoint()))
                         .isPresent()
                 || (listeners.isForReplication(listenerName)
-                        && context.journal().hasResult(Action.FOLLOWERS, String.valueOf(node)))
+                        && context.journal().hasResult(JournalKey.followers(node)))
                 || (listeners.isForQuorum(listenerName)
                         && state.quorum()
                                 .value()

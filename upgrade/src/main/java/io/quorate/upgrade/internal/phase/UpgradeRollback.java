@@ -9,11 +9,11 @@ import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.roll.BaselineVerifier;
 import io.quorate.upgrade.internal.roll.NodeRoller;
 import io.quorate.upgrade.internal.run.ClusterGateway.FeatureChange;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunClaims;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.NodeStatus;
@@ -36,7 +36,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * Decides which rollback of an upgrade or a restart is still possible, and performs it when the operator calls {@code rollBack}. The static
@@ -50,9 +49,6 @@ import java.util.stream.Stream;
 public final class UpgradeRollback {
     /** The key under which the run's first journal record holds the release that the nodes ran before the run. */
     public static final String PREVIOUS_RELEASE_KEY = "back";
-
-    /** The journal key of the wait for metadata snapshots. */
-    private static final String SNAPSHOT_WAIT_KEY = "snapshot";
 
     private final RunContext context;
     private final BaselineVerifier verifier;
@@ -127,7 +123,7 @@ public final class UpgradeRollback {
                 .map(FinalizationStep::toLevel)
                 .findFirst()
                 .or(() -> previousLine.flatMap(ReleaseTable.builtIn()::release).map(facts -> facts.maxLevel(feature)))
-                .or(() -> journal.intent(Action.FEATURE, feature)
+                .or(() -> journal.intent(JournalKey.feature(feature))
                         .map(values -> values.get("from"))
                         .map(Integer::valueOf));
     }
@@ -137,10 +133,10 @@ public final class UpgradeRollback {
      * intent is enough, because the action may have taken effect without its result being recorded.
      */
     public static boolean hasBegunFinalization(RunJournal journal) {
-        return journal.hasAnyIntent(Action.FEATURE)
-                || journal.nodesWithStopIntent().stream()
-                        .anyMatch(node -> journal.hasIntent(
-                                Action.STOP, RunJournal.restartKey(Roll.Purpose.PROTOCOL.name(), node)));
+        return journal.hasFeatureIntent()
+                || !journal.nodesWhere(node ->
+                                node.restart(Roll.Purpose.PROTOCOL).stop().isBegun())
+                        .isEmpty();
     }
 
     /**
@@ -148,7 +144,7 @@ public final class UpgradeRollback {
      * version. One that has only stopped a broker, or has failed to write its settings, restricts no rollback.
      */
     public static boolean mayHaveFinalized(RunJournal journal) {
-        return journal.hasAnyIntent(Action.FEATURE) || new ProtocolSetting(journal).mayBeRemovedFromAnyBroker();
+        return journal.hasFeatureIntent() || new ProtocolSetting(journal).mayBeRemovedFromAnyBroker();
     }
 
     /**
@@ -209,7 +205,7 @@ public final class UpgradeRollback {
         RunJournal journal = context.journal();
         if (journal.mode().equals(Optional.of(RunJournal.Mode.ROLL_BACK))
                 && !mayHaveFinalized(journal)
-                && !journal.hasAnyIntent(Action.MIGRATION)) {
+                && !journal.hasMigrationIntent()) {
             undoRollOf(rollbackBeforeFinalization(context.plan(), journal)).ifPresent(undoRoll -> {
                 NodeRoller.revertUntilQuorumReturns(
                         context, undoRoll, verifier, () -> requireSafeWithoutQuorum(undoRoll));
@@ -265,7 +261,7 @@ public final class UpgradeRollback {
         }
         // Once the wait for snapshots is over, the levels have been lowered. Reading them again may need a node that is
         // down.
-        boolean skipsLevels = context.journal().hasResult(Action.ROLL, SNAPSHOT_WAIT_KEY)
+        boolean skipsLevels = context.journal().hasResult(JournalKey.SNAPSHOT_WAIT)
                 && state.flatMap(observed -> observed.features().value()).isEmpty();
         Set<Integer> stoppingNodes = new TreeSet<>();
         for (RollbackStep step : steps) {
@@ -317,10 +313,11 @@ public final class UpgradeRollback {
             return;
         }
         // The level was raised again after an earlier wait began, so neither its offset nor its result counts any more.
-        if (context.journal().hasIntent(Action.ROLL, SNAPSHOT_WAIT_KEY)) {
-            context.journal().recordIntent(Action.ROLL, SNAPSHOT_WAIT_KEY, Map.of());
+        if (context.journal().hasIntent(JournalKey.SNAPSHOT_WAIT)) {
+            context.journal().recordIntent(JournalKey.SNAPSHOT_WAIT, Map.of());
         }
-        context.journal().recordIntent(Action.FEATURE, step.feature(), Map.of("to", String.valueOf(step.toLevel())));
+        context.journal()
+                .recordIntent(JournalKey.feature(step.feature()), Map.of("to", String.valueOf(step.toLevel())));
         new RunClaims(context)
                 .changeClusterWithClaim(
                         () -> {},
@@ -328,7 +325,7 @@ public final class UpgradeRollback {
                                 () -> context.gateway()
                                         .changeFeature(step.feature(), step.toLevel(), FeatureChange.LOWER_SAFELY),
                                 () -> Recheck.appliedIf(reads.readFeatureLevel(step.feature()) <= step.toLevel())));
-        context.journal().recordResult(Action.FEATURE, step.feature(), Map.of());
+        context.journal().recordResult(JournalKey.feature(step.feature()));
         context.tracker().note("Lowered " + step.feature() + " from " + level + " to " + step.toLevel());
     }
 
@@ -338,22 +335,18 @@ public final class UpgradeRollback {
      */
     private void awaitSnapshots() {
         // The offset is journaled once, so that a repeated call does not wait for a still later snapshot.
-        if (!context.journal()
-                .intent(Action.ROLL, SNAPSHOT_WAIT_KEY)
-                .orElse(Map.of())
-                .containsKey("offset")) {
+        if (!context.journal().intent(JournalKey.SNAPSHOT_WAIT).orElse(Map.of()).containsKey("offset")) {
             long highWatermark =
                     new RequiredReads(context).readQuorum().leadership().highWatermark();
-            context.journal()
-                    .recordIntent(Action.ROLL, SNAPSHOT_WAIT_KEY, Map.of("offset", String.valueOf(highWatermark)));
+            context.journal().recordIntent(JournalKey.SNAPSHOT_WAIT, Map.of("offset", String.valueOf(highWatermark)));
         }
         long requiredOffset = context.journal()
-                .intent(Action.ROLL, SNAPSHOT_WAIT_KEY)
+                .intent(JournalKey.SNAPSHOT_WAIT)
                 .map(values -> Long.parseLong(values.getOrDefault("offset", "0")))
                 .orElse(0L);
         // If an earlier call has completed the wait, only a node that joined since can lack the snapshot. Neither the
         // fixed time nor a node whose rollback has begun, and which may be down, is waited for again.
-        boolean wasCompleted = context.journal().hasResult(Action.ROLL, SNAPSHOT_WAIT_KEY);
+        boolean wasCompleted = context.journal().hasResult(JournalKey.SNAPSHOT_WAIT);
         Set<Integer> nodes = context.plan().nodeIds();
         if (wasCompleted) {
             nodes.removeIf(this::hasBegunRollback);
@@ -365,12 +358,12 @@ public final class UpgradeRollback {
                 () -> pollMissingSnapshots(nodes, requiredOffset, unobservableNodes));
         if (!wasCompleted) {
             waitForUnobservableSnapshots(unobservableNodes);
-            context.journal().recordResult(Action.ROLL, SNAPSHOT_WAIT_KEY, Map.of());
+            context.journal().recordResult(JournalKey.SNAPSHOT_WAIT);
         }
     }
 
     private boolean hasBegunRollback(int nodeId) {
-        return context.journal().hasIntent(Action.STOP, RunJournal.restartKey(Roll.Purpose.BACK.name(), nodeId));
+        return context.journal().node(nodeId).restart(Roll.Purpose.BACK).stop().isBegun();
     }
 
     /**
@@ -429,10 +422,7 @@ public final class UpgradeRollback {
                     undoRoll.version().isEmpty() || status.version().equals(undoRoll.version());
             boolean needsStart = (interrupted.contains(step.nodeId()) && !status.isRunning())
                     || (status.isStopped()
-                            && context.journal()
-                                    .hasResult(
-                                            Action.TURN,
-                                            RunJournal.restartKey(Roll.Purpose.BACK.name(), step.nodeId())));
+                            && context.journal().node(step.nodeId()).isRestored());
             // A node is skipped only if it has the previous release, was not left down in a restart, is not down after
             // its restore or running with
             // settings that delete records, and the journal shows no update of it. The last two conditions cover a pod
@@ -447,7 +437,7 @@ public final class UpgradeRollback {
                             || new ReadBack(context, undoRoll)
                                     .describeDifferences(step.nodeId())
                                     .isEmpty())) {
-                if (!mayBeStopping(context.journal(), status)) {
+                if (!context.journal().node(step.nodeId()).mayBeStopping(status)) {
                     unchanged.add(step.nodeId());
                 } else if (hasGateObjection(step.nodeId())) {
                     // Waiting for its restart would hold up the nodes that need their rollback.
@@ -490,21 +480,13 @@ public final class UpgradeRollback {
     private void warnOfSettingsThatRemain(Roll undoRoll) {
         undoRoll.steps().stream()
                 .map(NodeStep::nodeId)
-                .filter(node ->
-                        context.journal().hasResult(Action.SWAP, RunJournal.restartKey(Roll.Purpose.BACK.name(), node)))
+                .filter(node -> context.journal()
+                        .node(node)
+                        .restart(Roll.Purpose.BACK)
+                        .update()
+                        .isDone())
                 .forEach(node ->
                         new PreviousSettings(context, node).restoreObstacle().ifPresent(context.tracker()::warn));
-    }
-
-    /** Whether the journal has an intent to stop the node's present process, and no result. */
-    public static boolean mayBeStopping(RunJournal journal, NodeStatus status) {
-        int nodeId = status.nodeId();
-        return journal.interruptedNodes().contains(nodeId)
-                && Stream.of(Roll.Purpose.values())
-                        .map(purpose -> RunJournal.restartKey(purpose.name(), nodeId))
-                        .filter(restart -> !journal.hasResult(Action.STOP, restart))
-                        .flatMap(restart -> journal.intent(Action.STOP, restart).stream())
-                        .anyMatch(intent -> status.startId().orElse("").equals(intent.get("startId")));
     }
 
     /** An unreadable cluster is no objection here: the roll's own gate waits until it can be read. */

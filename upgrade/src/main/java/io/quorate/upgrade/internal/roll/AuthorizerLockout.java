@@ -2,7 +2,6 @@
 package io.quorate.upgrade.internal.roll;
 
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
 import java.util.List;
@@ -36,11 +35,10 @@ record AuthorizerLockout(RunContext context, Roll roll) {
         return describeDenials(
                 steps,
                 node -> context.journal()
-                        .intent(
-                                RunJournal.Action.STOP,
-                                RunJournal.restartKey(roll.purpose().name(), node))
-                        .filter(values -> values.containsKey(ALLOWED_BEFORE_STOP))
-                        .isPresent());
+                        .node(node)
+                        .restart(roll.purpose())
+                        .stopDetails()
+                        .containsKey(ALLOWED_BEFORE_STOP));
     }
 
     /**

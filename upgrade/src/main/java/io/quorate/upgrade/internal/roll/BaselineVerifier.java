@@ -10,9 +10,9 @@ import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupPartition;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.run.Canary;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.run.VisibilityGuard;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -71,7 +71,7 @@ public final class BaselineVerifier {
 
     /** Journals the baseline on the run's first call, and loads it. Repeats earlier differences as warnings, and checks the canary. */
     public void prepareBaselineAndCanary() {
-        if (!context.journal().hasResult(RunJournal.Action.BASELINE, "")) {
+        if (!context.journal().hasResult(JournalKey.BASELINE)) {
             context.journal().recordBaseline(observeBaseline());
         }
         baseline = context.journal().baseline();

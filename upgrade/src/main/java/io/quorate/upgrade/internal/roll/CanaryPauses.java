@@ -3,10 +3,9 @@ package io.quorate.upgrade.internal.roll;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.NodeUpdate;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
@@ -40,7 +39,7 @@ record CanaryPauses(RunContext context, Roll roll) {
         }
         requestedSoak().ifPresent(soak -> values.put(SOAK, soak.toString()));
         if (!values.equals(recordedPauses())) {
-            context.journal().recordIntent(Action.PAUSES, roll.purpose().name(), values);
+            context.journal().recordIntent(JournalKey.pauses(roll.purpose()), values);
         }
     }
 
@@ -101,10 +100,8 @@ record CanaryPauses(RunContext context, Roll roll) {
         return roll.steps().stream()
                 .filter(step -> step.role() == role)
                 .map(NodeStep::nodeId)
-                .filter(node -> context.journal()
-                        .hasResult(
-                                Action.TURN,
-                                RunJournal.restartKey(roll.purpose().name(), node)))
+                .filter(node ->
+                        context.journal().node(node).restart(roll.purpose()).isDone())
                 .toList();
     }
 
@@ -122,7 +119,7 @@ record CanaryPauses(RunContext context, Roll roll) {
 
     private Map<String, String> recordedPauses() {
         Map<String, String> values = new TreeMap<>(
-                context.journal().intent(Action.PAUSES, roll.purpose().name()).orElse(Map.of()));
+                context.journal().intent(JournalKey.pauses(roll.purpose())).orElse(Map.of()));
         values.keySet().retainAll(Set.of(APPROVAL, SOAK));
         return values;
     }

@@ -7,11 +7,12 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.bugs.IgnoredDefaults;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.run.JournalKey;
+import io.quorate.upgrade.internal.run.NodeHistory;
 import io.quorate.upgrade.internal.run.NodeUpdate;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.PreflightFinding;
@@ -47,16 +48,18 @@ record DynamicConfigsCheck(RunContext context, Roll roll) {
             requireSafeKraftStart(step.nodeId());
         }
         RunJournal journal = context.journal();
+        NodeHistory history = journal.node(step.nodeId());
         // A second attempt keeps the entry of the first, because the first restart may have caused the loss.
-        boolean isRepeatedRestart =
-                journal.interruptedNodes().contains(step.nodeId()) && journal.hasIntent(Action.SWAP, restartKey(step));
+        boolean isRepeatedRestart = history.isInterrupted()
+                && history.restart(roll.purpose()).update().isBegun();
         if (step.role().isBroker()
                 && !isRepeatedRestart
                 && context.status(step.nodeId()).isRunning()) {
             String ignoredKeys = String.join(
                     ",", context.gateway().ignoredDefaults(step.nodeId()).orElse(List.of()));
             if (!ignoredKeys.equals(recordedIgnoredKeys(step))) {
-                journal.recordIntent(Action.IGNORED_DEFAULTS, restartKey(step), Map.of("keys", ignoredKeys));
+                journal.recordIntent(
+                        JournalKey.ignoredDefaults(roll.purpose(), step.nodeId()), Map.of("keys", ignoredKeys));
             }
         }
     }
@@ -145,12 +148,8 @@ record DynamicConfigsCheck(RunContext context, Roll roll) {
 
     private String recordedIgnoredKeys(NodeStep step) {
         return context.journal()
-                .intent(Action.IGNORED_DEFAULTS, restartKey(step))
+                .intent(JournalKey.ignoredDefaults(roll.purpose(), step.nodeId()))
                 .orElse(Map.of())
                 .getOrDefault("keys", "");
-    }
-
-    private String restartKey(NodeStep step) {
-        return RunJournal.restartKey(roll.purpose().name(), step.nodeId());
     }
 }

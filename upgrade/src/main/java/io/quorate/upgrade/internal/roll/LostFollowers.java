@@ -7,9 +7,9 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -80,24 +80,20 @@ record LostFollowers(RunContext context, int leader) {
 
     /** Whether the run has had a reason to doubt that followers can fetch from this broker, and has not verified since that they can. */
     boolean isInDoubt() {
-        return context.journal().hasIntent(Action.FOLLOWERS, journalKey())
-                && !context.journal().hasResult(Action.FOLLOWERS, journalKey());
+        return context.journal().hasIntent(JournalKey.followers(leader))
+                && !context.journal().hasResult(JournalKey.followers(leader));
     }
 
     void recordDoubt() {
         if (!isInDoubt()) {
-            context.journal().recordIntent(Action.FOLLOWERS, journalKey(), Map.of());
+            context.journal().recordIntent(JournalKey.followers(leader), Map.of());
         }
     }
 
     void recordDoubtResolved() {
         if (isInDoubt()) {
-            context.journal().recordResult(Action.FOLLOWERS, journalKey(), Map.of());
+            context.journal().recordResult(JournalKey.followers(leader));
         }
-    }
-
-    private String journalKey() {
-        return String.valueOf(leader);
     }
 
     /**

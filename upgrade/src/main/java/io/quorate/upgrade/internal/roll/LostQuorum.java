@@ -8,9 +8,8 @@ import io.quorate.cluster.Observed;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.upgrade.internal.run.NodeUpdate;
 import io.quorate.upgrade.internal.run.RequiredReads;
+import io.quorate.upgrade.internal.run.Restart;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.NodeStep;
@@ -23,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Decides whether the run's change has cost the cluster its KRaft quorum, and which controllers are suspected. It changes nothing.
@@ -75,9 +73,8 @@ record LostQuorum(RunContext context) {
 
     /** Does not ask whether the revert is recorded as done, because that happens only after the node has rejoined, which needs a quorum. */
     private boolean wasRestartedByUndoRoll(int node) {
-        String key = RunJournal.restartKey(Roll.Purpose.BACK.name(), node);
-        return Stream.of(Action.STOP, Action.SWAP, Action.START)
-                .allMatch(action -> context.journal().hasResult(action, key));
+        Restart undo = context.journal().node(node).restart(Roll.Purpose.BACK);
+        return undo.stop().isDone() && undo.update().isDone() && undo.start().isDone();
     }
 
     /**

@@ -4,10 +4,10 @@ package io.quorate.upgrade.internal.roll;
 import io.quorate.claim.HeldClaim;
 import io.quorate.internal.text.Reasons;
 import io.quorate.upgrade.internal.run.HostWait;
+import io.quorate.upgrade.internal.run.Restart;
+import io.quorate.upgrade.internal.run.RestartRecorder;
 import io.quorate.upgrade.internal.run.RunClaims;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.journal.JournalException;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
@@ -52,7 +52,7 @@ final class NodeRestart {
     private final BrokerLifecycle lifecycle;
     private final Roll roll;
     private final int nodeId;
-    private final String restartKey;
+    private final RestartRecorder recorder;
     private final PostStopCheck postStopCheck;
     private final HeldClaim claim;
     private final HostWait hostWait;
@@ -70,7 +70,7 @@ final class NodeRestart {
         this.lifecycle = context.lifecycle();
         this.roll = roll;
         this.nodeId = nodeId;
-        this.restartKey = RunJournal.restartKey(roll.purpose().name(), nodeId);
+        this.recorder = context.journal().recorderOf(roll.purpose(), nodeId);
     }
 
     /**
@@ -108,11 +108,11 @@ final class NodeRestart {
         NodeStatus status = requireKnownStatus(context, nodeId);
         context.nodeUpdate().prepareUndo(context, nodeId, roll);
         Map<String, String> values = new TreeMap<>(extraValues);
-        values.put("startId", status.startId().orElse(""));
+
         if (status.isRunning() && new AuthorizerLockout(context, roll).allowsProbeBeforeStop(nodeId)) {
             values.put(AuthorizerLockout.ALLOWED_BEFORE_STOP, "true");
         }
-        context.journal().recordIntent(Action.STOP, restartKey, values);
+        recorder.recordStopIntent(status.startId().orElse(""), values);
     }
 
     /** Restarts the node, whose stop intent must be in the journal. A node that is down already is only updated and started. */
@@ -123,7 +123,7 @@ final class NodeRestart {
             if (lifecycle.swapOrder() == SwapOrder.INSTALL_STOP_START) {
                 update();
                 stop();
-                context.journal().recordResult(Action.STOP, restartKey, Map.of());
+                recorder.recordStopped();
             } else {
                 stop();
                 checkAndUpdateStoppedNode();
@@ -137,15 +137,18 @@ final class NodeRestart {
         }
     }
 
+    private Restart journaledRestart() {
+        return context.journal().node(nodeId).restart(roll.purpose());
+    }
+
     private void stop() {
         NodeStatus status = requireKnownStatus(context, nodeId);
         if (status.isStopped()) {
             return;
         }
         // Name the process that the intent recorded, and not one that has been started since.
-        String startId = context.journal()
-                .intent(Action.STOP, restartKey)
-                .map(values -> values.getOrDefault("startId", ""))
+        String startId = journaledRestart()
+                .startIdToStop()
                 .filter(recorded -> !recorded.isEmpty())
                 .orElse(status.startId().orElse(""));
         RunClaims.requireHeld(claim);
@@ -187,7 +190,7 @@ final class NodeRestart {
      */
     private void checkAndUpdateStoppedNode() {
         try {
-            context.journal().recordResult(Action.STOP, restartKey, Map.of());
+            recorder.recordStopped();
             startUnchangedIfUnsafe();
             requireStillStopped();
             update();
@@ -216,7 +219,7 @@ final class NodeRestart {
         if (loss.isEmpty()) {
             return;
         }
-        context.journal().recordGateVerdict(restartKey + "/exit", loss.get().cause());
+        recorder.recordObjectionAfterExit(loss.get().cause());
         start();
         context.tracker()
                 .markFailed(
@@ -253,23 +256,23 @@ final class NodeRestart {
         // Record again what an undo needs, because a resumed restart has not been through recordStopIntent() with this
         // plan.
         context.nodeUpdate().prepareUndo(context, nodeId, roll);
-        context.journal().recordIntent(Action.SWAP, restartKey, Map.of());
+        recorder.recordUpdateIntent();
         new NextStartCheck(context, roll).reinstallRunningReleaseIfNeeded(nodeId);
         context.nodeUpdate().apply(context, nodeId, roll);
-        context.journal().recordResult(Action.SWAP, restartKey, Map.of());
+        recorder.recordUpdated();
     }
 
     /** Starts the node, even if the intent cannot be journaled. {@link NodeReadiness} also calls this after a new process's first crash. */
     void start() {
         context.tracker().setNodeStage(nodeId, NodeStage.STARTING, "");
         try {
-            context.journal().recordIntent(Action.START, restartKey, Map.of());
+            recorder.recordStartIntent();
         } catch (JournalException e) {
             startAfterError(e);
             throw e;
         }
         hostWait.startWithRetries();
-        context.journal().recordResult(Action.START, restartKey, Map.of());
+        recorder.recordStarted();
     }
 
     /**
@@ -285,7 +288,7 @@ final class NodeRestart {
         reasons.add("Status of " + status.describe() + ".");
         if (status.isStopped()) {
             reasons.add(ServerLog.explainFailure(lifecycle, nodeId));
-            if (context.journal().hasResult(Action.SWAP, restartKey)) {
+            if (journaledRestart().update().isDone()) {
                 return new NodeFailedException(
                         roll.steps().stream()
                                 .filter(step -> step.nodeId() == nodeId)

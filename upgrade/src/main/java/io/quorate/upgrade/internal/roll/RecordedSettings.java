@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.plan.internal.PendingEdits;
 import java.util.List;
@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * Closing only marks the entry: its values stay those of the last write. In the maps, an empty value means that the key is not set, and an
  * omitted key is unknown.
  */
-record RecordedSettings(RunJournal journal, String journalKey) {
+record RecordedSettings(RunJournal journal, JournalKey journalKey) {
 
     private static final String START_ID = "startId";
     private static final String UNREADABLE = "unreadable";
@@ -30,7 +30,7 @@ record RecordedSettings(RunJournal journal, String journalKey) {
      * accepts the start, it writes the broker's actual values where the two maps differ, and closes the entry.
      */
     static RecordedSettings expected(RunContext context, int node) {
-        return new RecordedSettings(context.journal(), String.valueOf(node));
+        return new RecordedSettings(context.journal(), JournalKey.expectedSettings(node));
     }
 
     /**
@@ -38,7 +38,7 @@ record RecordedSettings(RunJournal journal, String journalKey) {
      * makes before the run's first change, and may restore later, but cannot read. This entry is never closed.
      */
     static RecordedSettings saved(RunContext context, int node) {
-        return new RecordedSettings(context.journal(), "saved/" + node);
+        return new RecordedSettings(context.journal(), JournalKey.savedSettings(node));
     }
 
     /**
@@ -47,7 +47,7 @@ record RecordedSettings(RunJournal journal, String journalKey) {
      * brokers always had. This entry is never closed.
      */
     static RecordedSettings unreached(RunContext context, int node) {
-        return new RecordedSettings(context.journal(), "unreached/" + node);
+        return new RecordedSettings(context.journal(), JournalKey.unreachedSettings(node));
     }
 
     /** Journals the values. The start id names the process that ran when they were read, or is empty to name none. */
@@ -58,18 +58,18 @@ record RecordedSettings(RunJournal journal, String journalKey) {
         Map<String, String> values = new TreeMap<>(start.settings());
         values.put(UNREADABLE, String.join(",", start.unreadable().keySet()));
         values.put(START_ID, startId);
-        journal.recordIntent(Action.EXPECTED_SETTINGS, journalKey, values);
+        journal.recordIntent(journalKey, values);
     }
 
     /** The latest values that this run has written, in a new map. The map is empty if there are none. */
     Map<String, Optional<String>> read() {
-        return journal.hasIntent(Action.EXPECTED_SETTINGS, journalKey) ? readOfAnyRun() : new TreeMap<>();
+        return journal.hasIntent(journalKey) ? readOfAnyRun() : new TreeMap<>();
     }
 
     /** Like {@link #read}, but falls back on the values of an earlier run. */
     Map<String, Optional<String>> readOfAnyRun() {
         Map<String, Optional<String>> values = new TreeMap<>();
-        journal.intentOfAnyRun(Action.EXPECTED_SETTINGS, journalKey).ifPresent(recorded -> {
+        journal.intentOfAnyRun(journalKey).ifPresent(recorded -> {
             PendingEdits.COMPARED_KEYS.forEach(key -> values.put(key, Optional.ofNullable(recorded.get(key))));
             List.of(recorded.getOrDefault(UNREADABLE, "").split(",", -1)).forEach(values::remove);
         });
@@ -78,20 +78,18 @@ record RecordedSettings(RunJournal journal, String journalKey) {
 
     /** Whether this run's latest {@link #write} named the process with this start id. */
     boolean wasWrittenForProcess(String startId) {
-        return startId.equals(journal.intent(Action.EXPECTED_SETTINGS, journalKey)
-                .orElse(Map.of())
-                .get(START_ID));
+        return startId.equals(journal.intent(journalKey).orElse(Map.of()).get(START_ID));
     }
 
     boolean isOpen() {
-        return journal.hasIntent(Action.EXPECTED_SETTINGS, journalKey) && !isClosed();
+        return journal.hasIntent(journalKey) && !isClosed();
     }
 
     boolean isClosed() {
-        return journal.hasResult(Action.EXPECTED_SETTINGS, journalKey);
+        return journal.hasResult(journalKey);
     }
 
     void close() {
-        journal.recordResult(Action.EXPECTED_SETTINGS, journalKey, Map.of());
+        journal.recordResult(journalKey);
     }
 }

@@ -4,8 +4,6 @@ package io.quorate.upgrade.internal.roll;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.config.NodeListeners;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.internal.Changes;
 import java.time.Duration;
@@ -97,10 +95,8 @@ record ReplicationSecurity(RunContext context, Roll roll, int leader, Map<String
                 && normalizedValue(INTER_BROKER_MECHANISM).orElse("").matches("PLAIN|SCRAM.*");
         return context.plan().brokerIds().stream()
                 .filter(node -> hasPassword && node != leader)
-                .filter(node -> !context.journal()
-                        .hasResult(
-                                Action.TURN,
-                                RunJournal.restartKey(roll.purpose().name(), node)))
+                .filter(node ->
+                        !context.journal().node(node).restart(roll.purpose()).isDone())
                 .toList();
     }
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import io.quorate.upgrade.internal.run.NodeHistory;
 import io.quorate.upgrade.internal.run.NodeUpdate;
+import io.quorate.upgrade.internal.run.Restart;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.NodeStep;
@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -69,7 +68,7 @@ record RestartHistory(RunContext context, Roll roll) {
      * restart that a rollback must take over.
      */
     boolean isDone(NodeStep step) {
-        return context.journal().hasResult(Action.TURN, restartKey(step))
+        return restartInRoll(step).isDone()
                 && restartToTakeOver(step).isEmpty()
                 && matchesRoll(context.lifecycle().status(step.nodeId()));
     }
@@ -80,12 +79,12 @@ record RestartHistory(RunContext context, Roll roll) {
     }
 
     /**
-     * In a rollback, returns the key of the node's unfinished restart, in whichever roll. A repeated forward call may have stopped a
+     * In a rollback, returns the node's unfinished restart, in whichever roll. A repeated forward call may have stopped a
      * reverted node without updating it, which leaves the results of the revert in place.
      */
-    private Optional<String> restartToTakeOver(NodeStep step) {
+    private Optional<Restart> restartToTakeOver(NodeStep step) {
         return roll.purpose() == Roll.Purpose.BACK
-                ? context.journal().interruptedRestart(step.nodeId())
+                ? context.journal().node(step.nodeId()).interruptedRestart()
                 : Optional.empty();
     }
 
@@ -98,7 +97,7 @@ record RestartHistory(RunContext context, Roll roll) {
         List<NodeStep> started = new ArrayList<>();
         List<String> obstacles = new ArrayList<>();
         for (NodeStep step : roll.steps()) {
-            boolean isBegun = context.journal().hasIntent(Action.STOP, restartKey(step))
+            boolean isBegun = restartInRoll(step).stop().isBegun()
                     || restartToTakeOver(step).isPresent();
             if (doneNodes.contains(step.nodeId())) {
                 continue;
@@ -129,15 +128,13 @@ record RestartHistory(RunContext context, Roll roll) {
 
     /** Whether an interrupted node lacks the run's update, and runs another process than the one that its latest stop intent named. */
     boolean wasStartedUnchanged(NodeStep step) {
-        Optional<Map<String, String>> stopIntent = context.journal()
-                .interruptedRestart(step.nodeId())
-                .flatMap(restart -> context.journal().intent(Action.STOP, restart));
-        if (stopIntent.isEmpty() || context.journal().mayBeUpdated(step.nodeId())) {
+        NodeHistory history = context.journal().node(step.nodeId());
+        Optional<String> startIdToStop = history.interruptedRestart().flatMap(Restart::startIdToStop);
+        if (startIdToStop.isEmpty() || history.mayBeUpdated()) {
             return false;
         }
         NodeStatus status = context.status(step.nodeId());
-        return status.isRunning()
-                && !status.startId().orElse("").equals(stopIntent.get().get("startId"));
+        return status.isRunning() && !status.startId().orElse("").equals(startIdToStop.get());
     }
 
     /** Whether the node is down, and a rollback may restore it without the gate although its restart was not interrupted. */
@@ -163,20 +160,16 @@ record RestartHistory(RunContext context, Roll roll) {
      */
     private boolean runsUpdatedProcess(NodeStep step, NodeStatus status) {
         // The latest stop counts, because the process that it named may still be shutting down.
-        Optional<String> startIdToStop = context.journal()
-                .intent(Action.STOP, restartToTakeOver(step).orElse(restartKey(step)))
-                .map(values -> values.getOrDefault("startId", ""));
+        Optional<String> startIdToStop =
+                restartToTakeOver(step).orElse(restartInRoll(step)).startIdToStop();
         return (!status.startId().equals(startIdToStop) || haveLostFollowersReturned(step))
-                && context.journal().hasResult(Action.SWAP, restartKey(step))
+                && restartInRoll(step).update().isDone()
                 && matchesRoll(status);
     }
 
     /** Whether the {@link FollowerCheck} asked for another restart only in case the followers stay away, and they have returned. */
     private boolean haveLostFollowersReturned(NodeStep step) {
-        return context.journal()
-                        .intent(Action.STOP, restartKey(step))
-                        .orElse(Map.of())
-                        .containsKey(LostFollowers.STOP_ONLY_IF_STILL_LOST)
+        return restartInRoll(step).stopDetails().containsKey(LostFollowers.STOP_ONLY_IF_STILL_LOST)
                 && new LostFollowers(context, step.nodeId()).haveReturned();
     }
 
@@ -204,7 +197,7 @@ record RestartHistory(RunContext context, Roll roll) {
                         .allMatch(roll.version().get().line()::equals);
     }
 
-    private String restartKey(NodeStep step) {
-        return RunJournal.restartKey(roll.purpose().name(), step.nodeId());
+    private Restart restartInRoll(NodeStep step) {
+        return context.journal().node(step.nodeId()).restart(roll.purpose());
     }
 }

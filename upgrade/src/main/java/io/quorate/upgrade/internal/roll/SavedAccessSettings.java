@@ -7,8 +7,8 @@ import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.NodeListeners;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.AuthorizerSettings;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.SettingDifference;
@@ -65,7 +65,7 @@ record SavedAccessSettings(RunContext context, int node) {
                 values.put(WRITTEN_EARLIER_PREFIX + key, earlier);
             }
         });
-        context.journal().recordIntent(Action.EXPECTED_SETTINGS, journalKey(), values);
+        context.journal().recordIntent(journalKey(), values);
     }
 
     /**
@@ -248,10 +248,10 @@ record SavedAccessSettings(RunContext context, int node) {
 
     /** Also searches earlier runs, because a run that continues an earlier one inherits its saved file. */
     private Optional<Map<String, String>> recordedValues() {
-        return context.journal().intentOfAnyRun(Action.EXPECTED_SETTINGS, journalKey());
+        return context.journal().intentOfAnyRun(journalKey());
     }
 
-    private String journalKey() {
-        return "access/" + context.nodeUpdate().savedCopyName(context, node) + "/" + node;
+    private JournalKey journalKey() {
+        return JournalKey.accessSettings(context.nodeUpdate().savedCopyName(context, node), node);
     }
 }

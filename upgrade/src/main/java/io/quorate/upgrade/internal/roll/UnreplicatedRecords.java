@@ -4,8 +4,8 @@ package io.quorate.upgrade.internal.roll;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunContext;
-import io.quorate.upgrade.internal.run.RunJournal.Action;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +49,7 @@ record UnreplicatedRecords(RunContext context, int leader) {
                     .forEach((partition, size) -> sizes.putIfAbsent(sizeKey(partition), String.valueOf(size)));
         }
         if (!sizes.equals(journaled)) {
-            context.journal().recordIntent(Action.FOLLOWERS, String.valueOf(leader), sizes);
+            context.journal().recordIntent(JournalKey.followers(leader), sizes);
         }
     }
 
@@ -102,9 +102,8 @@ record UnreplicatedRecords(RunContext context, int leader) {
     }
 
     private Map<String, String> journaledSizes() {
-        Map<String, String> sizes = new HashMap<>(context.journal()
-                .intent(Action.FOLLOWERS, String.valueOf(leader))
-                .orElse(Map.of()));
+        Map<String, String> sizes = new HashMap<>(
+                context.journal().intent(JournalKey.followers(leader)).orElse(Map.of()));
         sizes.keySet().removeIf(key -> !key.startsWith(SIZE_KEY_PREFIX));
         return sizes;
     }

@@ -12,7 +12,6 @@ import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,6 +19,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,15 +30,16 @@ import org.jspecify.annotations.Nullable;
  * stored records into a new instance. Every later record is first appended to the journal and then applied in the same way, so a call that
  * resumes after a crash has the same state. Without that, it would not know which node was left down, or what to undo.
  *
- * <p>Most records concern an {@link Action} and its <i>subject</i>: a text that names what the action applies to, stored as the value
- * {@code of}. The <i>intent</i> is written before the action, and the <i>result</i> after it. An intent without a result means that the
- * action may or may not have happened. Some actions only store data in their intent, and never get a result.
+ * <p>Most records concern an action and its <i>subject</i>, which a {@link JournalKey} names together. The <i>intent</i> is written before the
+ * action, and the <i>result</i> after it. An intent without a result means that the action may or may not have happened. Some actions only
+ * store data in their intent, and never get a result.
  *
- * <p>For example, the restart of node 2 in the roll that installs a release has the subject {@code BINARIES/2}. On plain hosts it writes
- * the intent and the result of {@code STOP}, then of {@code SWAP}, then of {@code START}, and after all checks the result of {@code TURN}.
- * From the intent of {@code STOP} until that last record, the node is <i>interrupted</i>.
+ * <p>The records of restarts are written by a {@link RestartRecorder}, and can be read only as the {@link NodeHistory} of a node. For example,
+ * the restart of node 2 in the roll that installs a release has the subject {@code BINARIES/2}. On plain hosts it writes the intent and the
+ * result of {@code STOP}, then of {@code SWAP}, then of {@code START}, and after all checks the result of {@code TURN}. From the intent of
+ * {@code STOP} until that last record, the node is <i>interrupted</i>.
  *
- * <p>Journals store the names of modes and actions, so those must not change. Thread-safe.
+ * <p>Journals store the names of modes, so those must not change. Thread-safe.
  */
 public final class RunJournal {
     /** What the latest call of a run is doing. */
@@ -47,117 +50,6 @@ public final class RunJournal {
         FINALIZE,
         /** The operator's {@code rollBack}: undoes the whole run. */
         ROLL_BACK
-    }
-
-    /** What an intent or a result is about. A subject that is described as "a restart" is a {@link RunJournal#restartKey}. */
-    public enum Action {
-        /**
-         * Recording the state of the cluster before the run, with which later checks compare it. It has an empty subject and no intent. The
-         * result proves that all chunks of the baseline were written; without it, the baseline is read again.
-         */
-        BASELINE,
-        /**
-         * Stopping a node. The subject is a restart. The intent precedes the last poll of the gate and the stop, so the node may never have
-         * been stopped. It holds the {@code startId} of the process to stop, by which a resumed run tells the old process from a new one,
-         * and it makes the node interrupted. The result proves that the old process has exited.
-         */
-        STOP,
-        /**
-         * Updating a node: applying the roll's {@link NodeUpdate}, that is, its release and settings. The subject is a restart. After the
-         * intent, the node may have all, a part or nothing of the update. The result proves that the update was applied in full, but not
-         * that a process has loaded it.
-         */
-        SWAP,
-        /**
-         * Starting a node. The subject is a restart. The intent precedes the lifecycle's start. The result proves only that the node was
-         * started, not that it works or has rejoined the cluster: see {@link #TURN}.
-         */
-        START,
-        /**
-         * Reverting a node: restarting it with its previous release and settings. The subject is the restart that is being undone. The
-         * intent precedes the revert, and cancels the {@link #TURN} result of that restart. There is no result: the revert is journaled as
-         * an ordinary restart of the undo roll.
-         */
-        BACK_OUT,
-        /**
-         * A node's whole turn in a roll, from its stop to its last check. The subject is a restart. The result proves that the restart is
-         * complete: the node has rejoined the cluster and passed its checks, and is no longer interrupted. Only a migration writes an
-         * intent, to cancel an earlier result and so have the node restarted again.
-         */
-        TURN,
-        /**
-         * Raising a feature level in a finalization, or lowering it in a rollback. The subject is the feature's name. The intent holds the
-         * target level and precedes the write, so the level may have changed once it exists. The result proves that the change was
-         * confirmed.
-         */
-        FEATURE,
-        /**
-         * Setting {@code min.insync.replicas} cluster-wide before ELR is enabled, which would otherwise change it. The subject is empty.
-         * The intent holds the value and precedes the write. The result proves that the value is set.
-         */
-        MIN_ISR,
-        /**
-         * Not a roll, despite its name: a rollback's wait for metadata snapshots after it has lowered a feature level. The intent
-         * precedes the wait, and holds the offset that every node's snapshot must reach. The result proves that the wait is over.
-         */
-        ROLL,
-        /**
-         * Anything that only a migration from ZooKeeper records; the package {@code migration} defines the subjects. For the main one,
-         * {@code step}, the intent names the step that begins, and the result proves that this step is complete. Others mark, for example,
-         * a restart of the active controller, or that a rollback has begun to remove the quorum.
-         */
-        MIGRATION,
-        /**
-         * Data only: what a node's settings were before the run changed them, for a revert or a rollback. The subject is the node id. The
-         * intent precedes the node's first update. A subject with the prefix {@code kept/} holds the values that a rollback gives the node
-         * instead, because the previous ones would delete records.
-         */
-        SETTINGS,
-        /**
-         * Data only: a plan with corrected settings has taken the run over. The subject is empty. The intent holds the new plan, and
-         * precedes all work with it. It cancels the approvals and the completed forward restarts, so that those nodes get the corrected
-         * settings.
-         */
-        AMEND,
-        /**
-         * Data only: the approval and the soak that a roll was started with, so that a coordinator that was built without them skips
-         * neither when it resumes the run. The subject is the roll's purpose.
-         */
-        PAUSES,
-        /**
-         * Changing pins: dynamic retention or roll times that would override the new value in a broker's file. With an empty subject, the
-         * intent lists all such changes that the run's plans include, and each pin's original time. With one change as the subject, the
-         * intent precedes its write, and the result says that the run has dealt with the change, possibly without a write.
-         */
-        PINS,
-        /**
-         * Data only: the dynamic configs, its own or the cluster's defaults, that a broker did not use even before its restart, so that the
-         * restart is not blamed for them. The subject is a restart. The intent precedes the stop.
-         */
-        IGNORED_DEFAULTS,
-        /**
-         * With a node id as the subject, the intent holds the static values that the broker is expected to start with, and precedes its
-         * stop. The result proves that one start of the broker was accepted, and says nothing about a later start. Subjects with a prefix ({@code saved/}, {@code kept/},
-         * {@code access/}) store values of the node's saved configuration, or values that must survive when that is restored. With
-         * {@code unreached/}, they store the values that a broker ran with before the run's first restart.
-         */
-        EXPECTED_SETTINGS,
-        /**
-         * Data only: the release that a node is running, which a rollback installs again because the node could not start with the
-         * installed one. The subject is the node id. The intent precedes the stop.
-         */
-        KEEP_RELEASE,
-        /**
-         * Checking that followers can fetch from a restarted broker. The subject is the node id. The intent records that there is a reason
-         * to doubt it. The result ends the doubt: the followers have fetched new records, or have stayed in the broker's ISRs for long
-         * enough. A repeated intent holds the log sizes of the partitions that the broker leads without its followers.
-         */
-        FOLLOWERS,
-        /**
-         * Data only: whether the finalization of a ZooKeeper upgrade may have removed {@code inter.broker.protocol.version} from a broker's
-         * settings. The subject is the node id. The intent that says so precedes the write.
-         */
-        PROTOCOL_SETTING
     }
 
     /**
@@ -184,11 +76,6 @@ public final class RunJournal {
 
     private static final String REASON_PREFIX = "reason/";
     private static final int BASELINE_VALUES_PER_RECORD = 1000;
-    /**
-     * The rolls that a revert or a rollback undoes: {@code BINARIES} in an upgrade, and {@code RESTART} in a rolling restart. This class
-     * does not check which kind of run it holds, so it always considers both.
-     */
-    private static final List<Roll.Purpose> FORWARD_ROLLS = List.of(Roll.Purpose.BINARIES, Roll.Purpose.RESTART);
 
     /** Null if this instance is read-only. */
     private final @Nullable JournalSession session;
@@ -198,19 +85,18 @@ public final class RunJournal {
     private final Map<String, String> runValues = new TreeMap<>();
 
     private final Map<String, String> baseline = new TreeMap<>();
-    /** The values of the latest intent for each {@code ACTION/SUBJECT}. The next two maps have the same kind of key. */
+    /** The values of the latest intent for each {@code ACTION/SUBJECT}, except those of restarts. The next two fields have the same keys. */
     private final Map<String, Map<String, String>> intents = new HashMap<>();
 
     private final Map<String, Map<String, String>> intentsOfEarlierRuns = new HashMap<>();
-    private final Map<String, Map<String, String>> results = new HashMap<>();
+    private final Set<String> results = new HashSet<>();
     /** For each {@code ACTION/SUBJECT}, how many intents of all runs precede its latest intent. */
     private final Map<String, Integer> intentPositions = new HashMap<>();
 
     private int intentCount;
     private final Set<String> approvals = new HashSet<>();
     private final Map<String, Set<String>> overrideReasonsByCheck = new HashMap<>();
-    /** For each interrupted node, the subject of its latest {@code STOP} intent. */
-    private final Map<Integer, String> interruptedRestarts = new TreeMap<>();
+    private final Map<Integer, NodeHistory> histories = new TreeMap<>();
     /** The values of the record that ended the latest call; empty if that call is still running or was killed. */
     private Map<String, String> endValues = Map.of();
 
@@ -264,7 +150,7 @@ public final class RunJournal {
                 results.clear();
                 approvals.clear();
                 overrideReasonsByCheck.clear();
-                interruptedRestarts.clear();
+                histories.replaceAll((_, history) -> history.forNextRun());
                 endValues = Map.of();
                 mode = Optional.empty();
                 wasStarted = false;
@@ -287,19 +173,8 @@ public final class RunJournal {
                 endValues = Map.of();
                 outcome = Optional.empty();
             }
-            case INTENT -> {
-                intents.put(actionKey(record), record.values());
-                intentPositions.put(actionKey(record), intentCount++);
-                // If the action is being repeated, the result of the earlier attempt says nothing about this one.
-                results.remove(actionKey(record));
-                applyConsequencesOfIntent(record);
-            }
-            case RESULT -> {
-                results.put(actionKey(record), record.values());
-                if (record.value("action").equals(Action.TURN.name())) {
-                    interruptedRestarts.remove(nodeIdInKey(actionKey(record)));
-                }
-            }
+            case INTENT -> applyIntent(record);
+            case RESULT -> applyResult(record);
             case APPROVAL -> approvals.add(record.value("of"));
             case ENDED -> {
                 outcome = Optional.of(Outcome.valueOf(record.value("outcome")));
@@ -320,6 +195,10 @@ public final class RunJournal {
         if (parts.length == 4 && parts[0].equals(INHERITED)) {
             intents.computeIfAbsent(parts[1] + "/" + parts[2], key -> new TreeMap<>())
                     .put(parts[3], value);
+            // Only the previous settings of nodes that may be updated are inherited.
+            if (parts[1].equals(JournalAction.SETTINGS.name())) {
+                changeHistory(Integer.parseInt(parts[2]), NodeHistory::withInheritedUpdate);
+            }
         }
     }
 
@@ -327,67 +206,48 @@ public final class RunJournal {
      * Encodes an intent of this run as values for the first record of the next run, which then begins with the same intent. Empty if there
      * is no such intent. The subject must not contain a slash.
      */
-    public synchronized Map<String, String> encodeIntentForNextRun(Action action, String subject) {
+    public synchronized Map<String, String> encodeIntentForNextRun(JournalKey key) {
         Map<String, String> values = new TreeMap<>();
-        intent(action, subject)
+        intent(key)
                 .orElse(Map.of())
-                .forEach((name, value) ->
-                        values.put(String.join("/", INHERITED, actionKey(action, subject), name), value));
+                .forEach((name, value) -> values.put(String.join("/", INHERITED, key.toString(), name), value));
         return values;
     }
 
-    /** Applies what an intent means for other actions: it cancels the results that will no longer be true. */
-    private void applyConsequencesOfIntent(UpgradeRecord record) {
-        String action = record.value("action");
-        if (action.equals(Action.STOP.name())) {
-            // A restart begins. It may have been completed once already: a node is restarted again if it has lost what
-            // the roll gave it.
-            interruptedRestarts.put(nodeIdInKey(actionKey(record)), record.value("of"));
-            results.remove(actionKey(Action.TURN, record.value("of")));
-        } else if (action.equals(Action.BACK_OUT.name())) {
-            // A revert begins. It can undo a restart that was recorded as done: a controller may be reverted later in
-            // the roll.
-            results.remove(actionKey(Action.TURN, record.value("of")));
-        } else if (action.equals(Action.SWAP.name())) {
-            // An update and its undoing cancel each other. An update of the BACK roll (a revert or a rollback) cancels
-            // the forward restarts of the node, and any other update cancels its BACK restart.
-            int node = nodeIdInKey(actionKey(record));
-            boolean isUndoRoll = record.value("of").equals(restartKey(Roll.Purpose.BACK.name(), node));
-            (isUndoRoll ? FORWARD_ROLLS : List.of(Roll.Purpose.BACK)).forEach(roll -> cancelRestartResults(roll, node));
-        } else if (action.equals(Action.AMEND.name())) {
-            // A corrected plan replaces the first one. Nodes that were restarted have the first plan's settings, so
-            // they must be updated, restarted and approved again.
+    private void applyIntent(UpgradeRecord record) {
+        int position = intentCount++;
+        Optional<JournalKey.RestartKey> restart = JournalKey.parseRestart(record);
+        if (restart.isPresent()) {
+            JournalKey.RestartKey key = restart.get();
+            changeHistory(
+                    key.nodeId(), history -> history.afterIntent(key.action(), key.roll(), record.values(), position));
+            return;
+        }
+        String key = JournalKey.textOf(record);
+        intents.put(key, record.values());
+        intentPositions.put(key, position);
+        // If the action is being repeated, the result of the earlier attempt says nothing about this one.
+        results.remove(key);
+        if (key.equals(JournalKey.CORRECTED_PLAN.toString())) {
             runValues.put(PlanKeys.PLAN_KEY, record.value(PlanKeys.PLAN_KEY));
             runValues.put(PlanKeys.SECRETS_DIGEST, record.value(PlanKeys.SECRETS_DIGEST));
             runValues.put(PlanKeys.SAVED_PLAN, record.value(PlanKeys.SAVED_PLAN));
             // As for RUN_BEGUN: an earlier release of Quorate may have written this plan key with secrets in it.
             runValues.putAll(PlanKeys.hideExposedSecrets(Map.copyOf(runValues)));
-            nodesWithStopIntent().forEach(node -> FORWARD_ROLLS.forEach(roll -> cancelRestartResults(roll, node)));
+            histories.replaceAll((_, history) -> history.afterCorrectedPlan());
             approvals.clear();
         }
     }
 
-    /** Cancels the results that say that a roll has updated the node and completed its restart. The intents stay. */
-    private void cancelRestartResults(Roll.Purpose roll, int nodeId) {
-        results.remove(actionKey(Action.SWAP, restartKey(roll.name(), nodeId)));
-        results.remove(actionKey(Action.TURN, restartKey(roll.name(), nodeId)));
+    private void applyResult(UpgradeRecord record) {
+        JournalKey.parseRestart(record)
+                .ifPresentOrElse(
+                        key -> changeHistory(key.nodeId(), history -> history.afterResult(key.action(), key.roll())),
+                        () -> results.add(JournalKey.textOf(record)));
     }
 
-    private static int nodeIdInKey(String key) {
-        return Integer.parseInt(key.substring(key.lastIndexOf('/') + 1));
-    }
-
-    private static String actionKey(UpgradeRecord record) {
-        return record.value("action") + "/" + record.value("of");
-    }
-
-    private static String actionKey(Action action, String subject) {
-        return action + "/" + subject;
-    }
-
-    /** The subject for the restart of a node in a roll, such as {@code BINARIES/2}. */
-    public static String restartKey(String rollPurpose, int nodeId) {
-        return rollPurpose + "/" + nodeId;
+    private void changeHistory(int nodeId, UnaryOperator<NodeHistory> change) {
+        histories.put(nodeId, change.apply(node(nodeId)));
     }
 
     /** Whether the journal holds any run, finished or not. */
@@ -421,34 +281,71 @@ public final class RunJournal {
         return reasons.isEmpty() && !joined.isEmpty() ? List.of(joined) : reasons;
     }
 
-    /** Whether the run has an intent of this action for any subject. */
-    public synchronized boolean hasAnyIntent(Action action) {
+    /** Whether the run has begun to raise or lower any feature level. */
+    public boolean hasFeatureIntent() {
+        return hasAnyIntent(JournalAction.FEATURE);
+    }
+
+    /** Whether the run has any entry of a migration from ZooKeeper. */
+    public boolean hasMigrationIntent() {
+        return hasAnyIntent(JournalAction.MIGRATION);
+    }
+
+    private synchronized boolean hasAnyIntent(JournalAction action) {
         return intents.keySet().stream().anyMatch(key -> key.startsWith(action + "/"));
     }
 
-    /**
-     * Whether a node may have the release or the settings of the plan: its update was begun, and no revert or rollback of the node was
-     * completed since. The update may be that of an earlier run of the same plan, from which this run has inherited the previous settings.
-     */
-    public synchronized boolean mayBeUpdated(int nodeId) {
-        // Only the SETTINGS intents of nodes that may be updated are inherited. Every intent stores its subject as the
-        // value "of", so that value exists exactly if this node's intent was inherited.
-        boolean wasUpdatedByEarlierRun = runValues.containsKey(
-                String.join("/", INHERITED, actionKey(Action.SETTINGS, String.valueOf(nodeId)), "of"));
-        return (wasUpdatedByEarlierRun
-                        || FORWARD_ROLLS.stream()
-                                .anyMatch(roll -> hasIntent(Action.SWAP, restartKey(roll.name(), nodeId))))
-                && !hasResult(Action.TURN, restartKey(Roll.Purpose.BACK.name(), nodeId));
+    /** What the run has done to the node so far. */
+    public synchronized NodeHistory node(int nodeId) {
+        return histories.getOrDefault(nodeId, NodeHistory.untouched(nodeId));
+    }
+
+    /** The nodes that the journal knows and whose history meets the condition, in a new set. */
+    public synchronized Set<Integer> nodesWhere(Predicate<NodeHistory> condition) {
+        return histories.values().stream()
+                .filter(condition)
+                .map(NodeHistory::nodeId)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Short for {@link NodeHistory#mayBeUpdated}. */
+    public boolean mayBeUpdated(int nodeId) {
+        return node(nodeId).mayBeUpdated();
     }
 
     /** The nodes whose latest restart was begun and not recorded as done, in a new set. They may be running or down. */
-    public synchronized Set<Integer> interruptedNodes() {
-        return new TreeSet<>(interruptedRestarts.keySet());
+    public Set<Integer> interruptedNodes() {
+        return nodesWhere(NodeHistory::isInterrupted);
     }
 
-    /** The {@link #restartKey} of the node's latest restart, in whichever roll; empty unless the node is interrupted. */
-    public synchronized Optional<String> interruptedRestart(int nodeId) {
-        return Optional.ofNullable(interruptedRestarts.get(nodeId));
+    /** The nodes whose restart this run has begun in any roll, whether or not they were then stopped, in a new set. */
+    public Set<Integer> nodesWithStopIntent() {
+        return nodesWhere(NodeHistory::hasStopIntent);
+    }
+
+    /**
+     * Whether the finalization of a ZooKeeper upgrade may have removed {@code inter.broker.protocol.version} from the broker's settings.
+     * Earlier releases write no entry for that, so without one, any attempt to update the broker counts.
+     */
+    public synchronized boolean mayLackProtocolSetting(int broker) {
+        Restart.Step update = node(broker).restart(Roll.Purpose.PROTOCOL).update();
+        return update.isDone()
+                || intent(JournalKey.protocolSetting(broker))
+                        .map(values -> Boolean.parseBoolean(values.get("removed")))
+                        .orElse(update.isBegun());
+    }
+
+    /**
+     * Whether the finalization of a migration, in this run or an earlier one, may have left the controller's file without the migration
+     * flag. Earlier releases write no entry for that, so the fallback is a change of the file after which no revert has started the
+     * controller. Only that start shows that the revert has restored the file.
+     */
+    public synchronized boolean mayLackMigrationFlag(int controller) {
+        Restart finalization = node(controller).restart(Roll.Purpose.WITHOUT_ZOOKEEPER);
+        Restart revert = node(controller).restart(Roll.Purpose.RESTART);
+        return intentOfAnyRun(JournalKey.migrationFlag(controller))
+                .map(values -> Boolean.parseBoolean(values.get("removed")))
+                .orElse(finalization.update().wasBegunAfter(revert.start()));
     }
 
     public synchronized Optional<Mode> mode() {
@@ -488,37 +385,33 @@ public final class RunJournal {
         return approvals.contains(subject);
     }
 
-    public synchronized boolean hasIntent(Action action, String subject) {
-        return intents.containsKey(actionKey(action, subject));
+    public synchronized boolean hasIntent(JournalKey key) {
+        return intents.containsKey(key.toString());
     }
 
     /** Whether the action has a result that no later intent has cancelled. */
-    public synchronized boolean hasResult(Action action, String subject) {
-        return results.containsKey(actionKey(action, subject));
+    public synchronized boolean hasResult(JournalKey key) {
+        return results.contains(key.toString());
     }
 
-    /** The values of this run's latest intent for the action and subject; empty if there is none. */
-    public synchronized Optional<Map<String, String>> intent(Action action, String subject) {
-        return Optional.ofNullable(intents.get(actionKey(action, subject)));
+    /** The values of this run's latest intent with this key; empty if there is none. */
+    public synchronized Optional<Map<String, String>> intent(JournalKey key) {
+        return Optional.ofNullable(intents.get(key.toString()));
     }
 
     /** Like {@link #intent}, but falls back to the latest such intent of an earlier run. */
-    public synchronized Optional<Map<String, String>> intentOfAnyRun(Action action, String subject) {
-        return intent(action, subject)
-                .or(() -> Optional.ofNullable(intentsOfEarlierRuns.get(actionKey(action, subject))));
+    public synchronized Optional<Map<String, String>> intentOfAnyRun(JournalKey key) {
+        return intent(key).or(() -> Optional.ofNullable(intentsOfEarlierRuns.get(key.toString())));
     }
 
     /** The position of the latest such intent among the intents of all runs, which tells their order. It is -1 if there is none. */
-    public synchronized int positionOfIntent(Action action, String subject) {
-        return intentPositions.getOrDefault(actionKey(action, subject), -1);
+    public synchronized int positionOfIntent(JournalKey key) {
+        return intentPositions.getOrDefault(key.toString(), -1);
     }
 
-    /** The nodes whose restart this run has begun in any roll, whether or not they were then stopped, in a new set. */
-    public synchronized Set<Integer> nodesWithStopIntent() {
-        Set<Integer> nodes = new TreeSet<>();
-        String prefix = Action.STOP + "/";
-        intents.keySet().stream().filter(key -> key.startsWith(prefix)).forEach(key -> nodes.add(nodeIdInKey(key)));
-        return nodes;
+    /** Returns the writer of the records of the node's restart in that roll. */
+    public RestartRecorder recorderOf(Roll.Purpose roll, int nodeId) {
+        return new RestartRecorder(this, roll, nodeId);
     }
 
     /** Writes the first record of a new run, which replaces the state of the previous one. */
@@ -545,12 +438,12 @@ public final class RunJournal {
         appendAndApply(Kind.OVERRIDE, Map.of("check", check, "reason", reason));
     }
 
-    public void recordIntent(Action action, String subject, Map<String, String> details) {
-        appendAndApply(Kind.INTENT, withActionAndSubject(action, subject, details));
+    public void recordIntent(JournalKey key, Map<String, String> details) {
+        appendAndApply(Kind.INTENT, key.addTo(details));
     }
 
-    public void recordResult(Action action, String subject, Map<String, String> details) {
-        appendAndApply(Kind.RESULT, withActionAndSubject(action, subject, details));
+    public void recordResult(JournalKey key) {
+        appendAndApply(Kind.RESULT, key.addTo(Map.of()));
     }
 
     public void recordGateVerdict(String subject, String verdict) {
@@ -587,15 +480,7 @@ public final class RunJournal {
             }
         });
         appendAndApply(Kind.BASELINE, chunk);
-        recordResult(Action.BASELINE, "", Map.of());
-    }
-
-    private static Map<String, String> withActionAndSubject(
-            Action action, String subject, Map<String, String> details) {
-        Map<String, String> values = new LinkedHashMap<>(details);
-        values.put("action", action.name());
-        values.put("of", subject);
-        return values;
+        recordResult(JournalKey.BASELINE);
     }
 
     private synchronized void appendAndApply(Kind kind, Map<String, String> values) {

@@ -8,7 +8,8 @@
  * <ul>
  *   <li>{@link RunContext}: hands the plan and the shared objects to every step, and has the common wait loop.
  *   <li>{@link RunJournal}: writes an <i>intent</i> before an action and a <i>result</i> after it, so that a repeated call knows what is
- *       left.
+ *       left. {@link JournalKey} lists its entries, and {@link RestartRecorder} writes those of a restart. No other package builds keys.
+ *   <li>{@link NodeHistory}, {@link Restart}: what the run has done to each node, replayed once from the journal.
  *   <li>{@link RunSettings}, {@link PollSettings}: timeouts and intervals.
  *   <li>{@link RunSignals}: the operator's requests to pause, abort, detach or approve. {@link Approvals} ties each approval to one wait.
  *   <li>{@link ProgressTracker}: progress, warnings and events for the operator.
