@@ -77,8 +77,8 @@ public interface BrokerLifecycle {
 
     /**
      * Tells the lifecycle which release a node had before the upgrade, before a rollback {@linkplain #install installs} it.
-     * The lifecycle can then restore what it has replaced, even if it never learned its release. The default does nothing. A lifecycle that
-     * wraps another one must forward the call.
+     * The lifecycle can then restore what it has replaced, even if it never learned its release. A revert does not call this method.
+     * The default does nothing. A lifecycle that wraps another one must forward the call.
      *
      * @param fence the caller's run id and fencing token
      * @param nodeId the node id
@@ -332,7 +332,7 @@ public interface BrokerLifecycle {
 
     /**
      * Saves a copy of a node's static configuration. The copy includes secrets and stays on the node. If a copy with the given name exists,
-     * this method does nothing.
+     * this method does nothing. If you must limit the number of copies, keep only the newest of those whose name begins with {@code revert-}.
      *
      * @param fence the caller's run id and fencing token
      * @param nodeId the node id
@@ -361,13 +361,41 @@ public interface BrokerLifecycle {
     }
 
     /**
+     * Whether {@link #restoreKeys} works for the node. Changes nothing. If it does not, a revert or a rollback that needs the saved copy
+     * restores all of it, which undoes later edits of other keys. A lifecycle that wraps another one must forward both methods.
+     *
+     * @param nodeId the node id
+     * @return {@code false} by default
+     */
+    default boolean canRestoreKeys(int nodeId) {
+        return false;
+    }
+
+    /**
+     * Restores the given keys from a configuration that {@link #keepSettings} saved, and leaves every other key as it is now. A key that
+     * the copy lacks is removed. Take the entries from the copy as they are written there, with their references and secrets. This method
+     * is called only if {@link #canRestoreKeys} returns {@code true}, so override both.
+     *
+     * @param fence the caller's run id and fencing token
+     * @param nodeId the node id
+     * @param name the name of the copy
+     * @param keys the keys to restore
+     * @return {@code false} if there is no such copy, in which case nothing was changed
+     * @throws FencedException if another coordinator has taken over; nothing was done
+     * @throws LifecycleException if restoring failed, or this method is not overridden
+     */
+    default boolean restoreKeys(Fence fence, int nodeId, String name, Set<String> keys) {
+        throw notOffered(nodeId, "restore single settings of");
+    }
+
+    /**
      * Compares the node's static configuration with a copy that {@link #keepSettings} saved. Changes nothing. A rollback calls this before
-     * it restores the whole copy, so that it brings back no removed user. Compare where the files are, because the values include secrets.
+     * it restores access settings, so that it brings back no removed user. Compare where the files are, because the values include secrets.
      *
      * @param nodeId the node id
      * @param name the name of the copy
      * @return the keys of listeners, logins and the authorizer that were added, removed or changed; other keys are ignored. The last write
-     *     is that of {@link #applyConfig} or {@link #restoreSettings}. If the result is unavailable, a rollback compares the settings that
+     *     is that of {@link #applyConfig}, {@link #restoreKeys} or {@link #restoreSettings}. If the result is unavailable, a rollback compares the settings that
      *     {@link #nextStart} can report, and warns of the others
      */
     default Observed<Map<String, SettingDifference>> compareAccessSettings(int nodeId, String name) {
@@ -382,8 +410,8 @@ public interface BrokerLifecycle {
      * @param keys the keys that a run is about to change
      * @return the unresolved values of the given keys. A key is included only if its value refers to a config provider. If a value contains
      *     other text in addition to a reference, that text could be a secret, so an implementation may replace the value with
-     *     {@code [hidden]}. If the result is unavailable and the node has {@code config.providers}, a rollback instead restores the whole
-     *     configuration that {@link #keepSettings} saved, which also undoes any later edits
+     *     {@code [hidden]}. If the result is unavailable and the node has {@code config.providers}, a rollback instead takes the keys
+     *     from the configuration that {@link #keepSettings} saved; see {@link #canRestoreKeys}
      */
     default Observed<Map<String, String>> references(int nodeId, Set<String> keys) {
         return notAvailable("references to config providers of node " + nodeId);

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,6 +34,8 @@ import java.util.stream.Stream;
  *
  * <p>{@code quorate-node} must report {@code script=5} or later. On a host with an older script, only {@code status} is run, and every plan
  * and run is refused. Commands of your own need no version. Do not print a line {@code script=} from them, except that of the script.
+ * From {@code script=6} on, the script also {@linkplain #restoreKeys restores single keys}, and takes edited files back to the previous
+ * release in a rollback. Both need a configure command that calls the script.
  *
  * <p>A command must exit with 0 on success. Any other exit code is a failure, except as described below.
  *
@@ -114,6 +117,9 @@ public final class CommandLifecycle implements BrokerLifecycle {
     private final NodeCommands commands;
     private final FenceGuard guard = new FenceGuard();
     private final Time time;
+
+    /** The fence of each node's latest rollback, which tells its install from that of a revert. */
+    private final Map<Integer, Fence> rollbackFences = new ConcurrentHashMap<>();
 
     CommandLifecycle(CommandLifecycleBuilder settings, Time time) {
         this.commands = new NodeCommands(settings);
@@ -209,9 +215,26 @@ public final class CommandLifecycle implements BrokerLifecycle {
         }
     }
 
+    /**
+     * {@inheritDoc}
+     *
+     * <p>Runs no command. The rollback's {@link #install} then has {@code quorate-node} take the JAAS file, and the files that the
+     * configuration names, back to the previous release if they were edited since the upgrade.
+     */
+    @Override
+    public void recordPreviousRelease(Fence fence, int nodeId, KafkaVersion previous) {
+        guard.check(fence, nodeId);
+        rollbackFences.put(nodeId, fence);
+    }
+
     @Override
     public void install(Fence fence, int nodeId, KafkaVersion version) {
         guard.check(fence, nodeId);
+        if (fence.equals(rollbackFences.get(nodeId))
+                && commands.callsScript(CommandKind.INSTALL)
+                && commands.hasSelectiveUndo(nodeId)) {
+            commands.configure(fence, nodeId, inputLine(nodeId, "carry " + version), List.of());
+        }
         commands.change(fence, nodeId, CommandKind.INSTALL, Map.of("version", version.toString()));
     }
 
@@ -229,6 +252,10 @@ public final class CommandLifecycle implements BrokerLifecycle {
         if (!change.isEmpty()) {
             commands.configure(fence, nodeId, input.toString(), change.set().values());
         }
+    }
+
+    private static String inputLines(int nodeId, Set<String> keys) {
+        return keys.stream().sorted().map(key -> inputLine(nodeId, key)).collect(Collectors.joining());
     }
 
     private static String inputLine(int nodeId, String text) {
@@ -317,6 +344,25 @@ public final class CommandLifecycle implements BrokerLifecycle {
     /**
      * {@inheritDoc}
      *
+     * <p>This needs {@code script=6} or later, and keep and configure commands that call {@code quorate-node}.
+     */
+    @Override
+    public boolean canRestoreKeys(int nodeId) {
+        return commands.callsScript(CommandKind.KEEP) && commands.hasSelectiveUndo(nodeId);
+    }
+
+    @Override
+    public boolean restoreKeys(Fence fence, int nodeId, String name, Set<String> keys) {
+        guard.check(fence, nodeId);
+        if (!canRestoreKeys(nodeId)) {
+            return BrokerLifecycle.super.restoreKeys(fence, nodeId, name, keys);
+        }
+        return commands.restoreKeys(fence, nodeId, inputLine(nodeId, "restore " + name) + inputLines(nodeId, keys));
+    }
+
+    /**
+     * {@inheritDoc}
+     *
      * <p>Only {@code quorate-node} can do this. The request goes to its next-start command, in place of the keys, so that a set-up needs
      * neither a new command nor a new rule in sudoers.
      */
@@ -400,7 +446,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
 
     @Override
     public Observed<NextStart> nextStart(int nodeId, Set<String> keys) {
-        String input = keys.stream().sorted().map(key -> inputLine(nodeId, key)).collect(Collectors.joining());
+        String input = inputLines(nodeId, keys);
         Observed<NextStart> next = commands.read(
                 nodeId, CommandKind.NEXT_START, input, printed -> new NodeAnswer(printed.lines()).nextStart(keys));
         if (next.value().isPresent()) {

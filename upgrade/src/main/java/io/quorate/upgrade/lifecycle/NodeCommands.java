@@ -60,6 +60,20 @@ final class NodeCommands {
                 .isPresent();
     }
 
+    /**
+     * Whether the node's configure command can restore single keys and carry edited files. Both requests go to that command, so that a
+     * set-up needs neither a new command nor a new rule in sudoers. Asks for the status only if the host has never answered.
+     */
+    boolean hasSelectiveUndo(int nodeId) {
+        return callsScript(CommandKind.CONFIGURE)
+                && versionCheck
+                        .hasSelectiveUndo(nodeId)
+                        .or(() -> read(nodeId, CommandKind.STATUS, Finished::exitCode)
+                                .value()
+                                .flatMap(_ -> versionCheck.hasSelectiveUndo(nodeId)))
+                        .orElse(false);
+    }
+
     /** Why the host that gave this answer to the status command must not be used. */
     Optional<String> findRefusal(NodeAnswer status) {
         return versionCheck.findRefusal(status);
@@ -91,10 +105,20 @@ final class NodeCommands {
     /** Restores the settings that were saved under this name. Returns false if the host has no such copy. */
     boolean restore(Fence fence, int nodeId, String name) {
         Finished finished = run(nodeId, CommandKind.RESTORE, withFenceValues(fence, Map.of("name", name)), "");
+        return wasRestored(finished, fence, nodeId, CommandKind.RESTORE);
+    }
+
+    /** Sends the configure command a request to restore keys. Returns false if the host has no such copy. */
+    boolean restoreKeys(Fence fence, int nodeId, String request) {
+        Finished finished = run(nodeId, CommandKind.CONFIGURE, withFenceValues(fence, Map.of()), request);
+        return wasRestored(finished, fence, nodeId, CommandKind.CONFIGURE);
+    }
+
+    private static boolean wasRestored(Finished finished, Fence fence, int nodeId, CommandKind step) {
         if (finished.exitCode() == NOTHING_KEPT) {
             return false;
         }
-        requireSuccess(finished, fence, nodeId, CommandKind.RESTORE);
+        requireSuccess(finished, fence, nodeId, step);
         return true;
     }
 

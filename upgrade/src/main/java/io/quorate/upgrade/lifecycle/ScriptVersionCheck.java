@@ -15,6 +15,9 @@ import java.util.regex.Pattern;
 final class ScriptVersionCheck {
     private static final int OLDEST_SUPPORTED = 5;
 
+    /** The first script whose configure command reads the lines {@code restore} and {@code carry}. */
+    private static final int OLDEST_WITH_SELECTIVE_UNDO = 6;
+
     /** The script itself, and not a tool, a directory or a file of the user's with a similar name. */
     private static final Pattern CALL_OF_SCRIPT = Pattern.compile("(^|[\\s/'\"])quorate-node['\"]?\\s+status\\b");
 
@@ -22,6 +25,7 @@ final class ScriptVersionCheck {
     private final boolean expectsVersion;
 
     private final Map<Integer, Boolean> wasRefusedByNode = new ConcurrentHashMap<>();
+    private final Map<Integer, Integer> versionByNode = new ConcurrentHashMap<>();
 
     ScriptVersionCheck(CommandLifecycleBuilder settings) {
         this.expectsVersion = settings.hasStandardScript()
@@ -49,7 +53,13 @@ final class ScriptVersionCheck {
     void remember(int nodeId, NodeAnswer status) {
         if (status.hasState()) {
             wasRefusedByNode.put(nodeId, findRefusal(status).isPresent());
+            versionByNode.put(nodeId, status.scriptVersion().orElse(0));
         }
+    }
+
+    /** Whether the host's latest answer came from a script that restores single keys and carries edited files; empty without an answer. */
+    Optional<Boolean> hasSelectiveUndo(int nodeId) {
+        return Optional.ofNullable(versionByNode.get(nodeId)).map(version -> version >= OLDEST_WITH_SELECTIVE_UNDO);
     }
 
     /** Whether another command must wait for a new status: the script has not answered yet, or it was too old and may have been replaced. */

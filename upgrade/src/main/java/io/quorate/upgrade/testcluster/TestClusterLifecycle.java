@@ -17,6 +17,7 @@ import io.quorate.upgrade.lifecycle.FenceGuard;
 import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.lifecycle.NodeStatus;
+import io.quorate.upgrade.lifecycle.SettingDifference;
 import io.quorate.upgrade.lifecycle.StopMode;
 import io.quorate.upgrade.lifecycle.StopRequest;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -28,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
@@ -61,6 +63,7 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
     private final TestCluster cluster;
     private final FenceGuard guard = new FenceGuard();
     private final Map<String, Map<String, String>> kept = new ConcurrentHashMap<>();
+    private final Map<Integer, Map<String, String>> lastWritten = new ConcurrentHashMap<>();
 
     /**
      * Creates an instance that controls the nodes of the given cluster.
@@ -179,7 +182,12 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
     @Override
     public void applyConfig(Fence fence, int nodeId, ConfigChange change) {
         guard.check(fence, nodeId);
-        cluster.configure(nodeId, change.set(), change.unset());
+        write(nodeId, change.set(), change.unset());
+    }
+
+    private void write(int nodeId, Map<String, String> set, Set<String> unset) {
+        cluster.configure(nodeId, set, unset);
+        lastWritten.put(nodeId, cluster.properties(nodeId));
     }
 
     @Override
@@ -232,8 +240,48 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
         }
         Set<String> gone = new TreeSet<>(cluster.properties(nodeId).keySet());
         gone.removeAll(former.keySet());
-        cluster.configure(nodeId, former, gone);
+        write(nodeId, former, gone);
         return true;
+    }
+
+    @Override
+    public boolean canRestoreKeys(int nodeId) {
+        return true;
+    }
+
+    @Override
+    public boolean restoreKeys(Fence fence, int nodeId, String name, Set<String> keys) {
+        guard.check(fence, nodeId);
+        Map<String, String> former = kept.get(nodeId + " " + name);
+        if (former == null) {
+            return false;
+        }
+        Map<String, String> restored = new TreeMap<>(former);
+        restored.keySet().retainAll(keys);
+        Set<String> gone = new TreeSet<>(keys);
+        gone.removeAll(former.keySet());
+        write(nodeId, restored, gone);
+        return true;
+    }
+
+    /** Reports every key that differs. A rollback ignores those that are no access settings. */
+    @Override
+    public Observed<Map<String, SettingDifference>> compareAccessSettings(int nodeId, String name) {
+        Map<String, String> former = kept.get(nodeId + " " + name);
+        if (former == null) {
+            return BrokerLifecycle.super.compareAccessSettings(nodeId, name);
+        }
+        Map<String, String> present = cluster.properties(nodeId);
+        Map<String, String> written = lastWritten.getOrDefault(nodeId, former);
+        Map<String, SettingDifference> differences = new TreeMap<>();
+        Stream.concat(former.keySet().stream(), present.keySet().stream())
+                .filter(key -> !Objects.equals(former.get(key), present.get(key)))
+                .forEach(key -> differences.put(
+                        key,
+                        Objects.equals(written.get(key), present.get(key))
+                                ? SettingDifference.BEFORE_LAST_WRITE
+                                : SettingDifference.AFTER_LAST_WRITE));
+        return Observed.present(differences);
     }
 
     @Override

@@ -54,6 +54,10 @@ final class SimulatedLifecycle implements BrokerLifecycle {
     IntFunction<List<String>> log = nodeId -> List.of();
     Optional<IntFunction<List<String>>> errors = Optional.empty();
     boolean keepsSettings = true;
+
+    /** Whether single keys can be restored from a copy. Otherwise only whole files can, as with an older node script. */
+    boolean restoresKeys = true;
+
     boolean readsFiles = true;
 
     /** Whether files are generated at each start, so that every key is unreadable. */
@@ -309,6 +313,22 @@ final class SimulatedLifecycle implements BrokerLifecycle {
         if (former != null) {
             cluster.node(nodeId).files.clear();
             cluster.node(nodeId).files.putAll(former);
+            share(nodeId);
+        }
+        return former != null;
+    }
+
+    @Override
+    public boolean canRestoreKeys(int nodeId) {
+        return restoresKeys;
+    }
+
+    @Override
+    public boolean restoreKeys(Fence fence, int nodeId, String name, Set<String> keys) {
+        reach(fence, nodeId);
+        Map<String, String> former = kept.get(nodeId + name);
+        if (former != null) {
+            keys.forEach(key -> cluster.node(nodeId).files.compute(key, (_, _) -> former.get(key)));
             share(nodeId);
         }
         return former != null;

@@ -90,6 +90,37 @@ class NodeScriptOracleIT {
         }
     }
 
+    @Test
+    void restoresKeysAsJavaReadsThem(@TempDir Path root) throws IOException {
+        ScriptHost host = new ScriptHost(root, ScriptHost.CURRENT_SCRIPT);
+        CommandLifecycle lifecycle = host.lifecycle();
+        Fence fence = new Fence("run", 1);
+        for (int round = 0; round < 100; round++) {
+            String copy = draw(SYNTAX, 40) + (random.nextInt(4) == 0 ? "\\" : "");
+            Files.writeString(host.config(), copy, ISO_8859_1);
+            Properties saved = load(host.config());
+            lifecycle.keepSettings(fence, 1, "copy-" + round);
+            String text = draw(SYNTAX, 40) + (random.nextInt(4) == 0 ? "\\" : "");
+            Files.writeString(host.config(), text, ISO_8859_1);
+            Properties expected = load(host.config());
+            Set<String> keys = Stream.concat(
+                            KEYS.stream(), saved.stringPropertyNames().stream().sorted())
+                    .filter(_ -> random.nextBoolean())
+                    .collect(Collectors.toSet());
+            keys.forEach(key -> expected.compute(key, (_, _) -> saved.get(key)));
+
+            assertThat(lifecycle.restoreKeys(fence, 1, "copy-" + round, keys)).isTrue();
+
+            assertThat(load(host.config()))
+                    .as(
+                            "%s of %s into %s",
+                            keys,
+                            copy.chars().boxed().toList(),
+                            text.chars().boxed().toList())
+                    .isEqualTo(expected);
+        }
+    }
+
     private String pick(List<String> choices) {
         return choices.get(random.nextInt(choices.size()));
     }

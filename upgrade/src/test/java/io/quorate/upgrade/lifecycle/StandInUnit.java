@@ -69,6 +69,11 @@ final class StandInUnit implements AutoCloseable {
         return start(List.of("env", "--chdir=" + directory), "-cp", config).pid();
     }
 
+    /** Like {@link #kafkaIn(Path, String)}, with this option of the JVM. */
+    long kafkaWithOptionIn(Path directory, String option, Path config) throws IOException {
+        return start(List.of("env", "--chdir=" + directory), option, config).pid();
+    }
+
     /** Like {@link #kafka}, with this jar open, as a JVM has. */
     long kafkaWithOpenJar(Path jar, Path config) throws IOException {
         return start(List.of("sh", "-c", "exec \"$@\" 3<\"$0\"", jar.toString()), "-cp", config)

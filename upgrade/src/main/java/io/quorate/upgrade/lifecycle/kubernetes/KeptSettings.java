@@ -12,6 +12,9 @@ final class KeptSettings {
     /** Annotations are limited to 256 KiB and a ConfigMap to 1 MiB. A run has at most three rolls and their rollback. */
     private static final int MAX_COPIES = 5;
 
+    /** A repeated run makes such a copy. Only the newest is needed, and many must not displace the copy for the rollback. */
+    private static final String REVERT_PREFIX = "revert-";
+
     private final KubernetesSerialization json;
     private final List<String[]> copies;
 
@@ -31,6 +34,7 @@ final class KeptSettings {
     String with(String name, String text) {
         List<String[]> all = new ArrayList<>(copies);
         if (get(name).isEmpty()) {
+            all.removeIf(copy -> name.startsWith(REVERT_PREFIX) && copy[0].startsWith(REVERT_PREFIX));
             all.add(new String[] {name, text});
         }
         return json.asJson(all.subList(Math.max(0, all.size() - MAX_COPIES), all.size()));

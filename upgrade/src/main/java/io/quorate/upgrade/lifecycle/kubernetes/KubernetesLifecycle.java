@@ -323,8 +323,23 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
 
     @Override
     public boolean restoreSettings(Fence fence, int nodeId, String name) {
+        return restore(fence, nodeId, name, Optional.empty());
+    }
+
+    @Override
+    public boolean canRestoreKeys(int nodeId) {
+        return true;
+    }
+
+    @Override
+    public boolean restoreKeys(Fence fence, int nodeId, String name, Set<String> keys) {
+        return restore(fence, nodeId, name, Optional.of(keys));
+    }
+
+    private boolean restore(Fence fence, int nodeId, String name, Optional<Set<String>> keys) {
         AtomicBoolean found = new AtomicBoolean();
-        withNodeSet(nodeId, "restore the settings of", set -> found.set(configs.restore(set, nodeId, fence, name)));
+        withNodeSet(
+                nodeId, "restore the settings of", set -> found.set(configs.restore(set, nodeId, fence, name, keys)));
         return found.get();
     }
 

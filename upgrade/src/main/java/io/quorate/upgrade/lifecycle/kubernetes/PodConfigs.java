@@ -212,22 +212,28 @@ final class PodConfigs {
                                 .with(name, KeptSecrets.hide(files.getOrDefault(fileName(set, nodeId), "")))));
     }
 
-    boolean restore(NodeSet set, int nodeId, Fence fence, String name) {
+    /** Restores these keys from the named copy, or else all of it. Returns false if there is no such copy. */
+    boolean restore(NodeSet set, int nodeId, Fence fence, String name, Optional<Set<String>> onlyKeys) {
         KubernetesSerialization json = client.getKubernetesSerialization();
         AtomicBoolean found = new AtomicBoolean();
         if (isShared(set, nodeId)) {
             sets.edit(set, nodeId, fence, (template, annotations) -> {
                 Optional<String> kept = new KeptSettings(json, annotations.get(KEPT)).get(name);
-                kept.ifPresent(text -> template.setEnvironment(
-                        KeptSecrets.restore(List.of(json.unmarshal(text, EnvVar[].class)), template.environment())));
+                List<EnvVar> present = template.environment();
+                kept.map(text -> KeptSecrets.restore(List.of(json.unmarshal(text, EnvVar[].class)), present))
+                        .map(saved -> onlyKeys.map(keys -> RestoredVariables.merge(keys, saved, present))
+                                .orElse(saved))
+                        .ifPresent(template::setEnvironment);
                 found.set(kept.isPresent());
             });
         } else {
             editFiles(set, nodeId, fence, files -> {
                 Optional<String> kept = new KeptSettings(json, files.get(savedCopiesFileName(set, nodeId))).get(name);
-                kept.ifPresent(text -> files.put(
-                        fileName(set, nodeId),
-                        KeptSecrets.restore(text, files.getOrDefault(fileName(set, nodeId), ""))));
+                String present = files.getOrDefault(fileName(set, nodeId), "");
+                kept.map(text -> KeptSecrets.restore(text, present))
+                        .map(saved -> onlyKeys.map(keys -> PropertiesLines.restore(keys, saved, present))
+                                .orElse(saved))
+                        .ifPresent(text -> files.put(fileName(set, nodeId), text));
                 found.set(kept.isPresent());
             });
         }

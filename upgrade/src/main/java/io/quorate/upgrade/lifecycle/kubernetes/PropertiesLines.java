@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle.kubernetes;
 
+import io.quorate.internal.file.DataFile;
 import io.quorate.internal.file.PropertiesEntryFormat;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Changes settings in the text of a properties file; comments and the order of lines stay. */
 final class PropertiesLines {
@@ -26,6 +29,15 @@ final class PropertiesLines {
         }
         missing.forEach((key, value) -> lines.add(PropertiesEntryFormat.entry(key, value)));
         return String.join("\n", lines) + "\n";
+    }
+
+    /** Gives the keys the values that they have in the saved text, and removes those that it lacks. */
+    static String restore(Set<String> keys, String saved, String text) {
+        Map<String, String> values = new TreeMap<>(DataFile.parse(saved));
+        values.keySet().retainAll(keys);
+        Set<String> removed = new TreeSet<>(keys);
+        removed.removeAll(values.keySet());
+        return apply(ConfigChange.of(values, removed), text);
     }
 
     /** Lines, joined where one ends with an odd number of backslashes. */

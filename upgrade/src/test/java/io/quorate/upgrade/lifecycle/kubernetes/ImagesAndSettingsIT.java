@@ -30,6 +30,7 @@ import io.quorate.upgrade.version.KafkaVersion;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -249,6 +250,39 @@ class ImagesAndSettingsIT {
                 .isFalse();
         assertThatExceptionOfType(FencedException.class)
                 .isThrownBy(() -> lifecycle.restoreSettings(new Fence("older", 1), 0, "a"));
+    }
+
+    @Test
+    void restoresSingleVariablesBehindThoseThatTheyReferTo() {
+        KubernetesLifecycle lifecycle = set("image: a, env: [{name: POD, value: p}, {name: KAFKA_A, value: '$(POD)'},"
+                        + " {name: KAFKA_B, valueFrom: {secretKeyRef: {name: s, key: k}}}, {name: KAFKA_D, value: '1'}]")
+                .build();
+        List<EnvVar> expected = new ArrayList<>(kafka().getEnv());
+        expected.set(3, new EnvVar("KAFKA_D", "edited", null));
+        Set<String> keys = Set.of("a", "b", "c");
+        assertThat(lifecycle.restoreKeys(FENCE, 0, "roll", keys)).isFalse();
+        lifecycle.keepSettings(FENCE, 0, "roll");
+        lifecycle.applyConfig(FENCE, 0, ConfigChange.of(Map.of("c", "3", "d", "edited"), Set.of("a", "b")));
+        List.of("a", "b", "c", "d", "e").forEach(run -> lifecycle.keepSettings(FENCE, 0, "revert-" + run));
+
+        assertThat(lifecycle.restoreKeys(FENCE, 0, "roll", keys)).isTrue();
+
+        assertThat(kafka().getEnv()).isEqualTo(expected);
+    }
+
+    @Test
+    void restoresSingleKeysOfAFile() {
+        KubernetesLifecycleBuilder builder = builder();
+        render().statefulSets().forEach(builder::statefulSet);
+        KubernetesLifecycle lifecycle = builder.build();
+        String before = file("shop-broker-b-1.properties");
+        lifecycle.keepSettings(FENCE, 14, "roll");
+        lifecycle.applyConfig(FENCE, 14, ConfigChange.of(Map.of("log.dirs", "/new", "a", "1", "b", "2"), Set.of()));
+
+        assertThat(lifecycle.restoreKeys(FENCE, 14, "roll", Set.of("log.dirs", "a")))
+                .isTrue();
+
+        assertThat(file("shop-broker-b-1.properties")).isEqualTo(before + "b=2\n");
     }
 
     @Test
