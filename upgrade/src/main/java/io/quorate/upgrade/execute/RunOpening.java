@@ -426,7 +426,7 @@ final class RunOpening {
         if (isSamePlan) {
             // The nodes have the plan's settings already, so only the earlier run knows the previous ones.
             plan.nodeIds().stream()
-                    .filter(journal::mayBeUpdated)
+                    .filter(node -> journal.mayBeUpdated(node) || journal.keepsEarlierUpdateInRevert(node))
                     .forEach(node -> values.putAll(journal.encodeIntentForNextRun(JournalKey.previousSettings(node))));
         }
         if (isSamePlan || !journal.isSettled()) {

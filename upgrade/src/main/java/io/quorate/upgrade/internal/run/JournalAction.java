@@ -65,7 +65,8 @@ enum JournalAction {
     /**
      * Data only: what a node's settings were before the run changed them, for a revert or a rollback. The subject is the node id. The
      * intent precedes the node's first update. A subject with the prefix {@code kept/} holds the values that a rollback gives the node
-     * instead, because the previous ones would delete records.
+     * instead, because the previous ones would delete records. With {@code revert/}, it holds the settings from before a run that repeats an
+     * earlier one. With {@code restored/}, the intent follows the restore of the node's settings.
      */
     SETTINGS,
     /**

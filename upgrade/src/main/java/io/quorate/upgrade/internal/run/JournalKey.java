@@ -79,6 +79,16 @@ public final class JournalKey {
         return new JournalKey(JournalAction.SETTINGS, String.valueOf(nodeId));
     }
 
+    /** What the node's settings were before this run changed them, if its {@link #previousSettings} are those of an earlier run. */
+    public static JournalKey settingsBeforeRepeatedRun(int nodeId) {
+        return new JournalKey(JournalAction.SETTINGS, "revert/" + nodeId);
+    }
+
+    /** The intent follows the restore of the node's previous settings. */
+    public static JournalKey restoredSettings(int nodeId) {
+        return new JournalKey(JournalAction.SETTINGS, "restored/" + nodeId);
+    }
+
     /** The values that a rollback gives the node instead of its previous ones. */
     public static JournalKey keptSettings(int nodeId) {
         return new JournalKey(JournalAction.SETTINGS, "kept/" + nodeId);

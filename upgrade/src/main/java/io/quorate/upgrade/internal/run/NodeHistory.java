@@ -121,6 +121,11 @@ public record NodeHistory(
         return hasStopIntent() ? with(FORWARD_ROLLS, Restart::withUpdateCancelled) : this;
     }
 
+    /** A rollback goes further back than the revert that the node may have had, so that revert does not count as its restore. */
+    NodeHistory withRevertCancelled() {
+        return with(List.of(Purpose.BACK), Restart::withUpdateCancelled);
+    }
+
     NodeHistory forNextRun() {
         return new NodeHistory(nodeId, restarts, Optional.empty(), false)
                 .with(List.copyOf(restarts.keySet()), Restart::forNextRun);

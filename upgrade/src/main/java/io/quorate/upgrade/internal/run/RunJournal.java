@@ -163,7 +163,12 @@ public final class RunJournal {
             case BASELINE -> baseline.putAll(record.values());
             case PHASE -> {
                 // A new call begins, so the outcome of the previous call no longer applies.
-                mode = Optional.of(Mode.valueOf(record.value("mode")));
+                Mode nextMode = Mode.valueOf(record.value("mode"));
+                if (nextMode == Mode.ROLL_BACK) {
+                    histories.replaceAll((node, history) ->
+                            keepsEarlierUpdateInRevert(node) ? history.withRevertCancelled() : history);
+                }
+                mode = Optional.of(nextMode);
                 wasStarted |= mode.get() == Mode.ROLL;
                 runValues.put(PlanKeys.SAVED_PLAN, record.value(PlanKeys.SAVED_PLAN));
                 runValues.put(ACCEPTED_LOSSES, record.value(ACCEPTED_LOSSES));
@@ -311,6 +316,11 @@ public final class RunJournal {
     /** Short for {@link NodeHistory#mayBeUpdated}. */
     public boolean mayBeUpdated(int nodeId) {
         return node(nodeId).mayBeUpdated();
+    }
+
+    /** Whether the node has the update of an earlier run of the plan even if this run has reverted it, and no rollback has begun. */
+    public synchronized boolean keepsEarlierUpdateInRevert(int nodeId) {
+        return !mode.equals(Optional.of(Mode.ROLL_BACK)) && hasIntent(JournalKey.settingsBeforeRepeatedRun(nodeId));
     }
 
     /** The nodes whose latest restart was begun and not recorded as done, in a new set. They may be running or down. */
