@@ -267,17 +267,19 @@ public final class Upgrades {
      * because that node may still be shutting down. If that is not safe, it restores the rest and ends as {@code BLOCKED}. It starts no
      * other unchanged node. A repeated call starts a node that has died since its restore.
      *
-     * <p><b>What it keeps.</b> A longer retention stays if the old one would delete records, and so does tiered storage if a topic uses it.
-     * A warning names these values, and a node with nothing else to restore is not restarted. If the whole saved file is restored, later
+     * <p><b>What it keeps.</b> Only the keys that the run changed are restored. A repeated call leaves the file of a restored node that is
+     * down as it is. A longer retention stays if the old one would delete records, and so does tiered storage if a topic uses it.
+     * A warning names these values, and a node with nothing else to restore is not restarted. The whole saved file is restored if only it
+     * has an old value, and the lifecycle cannot {@linkplain BrokerLifecycle#restoreKeys restore single keys}. Even then, later
      * edits of the {@linkplain #plan(UpgradeRequest) compared keys} are kept, unless the run changed the same key. A template keeps none,
      * and a lifecycle that reads no files keeps only the values that the broker already runs with.
      *
      * <p><b>When it leaves a node running,</b> and ends as {@code BLOCKED}:
      *
      * <ul>
-     *   <li>The whole file would come back, and a listener, a login (SASL, JAAS, client certificates, the truststore), the authorizer,
-     *       {@code super.users} or {@code allow.everyone.if.no.acl.found} has changed since the run. A setting that cannot be compared only
-     *       causes a warning. Brokers do not report the last two, so they need a lifecycle that reads the file.
+     *   <li>A listener, a login (SASL, JAAS, client certificates, the truststore), the authorizer,
+     *       {@code super.users} or {@code allow.everyone.if.no.acl.found} would be restored, and was edited since the run. A setting that
+     *       cannot be compared only causes a warning. Brokers do not report the last two, so they need a lifecycle that reads the file.
      *   <li>Undoing a later edit, or a change of {@code log.cleanup.policy}, would delete records.
      *   <li>A topic uses tiered storage, which cannot be kept: the previous release lacks it, or the run also changed a secret of it, a
      *       listener or an {@code impl.prefix}.
@@ -287,7 +289,7 @@ public final class Upgrades {
      * <p>An override of {@code NEXT_START} with a new reason accepts the first case, and one of {@code DATA_LOSS} the others.
      *
      * <p>A node that is down, or whose change has locked the run out or broken the quorum, is restored at once, because that may be its
-     * repair. A warning names the edits of listeners and logins that you must repeat on that node. A broker that is down is held back only
+     * repair. It is held back only in the first case above, or
      * if the running brokers show that the restored values would delete records.
      *
      * <p>Journals of {@code 6597e731} and earlier have no listeners or logins to compare, which the node script then compares itself.

@@ -152,7 +152,7 @@ record EarlierUpgrade(RunJournal run, List<RunJournal> laterRuns, List<RunJourna
                 .filter(run::mayBeUpdated)
                 .allMatch(node ->
                         new PreviousSettings(earlier, node).restoreObstacle().isEmpty()
-                                && !context.nodeUpdate().rollbackRestoresFile(earlier, node)
+                                && !new PreviousSettings(earlier, node).rollbackNeedsCopy()
                                 && Changes.keys(plan.change(node)).stream().noneMatch(this::wasChangedByOtherRun)
                                 && plan.rolls().stream()
                                         .limit(1)

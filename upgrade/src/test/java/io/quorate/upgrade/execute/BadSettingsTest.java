@@ -69,8 +69,10 @@ class BadSettingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, whole configuration", "false, restore that reference"})
-    void aRollbackSaysHowItTreatedReferencesThatTheLifecycleCannotList(boolean keepsSettings, String warning) {
+    @CsvSource({"true, true, ROLLED_BACK", "true, false, whole configuration", "false, false, restore that reference"})
+    void aRollbackSaysHowItTreatedReferencesThatTheLifecycleCannotList(
+            boolean keepsSettings, boolean restoresKeys, String warning) {
+        simulation.lifecycle().restoresKeys = restoresKeys;
         simulation.lifecycle().keepsSettings = keepsSettings;
         cluster.nodes.values().forEach(node -> {
             node.files.putAll(Map.of("config.providers", "file", KEY, "${file:/site:selector}"));

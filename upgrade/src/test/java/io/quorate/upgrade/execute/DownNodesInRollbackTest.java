@@ -58,6 +58,7 @@ class DownNodesInRollbackTest {
     @Test
     void aBrokerThatIsDownDoesNotLoseALaterRetentionThatItsTemplateCannotKeep() {
         simulation.lifecycle().hasTemplates = true;
+        simulation.lifecycle().restoresKeys = false;
         runWith(Map.of(HOURS, "168", "plugin.mode", "old"));
         UpgradePlan plan = simulation.restart("plugin.mode", "new");
         simulation.start(plan).requireSuccess();
@@ -78,6 +79,7 @@ class DownNodesInRollbackTest {
     @CsvSource({"false, 10", "true, 10", "true, 1"})
     void aBrokerThatIsDownKeepsItsRecordsBesideOneThatLocksTheRunOut(boolean isLaterEdit, int ageInDays) {
         simulation.lifecycle().hasTemplates = true;
+        simulation.lifecycle().restoresKeys = false;
         runWith(Map.of(HOURS, "168", "plugin.mode", "old"));
         UpgradePlan plan = UpgradePlanner.targeting(Simulation.careless(UpgradeRequest.restart())
                         .change(ConfigChange.of(

@@ -101,18 +101,16 @@ class EditedLoginsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aNodeThatIsDownIsRestoredAndItsUndoneEditIsNamed(boolean isEdited) {
+    void aNodeThatIsDownIsRestoredOnlyIfThatUndoesNoEdit(boolean isEdited) {
         UpgradePlan plan = restartWith(Map.of());
         runWith(isEdited ? Map.of("ssl.client.auth", "required") : Map.of());
         simulation.cluster().node(1).running = false;
 
         UpgradeResult result = simulation.rollBack(plan);
 
-        assertThat(simulation.cluster().node(1).running).isTrue();
-        assertThat(result.warnings())
-                .filteredOn(warning -> warning.contains("has undone an edit"))
-                .hasSize(isEdited ? 1 : 0)
-                .allSatisfy(warning -> assertThat(warning).contains("ssl.client.auth on node 1"));
+        assertThat(simulation.cluster().node(1).running).isEqualTo(!isEdited);
+        assertThat(result.describe()).contains(isEdited ? "Node 1 was not restored, because" : "ROLLED_BACK");
+        assertThat(simulation.cluster().node(1).files).containsEntry("ssl.client.auth", isEdited ? "required" : "none");
     }
 
     @Test
@@ -133,6 +131,7 @@ class EditedLoginsTest {
     }
 
     private UpgradePlan restartWith(Map<String, String> settings) {
+        simulation.lifecycle().restoresKeys = false;
         runWith(BEFORE);
         Map<String, String> change = new HashMap<>(settings);
         change.put("plugin.mode", "new");

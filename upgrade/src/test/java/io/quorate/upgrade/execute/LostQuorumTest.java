@@ -223,6 +223,7 @@ class LostQuorumTest {
     void aRollbackWithoutAQuorumUndoesNoLaterEditThatHoldsRecords(boolean isNodeDown) {
         Scene scene = new Scene(NodeRole.COMBINED, 3);
         scene.simulation.lifecycle().hasTemplates = true;
+        scene.simulation.lifecycle().restoresKeys = false;
         Map.of(HOURS, "168", KEYSTORE, "old", "plugin.mode", "old").forEach(scene::set);
         UpgradePlan plan = UpgradePlanner.targeting(Simulation.careless(UpgradeRequest.restart())
                         .change(ConfigChange.of(Map.of(KEYSTORE, "same-authority", "plugin.mode", "new"), Set.of()))
@@ -360,6 +361,7 @@ class LostQuorumTest {
     void theOverrideThatARollbackAsksForWorksWithoutAQuorum() {
         Scene scene = new Scene(NodeRole.COMBINED, 3);
         scene.simulation.lifecycle().hasTemplates = true;
+        scene.simulation.lifecycle().restoresKeys = false;
         Map.of(HOURS, "168", KEYSTORE, "old", "plugin.mode", "old").forEach(scene::set);
         UpgradePlan plan = UpgradePlanner.targeting(Simulation.careless(UpgradeRequest.restart())
                         .change(ConfigChange.of(Map.of(KEYSTORE, "same-authority", "plugin.mode", "new"), Set.of()))
@@ -407,6 +409,7 @@ class LostQuorumTest {
             String ownHours, String othersHours, Outcome expected) {
         Scene scene = new Scene(NodeRole.COMBINED, 3);
         scene.simulation.lifecycle().hasTemplates = true;
+        scene.simulation.lifecycle().restoresKeys = false;
         Map.of(HOURS, othersHours, "plugin.mode", "old").forEach(scene::set);
         SimulatedNode canary = scene.cluster.node(2);
         canary.files.put(HOURS, ownHours);
@@ -442,6 +445,7 @@ class LostQuorumTest {
             Outcome expected) {
         Scene scene = new Scene(NodeRole.COMBINED, 3);
         scene.simulation.lifecycle().hasTemplates = true;
+        scene.simulation.lifecycle().restoresKeys = false;
         scene.set("plugin.mode", "old");
         SimulatedNode canary = scene.cluster.node(2);
         scene.voters.forEach(node -> setRetention(node, othersMillis, othersHours));
@@ -461,6 +465,7 @@ class LostQuorumTest {
     void anEditOfHoursThatMillisecondsOverrideKeepsNoBrokerDown() {
         Scene scene = new Scene(NodeRole.COMBINED, 3);
         scene.simulation.lifecycle().hasTemplates = true;
+        scene.simulation.lifecycle().restoresKeys = false;
         scene.set("plugin.mode", "old");
         scene.voters.forEach(node -> setRetention(node, node.nodeId == 2 ? "604800000" : "2592000000", "168"));
         UpgradePlan plan = scene.simulation.restart("plugin.mode", SimulatedLifecycle.FATAL);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rollbacks of a new password, which restore whole files. The retention has been raised since, and there are records that need it. */
+/** Rollbacks of a new password, on hosts that can only restore whole files. The retention has been raised since, and there are records that need it. */
 @Tag("sweep")
 class RestoredFileTest {
 
@@ -41,6 +41,7 @@ class RestoredFileTest {
 
     @BeforeEach
     void changeThePasswordAndThenTheRetention() {
+        simulation.lifecycle().restoresKeys = false;
         runWith(Map.of(HOURS, "168", PASSWORD, "old"));
         plan = plan(UpgradeRequest.restart());
         simulation.start(plan).throwIfFailed();

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RollbackMatrixTest {
     private static final String HOURS = "log.retention.hours";
 
-    /** Like a password, it is not reported, so its rollback restores the whole file. It spares the slow digest of a secret. */
+    /** Like a password, it is not reported, so its rollback needs the saved file. It spares the slow digest of a secret. */
     private static final String PLUGIN = "plugin.mode";
 
     private static final String USERS = "super.users";
@@ -49,6 +49,8 @@ class RollbackMatrixTest {
 
     enum Kind {
         PLUGIN,
+        PLUGIN_BY_KEY,
+        PLUGIN_AND_USERS_BY_KEY,
         SHARED_PLUGIN,
         PLUGIN_AND_USERS,
         RETENTION,
@@ -82,10 +84,17 @@ class RollbackMatrixTest {
                                 .map(overrides -> Arguments.of(kind, condition, overrides))));
     }
 
+    private static boolean restoresKeys(Kind kind) {
+        return kind == Kind.PLUGIN_BY_KEY || kind == Kind.PLUGIN_AND_USERS_BY_KEY;
+    }
+
     private static Optional<PreflightCheck> refusal(Kind kind, Condition condition) {
-        boolean restoresFile = kind != Kind.RETENTION && kind != Kind.DISK;
+        boolean restoresFile = kind != Kind.RETENTION && kind != Kind.DISK && !restoresKeys(kind);
         return switch (condition) {
-            case CLOSED, SUPER_USER_REMOVED, AUTHORIZER_ADDED ->
+            case SUPER_USER_REMOVED ->
+                Optional.of(PreflightCheck.NEXT_START)
+                        .filter(_ -> restoresFile || kind == Kind.PLUGIN_AND_USERS_BY_KEY);
+            case CLOSED, AUTHORIZER_ADDED ->
                 Optional.of(PreflightCheck.NEXT_START).filter(_ -> restoresFile);
             case LONGER_IN_TEMPLATE -> Optional.of(PreflightCheck.DATA_LOSS).filter(_ -> restoresFile);
             case ONLY_COPY_ON_DISK -> Optional.of(PreflightCheck.DATA_LOSS);
@@ -102,6 +111,7 @@ class RollbackMatrixTest {
             simulation = simulation.with(SwapOrder.INSTALL_STOP_START);
             simulation.lifecycle().sharesSettings = true;
         }
+        simulation.lifecycle().restoresKeys = restoresKeys(kind) || kind == Kind.MIGRATION;
         simulation.lifecycle().hasTemplates = condition.name().contains("TEMPLATE");
         runWith(BEFORE);
         Function<Mode, UpgradeResult> call = plan(kind, Map.of());
@@ -149,6 +159,7 @@ class RollbackMatrixTest {
         age(250);
         simulation.cluster().losses.areExpected = true;
         simulation.lifecycle().hasTemplates = true;
+        simulation.lifecycle().restoresKeys = false;
         Map<String, String> change = Map.of(HOURS, "200", PLUGIN, "new");
         UpgradePlan plan = restart(change, Map.of(PreflightCheck.DATA_LOSS, "archived"));
         simulation.start(plan).requireSuccess();
@@ -215,7 +226,8 @@ class RollbackMatrixTest {
                 switch (kind) {
                     case RETENTION -> Map.of(HOURS, "200");
                     case DISK -> Map.of("log.dirs", "data,second");
-                    case PLUGIN_AND_USERS -> Map.of(PLUGIN, "new", USERS, "User:a;User:b;User:c");
+                    case PLUGIN_AND_USERS, PLUGIN_AND_USERS_BY_KEY ->
+                        Map.of(PLUGIN, "new", USERS, "User:a;User:b;User:c");
                     default -> Map.of(PLUGIN, "new");
                 },
                 overrides);

@@ -62,7 +62,7 @@ public final class ReadBack {
                 context,
                 roll,
                 node -> roll.purpose() == Roll.Purpose.BACK
-                        ? new PreviousSettings(context, node).knownValues()
+                        ? PreviousSettings.ofCurrentCall(context, node).knownValues()
                         : context.plan().change(roll, node));
     }
 

@@ -24,8 +24,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Finds out whether a node's {@linkplain AccessKeys access settings} were edited since its file was saved. A rollback that restores the
- * file could otherwise silently bring back a removed user or a closed listener. There are two sources:
+ * Finds out whether a node's {@linkplain AccessKeys access settings} were edited since its file was saved. A rollback that restores
+ * them could otherwise silently bring back a removed user or a closed listener. There are two sources:
  *
  * <ul>
  *   <li>The journal has the values that are no secret, and works with every lifecycle. An empty text stands for a key that is not set, and
@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  * </ul>
  *
  * <p>{@link NextStartCheck} records the entry before it lets a roll change the node's settings, and {@link RollbackCheck} asks for the
- * edits. {@link RestoredFile} names those that are undone all the same.
+ * edits.
  */
 record SavedAccessSettings(RunContext context, int node) {
     private static final int COMPARISON_ATTEMPTS = 3;
@@ -69,30 +69,33 @@ record SavedAccessSettings(RunContext context, int node) {
     }
 
     /**
-     * Returns the keys that have neither their saved value nor the run's. Warns of those that cannot be compared, unless the node is known
-     * to have no authorizer, or no logins.
+     * Returns the keys that the rollback would restore, and that have neither their saved value nor the run's. Warns of those that cannot
+     * be compared, unless the node is known to have no authorizer, or no logins. Sends no request if no access key would be restored.
+     *
+     * @param mayAskBroker whether the node runs and answers, so that it can stand in for a file that cannot be read
      */
-    Set<String> findEditedKeys() {
-        Map<String, String> current = readCurrentValues();
+    Set<String> findEditedKeys(boolean mayAskBroker) {
+        boolean restoresFile = context.nodeUpdate().rollbackRestoresFile(context, node);
+        Set<String> restoredKeys = new TreeSet<>(context.nodeUpdate().keysRestoredByRollback(context, node));
+        restoredKeys.removeIf(key -> !AccessKeys.contains(key));
+        if (!restoresFile && restoredKeys.isEmpty()) {
+            return Set.of();
+        }
+        Map<String, String> current = mayAskBroker ? readCurrentValues() : readFileValues();
         Observed<Map<String, SettingDifference>> differences = compareOnHost();
         Comparison comparison = compare(current, differences.value());
-        if (differences.value().isEmpty()) {
+        if (!restoresFile) {
+            comparison.edited().retainAll(restoredKeys);
+            // Without the host's comparison, nothing is known of the keys that the journal does not hold.
+            restoredKeys.removeIf(key -> !comparison.undecided().contains(key)
+                    && (differences.value().isPresent() || AccessKeys.JOURNALED.contains(key)));
+            warnOfIncomparable(restoredKeys);
+        } else if (differences.value().isEmpty()) {
             warnWithoutHost(comparison.undecided(), current, differences.gaps().getFirst());
         } else {
             warnOfIncomparable(comparison.undecided());
         }
         return comparison.edited();
-    }
-
-    /** Like {@link #findEditedKeys}, for a node that may be down: asks no broker, repeats no call, and does not warn. */
-    Set<String> findEditedKeysInFile() {
-        String copyName = context.nodeUpdate().savedCopyName(context, node);
-        return compare(
-                        readFileValues(),
-                        context.lifecycle()
-                                .compareAccessSettings(node, copyName)
-                                .value())
-                .edited();
     }
 
     private record Comparison(Set<String> edited, Set<String> undecided) {}

@@ -106,6 +106,9 @@
  * <tr><td>A rollback would delete records all the same, or undo an edit of access settings</td><td>{@link RollbackCheck},
  *     {@link SavedAccessSettings}</td>
  *     <td>blocks, unless overridden</td><td>{@code RollbackMatrixTest.onlyAHarmfulRollbackIsRefused}</td></tr>
+ * <tr><td>Such an edit would be undone on a node that is down</td><td>{@link RollbackCheck}</td>
+ *     <td>starts the other nodes that are down, and blocks, unless
+ *     overridden</td><td>{@code RestoredKeysTest.anEditedAccessKeyKeepsOnlyItsOwnNodeDownUntilItIsOverridden}</td></tr>
  * <tr><td>The node's file cannot be saved, and only the copy could undo the change</td><td>{@code SettingsCopy}</td>
  *     <td>repeats the call, and blocks</td><td>{@code FailedCopyTest.noNodeIsStoppedUntilItsCopyIsConfirmed}</td></tr>
  * <tr><td>A first start in KRaft mode would lose records or listeners</td><td>{@link DynamicConfigsCheck}</td>
@@ -142,6 +145,8 @@
  *     <td>starts the node, and blocks</td><td>{@code RollingUpgradeTest.startsANodeAsItIsWhenNothingCanBeInstalledOnIt}</td></tr>
  * <tr><td>The journal cannot be written</td><td>{@link NodeRestart}</td>
  *     <td>starts the node, and ends the run</td><td>{@code NodeLeftDownTest.everyNodeRunsWhereverTheJournalsDiskFills}</td></tr>
+ * <tr><td>A restored key has a pending edit that the run's change replaced</td><td>{@link RestoredKeys}</td>
+ *     <td>writes the value that the node ran with</td><td>{@code RestoredKeysTest.aRevertDoesNotApplyThePendingEditThatTheRunReplaced}</td></tr>
  * <tr><td>The present retention cannot be kept in a restored file</td><td>{@link RestoredFile}</td>
  *     <td>blocks, and leaves the node down</td><td>{@code RestoredFileTest.aFailedCommandStartsNoBrokerWithTheOldRetention}</td></tr>
  * </table>
