@@ -27,6 +27,7 @@ class IdleOverrideTest {
     @BeforeEach
     void restartWithAnIdleOverride() {
         simulation.lifecycle().hasTemplates = true;
+        simulation.lifecycle().restoresKeys = false;
         runWith(HOURS, "168");
         runWith(PASSWORD, "old");
         simulation.start(plan("left over")).requireSuccess();

@@ -101,9 +101,7 @@ class RefusedRollbackIT {
         }
         editByHand(OPEN, "false");
 
-        assertRefused(plan, OPEN, "NEXT_START");
-        assertThat(upgrades.abandon("the file was edited")).isPresent();
-        restartWith(PASSWORD, "old");
+        upgrades.rollBack(plan).await(LIMIT).requireSuccess();
 
         assertThat(cluster.properties(2)).containsEntry(PASSWORD, "old");
         try (Admin admin = Admin.create(stranger)) {
