@@ -40,11 +40,13 @@ record MissingSecrets(RunContext context) {
                     + " To restore it without the secrets, call rollBack(plan).";
         }
         try {
-            new RunClaims(context)
-                    .runWithRecoveryClaim(
+            Set<Integer> claimed = new RunClaims(context)
+                    .recoverUnclaimedNodes(
                             Set.of(nodeId),
-                            () -> context.lifecycle().start(context.journal().fence(), nodeId));
-            return "Node " + nodeId + ", which the run had stopped, was started. Check that it rejoins the cluster.";
+                            _ -> context.lifecycle().start(context.journal().fence(), nodeId));
+            return claimed.isEmpty()
+                    ? "Node " + nodeId + ", which the run had stopped, was started. Check that it rejoins the cluster."
+                    : "Node " + nodeId + " stays down, because another tool has claimed it.";
         } catch (FencedException e) {
             return "Node " + nodeId + " was not started: " + e.getMessage();
         } catch (LifecycleException _) {

@@ -6,7 +6,6 @@ import io.quorate.Quorate;
 import io.quorate.claim.Claims;
 import io.quorate.internal.unit.Durations;
 import io.quorate.time.Time;
-import io.quorate.upgrade.internal.phase.ControllersOfRun;
 import io.quorate.upgrade.internal.phase.UpgradeRun;
 import io.quorate.upgrade.internal.run.AdminGateway;
 import io.quorate.upgrade.internal.run.Canary;
@@ -189,25 +188,19 @@ public final class RollingUpgradeCoordinator {
     }
 
     private UpgradeExecution begin(UpgradePlan plan, Mode mode) {
-        return begin(withControllersOfContinuedRun(plan, mode), mode, Optional.empty());
-    }
-
-    private UpgradePlan withControllersOfContinuedRun(UpgradePlan plan, Mode mode) {
-        if (!ControllersOfRun.mayBeMissingFrom(plan)) {
-            return plan;
-        }
-        return RunRecognition.findPlanOfContinuedRun(
-                        plan, mode, launcher.readLatestRun(plan.clusterId()), launcher.lifecycle())
-                .map(planOfRun -> ControllersOfRun.addTo(plan, planOfRun))
-                .orElse(plan);
+        return begin(plan, mode, Optional.empty());
     }
 
     private UpgradeExecution begin(UpgradePlan plan, Mode mode, Optional<String> resumed) {
-        return launcher.launch(plan, context -> new RunOpening(context).outcomeIfAlreadyComplete(mode), context -> {
-            RunLauncher.requireUnfinished(context.journal(), resumed);
-            new RunOpening(context).open(mode);
-            return verifier -> UpgradeRun.runPhases(context, mode, verifier);
-        });
+        return launcher.launch(
+                plan,
+                run -> RunRecognition.withNodesOfRun(plan, mode, run, launcher.lifecycle()),
+                context -> new RunOpening(context).outcomeIfAlreadyComplete(mode),
+                context -> {
+                    RunLauncher.requireUnfinished(context.journal(), resumed);
+                    new RunOpening(context).open(mode);
+                    return verifier -> UpgradeRun.runPhases(context, mode, verifier);
+                });
     }
 
     RunLauncher launcher() {

@@ -56,31 +56,34 @@ record RunLauncher(
      * {@code secrets} in all its messages.
      */
     UpgradeExecution launch(UpgradePlan plan, Secrets secrets, Function<RunContext, UpgradeRun.Work> opening) {
-        return launch(plan, secrets, context -> Optional.empty(), opening);
+        return launch(plan, secrets, _ -> plan, context -> Optional.empty(), opening);
     }
 
-    /** The same with the secrets of the plan's request, unless {@code completed} returns the outcome of work that is already done. */
+    /**
+     * The same with the secrets of the plan's request, unless {@code completed} returns the outcome of work that is already done. The run
+     * gets the plan that {@code withNodesOfRun} returns for the journal.
+     */
     UpgradeExecution launch(
             UpgradePlan plan,
+            Function<RunJournal, UpgradePlan> withNodesOfRun,
             Function<RunContext, Optional<Outcome>> completed,
             Function<RunContext, UpgradeRun.Work> opening) {
-        return launch(plan, Changes.secrets(plan.request()), completed, opening);
+        return launch(plan, Changes.secrets(plan.request()), withNodesOfRun, completed, opening);
     }
 
     private UpgradeExecution launch(
-            UpgradePlan plan,
+            UpgradePlan given,
             Secrets secrets,
+            Function<RunJournal, UpgradePlan> withNodesOfRun,
             Function<RunContext, Optional<Outcome>> completed,
             Function<RunContext, UpgradeRun.Work> opening) {
-        requireUsableHosts(plan);
-        ClusterGateway gateway = gateways.apply(Optional.of(plan));
-        ClusterIdCheck.findMismatch(plan, gateway, lifecycle).ifPresent(reason -> {
-            throw new UpgradeRefusedException("run the plan", List.of(reason));
-        });
-        JournalSession session = journal.open(plan.clusterId());
-        ClusterPin pin = Pinnable.pin(gateway, plan.clusterId());
+        ClusterGateway gatewayOfGiven = connect(given);
+        JournalSession session = journal.open(given.clusterId());
+        ClusterPin pin = Pinnable.pin(gatewayOfGiven, given.clusterId());
         try {
-            RunJournal run = requireCluster(new RunJournal(session, time), plan.clusterId());
+            RunJournal run = requireCluster(new RunJournal(session, time), given.clusterId());
+            UpgradePlan plan = withNodesOfRun.apply(run);
+            ClusterGateway gateway = plan.roles().equals(given.roles()) ? gatewayOfGiven : connect(plan);
             RunSignals signals = new RunSignals(time, settings.polling().longestPause());
             ProgressTracker tracker = new ProgressTracker(time, listener, secrets);
             RunContext context = new RunContext(
@@ -115,6 +118,16 @@ record RunLauncher(
             session.close();
             throw e;
         }
+    }
+
+    /** Returns the gateway for the plan. Refuses a plan whose hosts cannot be used, or that belongs to another cluster. */
+    private ClusterGateway connect(UpgradePlan plan) {
+        requireUsableHosts(plan);
+        ClusterGateway gateway = gateways.apply(Optional.of(plan));
+        ClusterIdCheck.findMismatch(plan, gateway, lifecycle).ifPresent(reason -> {
+            throw new UpgradeRefusedException("run the plan", List.of(reason));
+        });
+        return gateway;
     }
 
     /** Asks the hosts again, because the plan may be a stored one, and a run that is continued ignores its preflight. */

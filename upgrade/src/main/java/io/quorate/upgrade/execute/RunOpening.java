@@ -10,6 +10,7 @@ import io.quorate.upgrade.internal.phase.UpgradeRollback;
 import io.quorate.upgrade.internal.phase.UpgradeRun;
 import io.quorate.upgrade.internal.roll.NodeRoller;
 import io.quorate.upgrade.internal.run.JournalKey;
+import io.quorate.upgrade.internal.run.NodeHistory;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
@@ -18,7 +19,6 @@ import io.quorate.upgrade.internal.secret.PlanDigestCache;
 import io.quorate.upgrade.internal.secret.PlanKeys;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.json.UpgradePlanJson;
-import io.quorate.upgrade.lifecycle.ProcessState;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.Roll;
@@ -189,7 +189,7 @@ final class RunOpening {
                     "Run " + journal.runId() + " of the same plan has begun its rollback. State: " + state() + ". "
                             + remedy(journal));
         }
-        requireInterruptedNodesKnown(START);
+
         // Once the run has begun to stop nodes, the preflight of a plan with rolls is not enforced: nodes that are down
         // or upgraded already would fail it if the plan was made again.
         if (plan.rolls().isEmpty() || journal.nodesWithStopIntent().isEmpty()) {
@@ -238,7 +238,6 @@ final class RunOpening {
         if (plan.rolls().isEmpty()) {
             throw refusal(FINALIZE, plan.path().describe());
         }
-        requireInterruptedNodesKnown(FINALIZE);
     }
 
     /** Returns the run values that the rollback's first record must hold. */
@@ -293,9 +292,7 @@ final class RunOpening {
             state.ifPresent(observed -> offline.removeAll(observed.onlineBrokers()));
             refusals.requirePreviousSettings(offline);
         }
-        if (isSamePlan) {
-            requireInterruptedNodesKnown(ROLL_BACK);
-        }
+
         return takeOverFromEarlierRun(earlier);
     }
 
@@ -362,26 +359,6 @@ final class RunOpening {
                         || !context.stoppedNodesOfRun().isEmpty());
     }
 
-    /**
-     * Refuses the call if a node whose restart was interrupted is neither in the plan nor known to the lifecycle. Kafka may not list a
-     * broker that is down, so a plan that was made meanwhile can lack it, and would leave it down.
-     */
-    private void requireInterruptedNodesKnown(String operation) {
-        Set<Integer> missing = journal.interruptedNodes();
-        missing.removeAll(plan.nodeIds());
-        // The run adds an interrupted node to its rolls if the lifecycle knows the node (see Membership).
-        missing.removeIf(node -> context.status(node).state() != ProcessState.UNKNOWN);
-        if (!missing.isEmpty()) {
-            throw refusal(
-                    operation,
-                    "The restart of " + Text.named("node", missing)
-                            + " was interrupted, and this plan does not include "
-                            + Text.plural(missing.size(), "it", "them")
-                            + ". Use the plan that started the run, or start the missing nodes and"
-                            + " plan again. If they were decommissioned, call abandon(reason).");
-        }
-    }
-
     private void requireExecutable(String operation) {
         List<String> reasons = new ArrayList<>();
         plan.preflight().blocking().forEach(finding -> reasons.add(finding.describe()));
@@ -422,11 +399,10 @@ final class RunOpening {
         UpgradeRollback.undoRollOf(plan.rollbackBeforeFinalization())
                 .flatMap(Roll::version)
                 .ifPresent(version -> values.put(UpgradeRollback.PREVIOUS_RELEASE_KEY, version.toString()));
-        plan.versions().forEach((node, version) -> values.put("from/" + node, version.describe()));
+        values.putAll(RunJournal.encodeFoundReleases(plan.versions()));
         if (isSamePlan) {
             // The nodes have the plan's settings already, so only the earlier run knows the previous ones.
-            plan.nodeIds().stream()
-                    .filter(node -> journal.mayBeUpdated(node) || journal.keepsEarlierUpdateInRevert(node))
+journal.nodesOfRun().stream().filter(node -> journal.mayBeUpdated(node) || journal.keepsEarlierUpdateInRevert(node))
                     .forEach(node -> values.putAll(journal.encodeIntentForNextRun(JournalKey.previousSettings(node))));
         }
         if (isSamePlan || !journal.isSettled()) {

@@ -48,7 +48,9 @@ public final class FileUpgradeJournal implements UpgradeJournal {
             return FileSession.open(cluster);
         } catch (FileLease.HeldException e) {
             throw new JournalOwnershipException(
-                    "Could not open the journal of cluster " + clusterId + " for an upgrade: " + e.getMessage(), e);
+                    "Could not open the journal of cluster " + clusterId + " for an upgrade: " + e.getMessage()
+                            + " If it is a run of your own program, call abort() on it and await its result. Then repeat the call.",
+                    e);
         } catch (IOException e) {
             throw new JournalException(
                     "Could not open the journal in " + cluster + ": " + e + ". Nothing was changed in the cluster.", e);

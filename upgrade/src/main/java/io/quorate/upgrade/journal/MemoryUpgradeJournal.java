@@ -25,7 +25,7 @@ public final class MemoryUpgradeJournal implements UpgradeJournal {
         if (openSessions.containsKey(clusterId)) {
             throw new JournalOwnershipException(
                     "Could not open the journal of cluster " + clusterId
-                            + ": another run in this process holds it. Wait for that run to finish, or close it.",
+                            + ": another run in this process holds it. Wait for that run to finish, or call abort() on it and await its result. Then repeat the call.",
                     null);
         }
         Session session = new Session(clusterId, latestTokens.merge(clusterId, 1L, Long::sum));

@@ -73,7 +73,7 @@ public record GateReason(Kind kind, String subject, String saw, String remedy) i
 
     /** {@return the observed condition and the remedy as human-readable text} */
     public String describe() {
-        return subject + ": " + saw + " " + remedy;
+        return remedy.isEmpty() ? message() : message() + " " + remedy;
     }
 
     /** {@return {@code ERROR}, because every reason blocks the stop} */

@@ -60,6 +60,20 @@ record Simulation(SimulatedCluster cluster, SimulatedLifecycle lifecycle, Upgrad
         return cluster;
     }
 
+    /** The brokers have the first ids and lead one partition each. Three dedicated controllers follow. */
+    static Simulation withDedicatedControllers(int brokers, SimulatedCluster.Weather weather) {
+        SimulatedCluster cluster = new SimulatedCluster(weather);
+        for (int i = 0; i < brokers; i++) {
+            cluster.add(NodeRole.BROKER, Optional.empty(), OLD);
+            cluster.addPartition(List.of(i + 1, (i + 1) % brokers + 1, (i + 2) % brokers + 1));
+        }
+        for (int i = 0; i < 3; i++) {
+            cluster.add(NodeRole.CONTROLLER, Optional.empty(), OLD);
+        }
+        cluster.settle();
+        return of(cluster);
+    }
+
     /** Three brokers of Kafka 3.5, without a quorum. */
     static Simulation withZooKeeper(SimulatedCluster.Weather weather) {
         Simulation simulation = of(new SimulatedCluster(weather));

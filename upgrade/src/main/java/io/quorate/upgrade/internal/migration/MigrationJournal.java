@@ -19,7 +19,6 @@ import java.util.stream.Stream;
 /**
  * Interprets the run's journal for a migration: which step and which restarts were interrupted, and whether the run may still change its
  * direction. A call asks this when it opens the run and when it resumes work. The phase is not in the journal, because it is observed.
- *
  */
 public record MigrationJournal(RunJournal journal) {
     /** A value of RUN_BEGUN: the brokers when the run began, separated by commas. */

@@ -38,7 +38,7 @@ import java.util.TreeSet;
  * each with the context that it needs.
  */
 final class MigrationSteps {
-    /** The subject of the approval that the operator may have to give before the copy.  */
+    /** The subject of the approval that the operator may have to give before the copy. */
     private static final String COPY_APPROVAL = "the copy of the metadata";
 
     private final MigrationScope scope;

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * Gives a plan that continues a run the controllers that the run knows. The coordinator calls it before it opens the journal.
+ * Gives a plan that continues a run the controllers that the run knows. The coordinator calls it before it opens the run.
  *
  * <p>The planner takes the controllers from the quorum. A plan that is made again while there is no quorum therefore omits dedicated
  * controllers, and takes combined nodes for brokers. Its call would restore no controller, and would skip the checks that keep a
@@ -63,15 +63,7 @@ public final class ControllersOfRun {
         roles.putAll(planOfRun.roles());
         List<Wave> waves = mergeWaves(plan, planOfRun);
         UnaryOperator<Roll> withWaves = roll -> new Roll(roll.purpose(), roll.version(), roll.change(), waves);
-        return Membership.builderOf(plan)
-                .versions(versions)
-                .roles(roles)
-                .rolls(plan.rolls().stream().map(withWaves).toList())
-                .rollback(
-                        Membership.fitRollback(plan.rollbackBeforeFinalization(), withWaves),
-                        Membership.fitRollback(plan.rollbackAfterFinalization(), withWaves))
-                .build()
-                .startingFrom(plan.previousSettings());
+        return Membership.rebuild(plan, versions, roles, withWaves);
     }
 
     /**

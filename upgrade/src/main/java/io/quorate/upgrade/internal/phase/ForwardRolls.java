@@ -40,8 +40,8 @@ record ForwardRolls(RunContext context, BaselineVerifier verifier) {
             }
         }
         Membership membership = new Membership(context);
-        membership.awaitAllUp();
         membership.requireAddedBrokersRunRelease(
+                membership.awaitAllUp(),
                 context.plan().request().target(),
                 "Plan again with the same request and start that plan: it continues this run.");
         pins.applyPendingAfterRolls();
@@ -88,7 +88,7 @@ record ForwardRolls(RunContext context, BaselineVerifier verifier) {
             if (!context.plan().change(roll, step.nodeId()).isEmpty()) {
                 continue;
             }
-            NodeStatus status = context.lifecycle().status(step.nodeId());
+            NodeStatus status = context.status(step.nodeId());
             boolean hasRestartBegun = context.journal()
                     .node(step.nodeId())
                     .restart(roll.purpose())

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.phase;
 
+import io.quorate.availability.QuorumImpact;
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
-import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.text.Reasons;
 import io.quorate.upgrade.internal.run.ClusterIdCheck;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -41,8 +42,7 @@ import java.util.function.UnaryOperator;
 record Membership(RunContext context) {
     /**
      * Returns a context whose plan lacks the decommissioned nodes, and warns of each. A finalization and a rollback also take in brokers
-     * that have joined, because they concern the whole cluster. A start does not, because it restarts only what was reviewed. Every call
-     * takes in interrupted nodes.
+     * that have joined, because they concern the whole cluster. A start does not, because it restarts only what was reviewed.
      */
     RunContext fitPlanToCluster(Mode mode) {
         // The cluster may be unable to respond without a node that this run left down, so the read is then tried only
@@ -53,13 +53,8 @@ record Membership(RunContext context) {
                         .value()
                         .filter(state -> state.topics().isComplete());
         observed.ifPresent(state -> ClusterIdCheck.requireClusterOfPlan(context.plan(), state));
-        Set<Integer> removedBrokers = observed.map(this::decommissionedBrokers).orElse(Set.of());
-        Set<Integer> removedControllers = observed.flatMap(
-                        state -> state.quorum().value())
-                .map(this::decommissionedControllersOfRun)
-                .orElse(Set.of());
-        // A broker that an earlier call left down may be missing from both Kafka and the plan, but not the journal.
-        Set<Integer> unplanned = context.journal().interruptedNodes();
+        Set<Integer> removed = observed.map(this::findRemovedNodes).orElse(Set.of());
+        Set<Integer> unplanned = new TreeSet<>();
         observed.filter(state -> mode != Mode.ROLL).ifPresent(state -> unplanned.addAll(state.onlineBrokers()));
         unplanned.removeAll(context.plan().nodeIds());
         // A request for chosen nodes does not extend to other brokers.
@@ -67,47 +62,88 @@ record Membership(RunContext context) {
         List<NodeStep> added = unplanned.stream()
                 .map(node -> stepForAddedBroker(observed, node))
                 .toList();
-        removedBrokers.forEach(
+        removed.forEach(
                 node -> context.tracker()
                         .warn(
-                                "Broker " + node
-                                        + " is no longer in the cluster (not listed, not running and without replicas), so it was skipped."));
-        removedControllers.forEach(node -> context.tracker()
-                .warn("Controller " + node
-                        + " is no longer in the cluster (not a voter and not running), so it was skipped."));
-        Set<Integer> removed = new TreeSet<>(removedBrokers);
-        removed.addAll(removedControllers);
+                                context.plan().roles().get(node) == NodeRole.CONTROLLER
+                                        ? "Controller " + node
+                                                + " is no longer in the cluster (not a voter and not running), so it was skipped."
+                                        : "Broker " + node
+                                                + " is no longer in the cluster (not listed, not running and without replicas), so it was skipped."));
         return removed.isEmpty() && added.isEmpty()
                 ? context
                 : context.with(rebuildPlan(removed, added), context.gateway(), context.nodeUpdate());
     }
 
     /**
-     * Waits until no node of the plan is stopped and every broker is online. The journal shows that a node was restarted, not that it still
-     * runs: it may have died later in the roll, or while no coordinator ran.
+     * Waits until no node of the plan is stopped, every broker is online, and every controller that the run has restarted is caught up. The
+     * journal shows that a node was restarted, not that it still works: it may have died or hung later in the roll, or while no coordinator
+     * ran. Warns of the other controllers that are behind, and returns the brokers and the quorum of the last poll.
      */
-    void awaitAllUp() {
+    ClusterState awaitAllUp() {
+        List<ClusterState> polled = new ArrayList<>();
         context.await(
-                "every node to be up (start those that are down, then repeat the call)",
+                "every node to be up (start those that are down, restart those that hang, then repeat the call)",
                 context.settings().nodeTimeout(),
                 () -> {
-                    Set<Integer> online = context.gateway().observeBrokers().onlineBrokers();
-                    Set<Integer> brokers = context.plan().brokerIds();
-                    return context.plan().nodeIds().stream()
-                            .filter(node -> context.status(node).isStopped()
-                                    || (brokers.contains(node) && !online.contains(node)))
-                            .map(node -> "node " + node + " is down or fenced")
-                            .toList();
+                    polled.clear();
+                    polled.add(context.gateway().observeQuorum());
+                    return describeMissingNodes(polled.getFirst());
                 });
+        findControllersBehind(polled.getFirst())
+                .forEach(node -> context.tracker()
+                        .warn("Controller " + node
+                                + ", which this run did not restart, has not caught up with the quorum."));
+        return polled.getFirst();
+    }
+
+    private List<String> describeMissingNodes(ClusterState state) {
+        Set<Integer> brokers = context.plan().brokerIds();
+        Set<Integer> restartedControllers = context.journal().nodesWithStopIntent();
+        restartedControllers.retainAll(controllerIds());
+        List<Integer> behind = findControllersBehind(state);
+        List<String> missing = new ArrayList<>();
+        for (int node : context.plan().nodeIds()) {
+            if (context.status(node).isStopped()
+                    || (brokers.contains(node) && !state.onlineBrokers().contains(node))) {
+                missing.add("node " + node + " is down or fenced");
+            } else if (restartedControllers.contains(node) && behind.contains(node)) {
+                missing.add("controller " + node + " has not caught up with the quorum");
+            }
+        }
+        if (!restartedControllers.isEmpty()) {
+            RunStoppedException.throwIfDenied(state.quorum().gaps());
+            state.quorum().gaps().forEach(gap -> missing.add(Reasons.concat("could not read ", gap.describe())));
+        }
+        return missing;
+    }
+
+    private List<Integer> controllerIds() {
+        return context.plan().nodeIds().stream()
+                .filter(node -> context.plan()
+                        .roles()
+                        .getOrDefault(node, NodeRole.BROKER)
+                        .isController())
+                .toList();
+    }
+
+    /** The plan's controllers that are not caught up; none if the quorum could not be read. */
+    private List<Integer> findControllersBehind(ClusterState state) {
+        return state.quorum().value().stream()
+                .flatMap(quorum -> controllerIds().stream()
+                        .filter(node -> quorum.leadership().leaderId() < 0
+                                || quorum.replica(node)
+                                        .filter(replica -> quorum.isCaughtUp(replica, QuorumImpact.TOLERANCE))
+                                        .isEmpty()))
+                .toList();
     }
 
     /**
      * Ends the run if a broker that joined after the plan was made is not known to run the release, because the roll is then incomplete.
      * Otherwise, and if there is no release to compare, only warns of each such broker.
      */
-    void requireAddedBrokersRunRelease(Optional<KafkaVersion> release, String remedy) {
-        Set<Integer> added = addedBrokers(new RequiredReads(context)
-                .read("the brokers", () -> Observed.present(context.gateway().observeBrokers())));
+    void requireAddedBrokersRunRelease(ClusterState state, Optional<KafkaVersion> release, String remedy) {
+        Set<Integer> added = addedBrokers(state);
         if (added.isEmpty()) {
             return;
         }
@@ -178,53 +214,47 @@ record Membership(RunContext context) {
         return added;
     }
 
-    /**
-     * Returns the plan's brokers that were decommissioned: Kafka does not list them, they hold no replica, they are not running, and they
-     * are not interrupted. A node that is also a controller never counts.
-     */
-    private Set<Integer> decommissionedBrokers(ClusterState state) {
+    /** Returns the plan's nodes that have left the cluster: Kafka does not list them, they are no voters, and they hold no replica. */
+    private Set<Integer> findRemovedNodes(ClusterState state) {
         Set<Integer> removed = new TreeSet<>();
         context.plan().roles().forEach((node, role) -> {
-            if (role == NodeRole.BROKER && state.broker(node).isEmpty()) {
+            boolean mayBeVoter = role.isController()
+                    && state.quorum()
+                            .value()
+                            .map(quorum -> quorum.isVoter(node))
+                            .orElse(true);
+            if (state.broker(node).isEmpty() && !mayBeVoter) {
                 removed.add(node);
             }
         });
-        removed.removeAll(context.journal().interruptedNodes());
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             for (int index = 0; index < topic.partitionCount() && !removed.isEmpty(); index++) {
                 topic.partition(index).replicas().forEach(removed::remove);
             }
         }
-        removed.removeIf(node -> context.status(node).isRunning());
+        removed.removeAll(context.plan().request().controllers());
+        removed.removeIf(this::mayStillBelong);
         return removed;
     }
 
     /**
-     * Returns the dedicated controllers that {@link ControllersOfRun} has added to the plan, and that the planner would have left out had it
-     * seen this quorum: they are neither voters nor running. An interrupted node never counts.
+     * Whether a node that Kafka does not know may just be waiting for its start. One that is stopped may if the run has stopped it, or if it
+     * is a controller that the planner has seen, and so an observer. One whose host is gone too does not.
      */
-    private Set<Integer> decommissionedControllersOfRun(MetadataQuorum quorum) {
-        UpgradePlan plan = context.plan();
-        Set<Integer> removed = new TreeSet<>();
-        if (ControllersOfRun.wasQuorumUnread(plan)) {
-            plan.roles().forEach((node, role) -> {
-                if (role == NodeRole.CONTROLLER && !quorum.isVoter(node)) {
-                    removed.add(node);
-                }
-            });
-        }
-        removed.removeAll(plan.request().controllers());
-        removed.removeAll(context.journal().interruptedNodes());
-        removed.removeIf(node -> context.status(node).isRunning());
-        return removed;
+    private boolean mayStillBelong(int nodeId) {
+        NodeStatus status = context.status(nodeId);
+        NodeRole role = context.plan().roles().getOrDefault(nodeId, NodeRole.BROKER);
+        boolean mayBeObserver = role == NodeRole.COMBINED
+                || (role == NodeRole.CONTROLLER && !ControllersOfRun.wasQuorumUnread(context.plan()));
+        return status.isRunning()
+                || (status.isStopped()
+                        && (mayBeObserver || context.journal().node(nodeId).isInterrupted()));
     }
 
-    /**
-     * Describes the restart of a broker that the plan lacks. Ends the run unless the lifecycle reports it as running, or it is interrupted.
-     */
+    /** Describes the restart of a broker that has joined. Ends the run unless the lifecycle reports it as running. */
     private NodeStep stepForAddedBroker(Optional<ClusterState> state, int nodeId) {
         NodeStatus status = context.status(nodeId);
-        if (!status.isRunning() && !context.journal().interruptedNodes().contains(nodeId)) {
+        if (!status.isRunning()) {
             throw new RunStoppedException(
                     Outcome.BLOCKED,
                     "Broker " + nodeId
@@ -245,7 +275,15 @@ record Membership(RunContext context) {
         added.forEach(step -> versions.put(step.nodeId(), step.from()));
         Map<Integer, NodeRole> roles = new TreeMap<>(plan.roles());
         roles.keySet().removeAll(removed);
-        UnaryOperator<Roll> rollFitter = roll -> fitRoll(roll, removed, added);
+        return rebuild(plan, versions, roles, roll -> fitRoll(roll, removed, added));
+    }
+
+    /** Returns the plan with other nodes. {@code rollFitter} changes each of its rolls, and those of its rollbacks. */
+    static UpgradePlan rebuild(
+            UpgradePlan plan,
+            Map<Integer, DetectedVersion> versions,
+            Map<Integer, NodeRole> roles,
+            UnaryOperator<Roll> rollFitter) {
         return builderOf(plan)
                 .versions(versions)
                 .roles(roles)
@@ -273,7 +311,7 @@ record Membership(RunContext context) {
     }
 
     /** Drops the removed brokers from their waves, and appends a wave for each added broker. */
-    private static Roll fitRoll(Roll roll, Set<Integer> removed, List<NodeStep> added) {
+    static Roll fitRoll(Roll roll, Set<Integer> removed, List<NodeStep> added) {
         List<Wave> waves = new ArrayList<>();
         for (Wave wave : roll.waves()) {
             List<NodeStep> remainingSteps = wave.steps().stream()
@@ -287,7 +325,7 @@ record Membership(RunContext context) {
         return new Roll(roll.purpose(), roll.version(), roll.change(), waves);
     }
 
-    static Rollback fitRollback(Rollback rollback, UnaryOperator<Roll> rollFitter) {
+    private static Rollback fitRollback(Rollback rollback, UnaryOperator<Roll> rollFitter) {
         return rollback instanceof Rollback.Possible possible
                 ? new Rollback.Possible(possible.steps().stream()
                         .map(step -> step instanceof RollbackStep.RollBack rollStep

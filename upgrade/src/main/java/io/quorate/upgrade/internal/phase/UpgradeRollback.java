@@ -450,10 +450,10 @@ public final class UpgradeRollback {
         Set<Integer> stoppingNodes = completeDeferredStops(undoRoll, unchanged, deferred);
         warnOfSettingsThatRemain(undoRoll);
         Membership membership = new Membership(context);
-        membership.awaitAllUp();
+        ClusterState allUp = membership.awaitAllUp();
         // A broker that was still starting during the roll has not been checked yet.
         new NodeRoller(context, undoRoll, verifier).checkStartsOfSkippedBrokers(unchanged, _ -> true);
-        membership.requireAddedBrokersRunRelease(undoRoll.version(), "Repeat the call to roll it back too.");
+        membership.requireAddedBrokersRunRelease(allUp, undoRoll.version(), "Repeat the call to roll it back too.");
         new ReadBack(context, undoRoll).requireRollInEffect();
         return stoppingNodes;
     }

@@ -5,7 +5,8 @@
  *
  * <p>{@link UpgradeRun} frames every call. It records or loads the baseline, lets {@link Membership} fit the plan to the current brokers,
  * runs one of the three sequences below, verifies the cluster, and builds the result. A migration uses the same frame with phases of its
- * own. Before that frame, {@link ControllersOfRun} completes a plan that was made again while there was no quorum.
+ * own. Before that frame, {@link NodesOfRun} gives a plan that was made again the nodes of the run that Kafka did not list, and
+ * {@link ControllersOfRun} the controllers if there was no quorum.
  *
  * <p><b>Start</b> ({@link ForwardRolls}):
  *
@@ -17,7 +18,8 @@
  *       value.
  *   <li>The nodes restart. For each, {@link ReleaseUpdate} has {@link PreviousSettings} save the old settings, then installs the release
  *       and the new settings. {@link SettingsCopy} blocks before the stop if a copy that the undoing needs has failed.
- *   <li>{@link Membership} checks that every node is up, and that brokers which joined meanwhile run the target release.
+ *   <li>{@link Membership} checks that every node is up, that the restarted controllers are in the quorum, and that brokers which joined
+ *       meanwhile run the target release.
  *   <li>{@link PinUpdates} shortens retention pins.
  *   <li>{@link ReadBack} compares what the nodes report with the plan, and {@link UnverifiedListeners} finds changed TLS listeners that the
  *       run could not test.

@@ -47,7 +47,8 @@ record LostQuorum(RunContext context) {
      */
     List<NodeStep> suspectedControllers(Roll roll) {
         return roll.steps().stream()
-                .filter(step -> step.role().isController() && context.journal().mayBeUpdated(step.nodeId()))
+                .filter(step -> step.role().isController()
+                        && context.journal().node(step.nodeId()).awaitsRollback())
                 .filter(step -> step.role().isBroker()
                         ? changesConnectionsOrSecurity(context, step.nodeId())
                         : !Changes.keys(context.plan().change(step.nodeId())).isEmpty() || isReleaseSuspected(roll))

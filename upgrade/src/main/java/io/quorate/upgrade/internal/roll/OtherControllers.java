@@ -82,7 +82,8 @@ record OtherControllers(RunContext context, Set<Integer> restartedNodes) {
         boolean isRollback = context.isRollingBack();
         return context.plan().nodeIds().containsAll(voters)
                 && voters.stream()
-                        .allMatch(node -> (isRollback && context.journal().mayBeUpdated(node))
-                                || !context.status(node).isRunning());
+                        .allMatch(node ->
+                                (isRollback && context.journal().node(node).awaitsRollback())
+                                        || !context.status(node).isRunning());
     }
 }

@@ -85,18 +85,20 @@ final class PreStopCheck {
     record AdmittedWave(Wave wave, ClusterState state) {}
 
     /**
-     * Waits until the next wave may be stopped, and returns it.
+     * Waits until the next wave may be stopped, and returns it. Returns empty if a rollback finds a node down that it can restore instead.
      *
      * @param excludedNodes the nodes that must not be selected, because they have restarted, are skipped or are deferred
      */
-    AdmittedWave awaitNextWave(Roll roll, Set<Integer> excludedNodes) {
+    Optional<AdmittedWave> awaitNextWave(Roll roll, Set<Integer> excludedNodes) {
         PollSettings polling = context.settings().polling();
         Agreement agreement = new Agreement();
         return context.signals()
                 .poller((polls, elapsed) -> agreement.isCalm ? polling.shortestPause() : polling.longestPause())
-                .until("the next wave", () -> agreement.poll(roll, excludedNodes), Optional::isPresent)
-                .last()
-                .orElseThrow();
+                .until(
+                        "the next wave",
+                        () -> agreement.poll(roll, excludedNodes),
+                        wave -> wave.isPresent() || agreement.hasFoundRestorableNode)
+                .last();
     }
 
     /** Counts the consecutive polls that agree, during one wait for a wave. */
@@ -106,6 +108,9 @@ final class PreStopCheck {
                 new AgreeingPolls(context.settings().polling());
         /** Whether every poll so far has allowed the same stop at the expected epoch. Once false, the polls stay slow for this wait. */
         private boolean isCalm = true;
+
+        private boolean hasFoundRestorableNode;
+        private boolean hasNamedFailedNodes;
 
         /** Polls once. Returns the wave if enough polls agree on it, or empty to go on waiting. Ends the run at the timeout. */
         Optional<AdmittedWave> poll(Roll roll, Set<Integer> excludedNodes) {
@@ -145,12 +150,34 @@ final class PreStopCheck {
                     .orElse(poll.next().verdict());
             // The timeout applies only while there is a reason to wait, not while agreeing polls are being collected.
             if (!poll.allowsStop() || !verdict.isSafe()) {
+                if (!poll.allowsStop() && poll.state().isPresent()) {
+                    RollbackWait wait =
+                            RollbackWait.of(context, roll, poll.state().get(), excludedNodes);
+                    hasFoundRestorableNode = wait.hasRestorableNode();
+                    if (hasFoundRestorableNode) {
+                        context.tracker().setControl(RunControl.RUNNING, "");
+                        return Optional.empty();
+                    }
+                    verdict = nameFailedNodes(wait, verdict);
+                }
                 context.tracker().setControl(RunControl.AT_GATE, verdict.describe());
                 if (waited.hasLasted(context.settings().gateTimeout())) {
                     throw gateTimeoutException(verdict);
                 }
             }
             return Optional.empty();
+        }
+
+        /** Also logs the explanation once, so that a program without a listener shows it before the timeout. */
+        private GateVerdict nameFailedNodes(RollbackWait wait, GateVerdict refusal) {
+            GateVerdict explained = wait.explain(refusal);
+            if (!hasNamedFailedNodes && !explained.equals(refusal)) {
+                hasNamedFailedNodes = true;
+                context.tracker()
+                        .report("The rollback waits for "
+                                + explained.reasons().getFirst().describe());
+            }
+            return explained;
         }
     }
 
@@ -185,7 +212,7 @@ final class PreStopCheck {
         try {
             ClusterState state = minIsrExemption.applyTo(context.gateway().observe());
             ClusterIdCheck.requireClusterOfPlan(context.plan(), state);
-            Poll poll = confirmByProbes(selectWave(state, roll, excludedNodes), state);
+            Poll poll = confirmByProbes(selectWave(state, roll, excludedNodes), state, roll, excludedNodes);
             // A denied read ends the run only if it keeps the gate closed: the policy may not need the other reads.
             Set<GateReason> reasons = Set.copyOf(poll.next().verdict().reasons());
             RunStoppedException.throwIfDenied(
@@ -200,12 +227,24 @@ final class PreStopCheck {
         }
     }
 
-    /** Withdraws the wave that the metadata allows if a probe finds a reason against it. */
-    private Poll confirmByProbes(Poll poll, ClusterState state) {
+    /**
+     * Withdraws the wave that the metadata allows if a probe finds a reason against it. A rollback then selects a changed broker that is
+     * silent instead, because no other node may stop until that one is repaired.
+     */
+    private Poll confirmByProbes(Poll poll, ClusterState state, Roll roll, Set<Integer> excludedNodes) {
         List<GateReason> reasons = poll.allowsStop() ? probeForObstacles(state, poll.nodes(), Set.of()) : List.of();
-        return reasons.isEmpty()
-                ? poll
-                : new Poll(new NextWave(Optional.empty(), new GateVerdict(reasons)), poll.state());
+        if (reasons.isEmpty()) {
+            return poll;
+        }
+        Set<Integer> silent = new SignsOfLife(context, state, excludedNodes).findSilentBrokersAwaitingRollback();
+        return new Poll(
+                undoGate.selectSafeNode(state, roll, silent::contains)
+                        .filter(next -> reasonsFromReassignments(state).isEmpty()
+                                && probeForObstacles(
+                                                state, next.wave().orElseThrow().nodeIds(), Set.of())
+                                        .isEmpty())
+                        .orElseGet(() -> new NextWave(Optional.empty(), new GateVerdict(reasons))),
+                poll.state());
     }
 
     /** Asks the nodes themselves for the reasons against a stop that the metadata does not show. */

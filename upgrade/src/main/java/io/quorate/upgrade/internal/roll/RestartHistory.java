@@ -34,7 +34,18 @@ record RestartHistory(RunContext context, Roll roll) {
      * @param started the nodes that run their updated process, but have not passed the checks after it
      * @param obstacles why other interrupted nodes cannot be finished
      */
-    record Interrupted(List<NodeStep> stopped, List<NodeStep> started, List<String> obstacles) {}
+    record Interrupted(List<NodeStep> stopped, List<NodeStep> started, List<String> obstacles) {
+        Interrupted only(Set<Integer> nodes) {
+            return new Interrupted(
+                    stopped.stream()
+                            .filter(step -> nodes.contains(step.nodeId()))
+                            .toList(),
+                    started.stream()
+                            .filter(step -> nodes.contains(step.nodeId()))
+                            .toList(),
+                    obstacles);
+        }
+    }
 
     /**
      * Returns the roll with the waves of interrupted nodes first, because no other node can be stopped while one of them is not back. Only
@@ -70,7 +81,7 @@ record RestartHistory(RunContext context, Roll roll) {
     boolean isDone(NodeStep step) {
         return restartInRoll(step).isDone()
                 && restartToTakeOver(step).isEmpty()
-                && matchesRoll(context.lifecycle().status(step.nodeId()));
+                && matchesRoll(context.status(step.nodeId()));
     }
 
     /** Whether a rollback or a revert has restored the node, which has gone down since. It needs a start, and no second restore. */
@@ -115,6 +126,9 @@ record RestartHistory(RunContext context, Roll roll) {
                     throw unknown;
                 }
                 obstacles.addAll(unknown.reasons());
+                obstacles.add(
+                        "If the host of node " + step.nodeId()
+                                + " is gone for good, move its replicas and remove it from the cluster. The next call then skips it.");
                 continue;
             }
             if (status.isStopped()) {

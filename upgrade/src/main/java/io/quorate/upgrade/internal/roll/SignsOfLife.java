@@ -56,6 +56,9 @@ record SignsOfLife(RunContext context, ClusterState state, Set<Integer> nodesToS
             }
         }));
         context.settings().runner().runAll(probes);
+        if (canRestoreBeside(silentBrokers)) {
+            silentBrokers.clear();
+        }
 
         List<GateReason> reasons = new ArrayList<>();
         // A broker may only seem silent because the login fails. Unlike the probes, this call waits out a failed login.
@@ -66,7 +69,7 @@ record SignsOfLife(RunContext context, ClusterState state, Set<Integer> nodesToS
                 .orElse("");
         silentBrokers.forEach(node -> reasons.add(
                 nodeDownReason(node, "is listed as online, but does not respond to this client." + loginNote)));
-        // Any silent broker forbids the stop. Silent voters forbid it only if the quorum cannot spare them.
+        // Any other silent broker forbids the stop. Silent voters forbid it only if the quorum cannot spare them.
         if (!silentVoters.isEmpty()
                 && !context.plan()
                         .gate()
@@ -81,6 +84,43 @@ record SignsOfLife(RunContext context, ClusterState state, Set<Integer> nodesToS
                                 .allMatch(node -> context.status(node).isStopped())
                 ? List.of()
                 : reasons;
+    }
+
+    /** Probes the other online brokers that a rollback has yet to restore, and returns those that do not answer. None outside a rollback. */
+    Set<Integer> findSilentBrokersAwaitingRollback() {
+        Set<Integer> silent = new ConcurrentSkipListSet<>();
+        context.settings()
+                .runner()
+                .runAll(state.onlineBrokers().stream()
+                        .filter(node -> !nodesToStop.contains(node) && awaitsRollback(node))
+                        .<Runnable>map(node -> () -> {
+                            if (!context.gateway().answers(node, PROBE_TIMEOUT)) {
+                                silent.add(node);
+                            }
+                        })
+                        .toList());
+        return silent;
+    }
+
+    /**
+     * Whether a rollback stops a silent broker beside others that it has yet to restore, and the cluster could spare them all even if they
+     * were dead. Otherwise each of them would forbid the repair of the others.
+     */
+    private boolean canRestoreBeside(Set<Integer> silentBrokers) {
+        return !silentBrokers.isEmpty()
+                && silentBrokers.stream().allMatch(this::awaitsRollback)
+                && nodesToStop.stream()
+                        .allMatch(node -> awaitsRollback(node)
+                                && state.onlineBrokers().contains(node)
+                                && !context.gateway().answers(node, PROBE_TIMEOUT))
+                && context.plan()
+                        .gate()
+                        .check(state, nodesToStop, silentBrokers)
+                        .isSafe();
+    }
+
+    private boolean awaitsRollback(int nodeId) {
+        return context.isRollingBack() && context.journal().node(nodeId).awaitsRollback();
     }
 
     /**

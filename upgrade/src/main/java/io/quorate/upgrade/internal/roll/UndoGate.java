@@ -94,7 +94,16 @@ final class UndoGate {
                 state, roll, node -> !excludedNodes.contains(node) && outOfSync.contains(node) && isSuspect(node));
     }
 
-    private Optional<NextWave> selectSafeNode(ClusterState state, Roll roll, Predicate<Integer> isCandidate) {
+    /** The suspects that the metadata shows to have failed, in a new set. */
+    Set<Integer> findSuspectsAbsentOrOutOfSync(ClusterState state) {
+        Set<Integer> outOfSync = findBrokersOutOfSync(state);
+        Set<Integer> suspects = context.plan().nodeIds();
+        suspects.removeIf(node -> !isSuspect(node) || !(outOfSync.contains(node) || isAbsent(state, node)));
+        return suspects;
+    }
+
+    /** Selects the first of the candidates that may be stopped, whatever its role. */
+    Optional<NextWave> selectSafeNode(ClusterState state, Roll roll, Predicate<Integer> isCandidate) {
         return roll.steps().stream()
                 .filter(step -> isCandidate.test(step.nodeId())
                         && check(state, Set.of(step.nodeId()), Set.of()).isSafe())
@@ -174,7 +183,8 @@ final class UndoGate {
     private boolean isSuspect(int node) {
         return (interruptedNodes.contains(node) || context.isRollingBack())
                 && context.plan().nodeIds().contains(node)
-                && context.nodeUpdate().mayBeApplied(context, node);
+                && (context.nodeUpdate().mayBeApplied(context, node)
+                        || context.journal().node(node).awaitsRollback());
     }
 
     /** What could not be read is no evidence that a node is absent. */

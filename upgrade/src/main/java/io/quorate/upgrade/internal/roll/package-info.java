@@ -81,6 +81,12 @@
  * <tr><td>A node that has failed with the change is itself what the gate misses</td><td>{@link UndoGate}</td>
  *     <td>restarts it first, if that costs no min ISR and no
  *     majority</td><td>{@code RollbackArrivesTest.aFullyReplicatedPolicyLetsABrokerThatNeverJoinsBeReverted}</td></tr>
+ * <tr><td>In a rollback, a changed broker is in sync but answers no client</td><td>{@link PreStopCheck}, {@link SignsOfLife}</td>
+ *     <td>restarts it first, if the cluster can spare every silent
+ *     broker</td><td>{@code SilentNodesInRollbackTest.aBrokerThatIsInSyncButAnswersNoClientIsRestoredFirst}</td></tr>
+ * <tr><td>In a rollback, the failed nodes cannot be spared</td><td>{@link RollbackWait}</td>
+ *     <td>names them at once, and waits until one is
+ *     stopped</td><td>{@code SilentNodesInRollbackTest.theWaitForASilentMajorityBeginsWithAdviceThatEndsIt}</td></tr>
  * <tr><td>A broker has lost its followers</td><td>{@link PreStopCheck}, {@link LostFollowers}</td>
  *     <td>restarts it first, as a repair</td><td>{@code FollowerCheckTest.aRollbackRepairsABrokerWhoseFaultShowedOnlyAfterTheRun}</td></tr>
  * <tr><td>That repair would discard records that were written with {@code acks=1}</td><td>{@link UnreplicatedRecords}</td>
@@ -88,6 +94,9 @@
  * <tr><td>Another tool holds a claim on a node</td><td>{@link NodeRoller}</td>
  *     <td>waits, and asks the gate
  *     again</td><td>{@code ApprovedRestartIT.waitsForAClaimRunsAsApprovedAndStartsItsNodeWhileClaimsAreOffline}</td></tr>
+ * <tr><td>Another tool holds a claim on a node that is down, and the run has not left it so</td><td>{@code RunClaims}</td>
+ *     <td>starts the other nodes, and then
+ *     waits</td><td>{@code ClaimedNodesTest.aRollbackLeavesAClaimedBrokerAloneAndKeepsNoOtherDown}</td></tr>
  * <tr><td>The run has lost its claim</td><td>{@link NodeRoller}</td>
  *     <td>blocks; a stopped node is started first</td><td>{@code RollStopsTest.aClaimThatIsLostBeforeTheStopKeepsTheNodeRunning}</td></tr>
  * <tr><td>A repair would stop a node with ephemeral storage</td><td>{@link StorageCheck}</td>

@@ -17,9 +17,14 @@ import java.util.function.UnaryOperator;
  * @param restarts its restart in each roll that has touched it
  * @param interruptedRoll the roll of its latest restart, if that was begun and is not done. The node may then be running or down
  * @param hasInheritedUpdate whether an earlier run of the same plan may have updated it, and this run began with its previous settings
+ * @param hasEarlierUpgrade whether this run is being rolled back, and an earlier run may have installed its target release on the node
  */
 public record NodeHistory(
-        int nodeId, Map<Purpose, Restart> restarts, Optional<Purpose> interruptedRoll, boolean hasInheritedUpdate) {
+        int nodeId,
+        Map<Purpose, Restart> restarts,
+        Optional<Purpose> interruptedRoll,
+        boolean hasInheritedUpdate,
+        boolean hasEarlierUpgrade) {
     /**
      * The rolls that a revert or a rollback undoes: {@code BINARIES} in an upgrade, and {@code RESTART} in a rolling restart. A history does
      * not know which kind of run it belongs to, so it always considers both.
@@ -31,7 +36,7 @@ public record NodeHistory(
     }
 
     static NodeHistory untouched(int nodeId) {
-        return new NodeHistory(nodeId, Map.of(), Optional.empty(), false);
+        return new NodeHistory(nodeId, Map.of(), Optional.empty(), false, false);
     }
 
     public Restart restart(Purpose roll) {
@@ -66,6 +71,18 @@ public record NodeHistory(
                         || FORWARD_ROLLS.stream()
                                 .anyMatch(roll -> restart(roll).update().isBegun()))
                 && !isRestored();
+    }
+
+    /** Whether a rollback has something to undo on the node. Unlike {@link #mayBeUpdated}, this includes the release of an earlier run. */
+    public boolean awaitsRollback() {
+        return mayBeUpdated() || (hasEarlierUpgrade && !isRestored());
+    }
+
+    /** Whether the run may have stopped the node, and has not started it since. Any other node that is down has crashed, or was stopped by somebody else. */
+    public boolean mayBeLeftDown() {
+        return interruptedRestart()
+                .filter(restart -> !(restart.start().isDone() && restart.start().wasBegunAfter(restart.stop())))
+                .isPresent();
     }
 
     /** Whether the restart that gives it the plan's release and settings is done. */
@@ -127,22 +144,26 @@ public record NodeHistory(
     }
 
     NodeHistory forNextRun() {
-        return new NodeHistory(nodeId, restarts, Optional.empty(), false)
+        return new NodeHistory(nodeId, restarts, Optional.empty(), false, false)
                 .with(List.copyOf(restarts.keySet()), Restart::forNextRun);
     }
 
     NodeHistory withInheritedUpdate() {
-        return new NodeHistory(nodeId, restarts, interruptedRoll, true);
+        return new NodeHistory(nodeId, restarts, interruptedRoll, true, hasEarlierUpgrade);
     }
 
+    NodeHistory withEarlierUpgrade() {
+return new NodeHistory(nodeId, restarts, interruptedRoll, hasInheritedUpdate, true);
+}
+
     private NodeHistory withInterruptedRoll(Optional<Purpose> roll) {
-        return new NodeHistory(nodeId, restarts, roll, hasInheritedUpdate);
+        return new NodeHistory(nodeId, restarts, roll, hasInheritedUpdate, hasEarlierUpgrade);
     }
 
     private NodeHistory with(List<Purpose> rolls, UnaryOperator<Restart> change) {
         Map<Purpose, Restart> changed = new EnumMap<>(Purpose.class);
         changed.putAll(restarts);
         rolls.forEach(roll -> changed.put(roll, change.apply(restart(roll))));
-        return new NodeHistory(nodeId, changed, interruptedRoll, hasInheritedUpdate);
+        return new NodeHistory(nodeId, changed, interruptedRoll, hasInheritedUpdate, hasEarlierUpgrade);
     }
 }

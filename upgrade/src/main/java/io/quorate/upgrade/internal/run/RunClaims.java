@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.run;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.claim.ClaimException;
 import io.quorate.claim.Claims;
 import io.quorate.claim.HeldClaim;
@@ -10,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -25,6 +28,58 @@ public record RunClaims(RunContext context) {
         HeldClaim claim = takeClaim(Claims.Work.RECOVER, nodes);
         try (claim) {
             work.run();
+        }
+    }
+
+    /**
+     * Like {@link #runWithRecoveryClaim}, but the work does not get the nodes that are down and that another tool has claimed, which may have
+     * stopped them on purpose. Only a node that the run itself has left down is exempt from claims. Returns the nodes that were left out.
+     */
+    @CanIgnoreReturnValue
+    public Set<Integer> recoverUnclaimedNodes(Set<Integer> nodes, Consumer<Set<Integer>> work) {
+        Set<Integer> exempt = new TreeSet<>();
+        Set<Integer> leftOut = new TreeSet<>();
+        List<HeldClaim> claims = new ArrayList<>();
+        try {
+            for (int node : nodes) {
+                if (context.journal().node(node).mayBeLeftDown()
+                        || !context.status(node).isStopped()) {
+                    exempt.add(node);
+                    continue;
+                }
+                try {
+                    claims.add(takeClaim(Claims.Work.START, Set.of(node)));
+                } catch (ClaimException _) {
+                    leftOut.add(node);
+                }
+            }
+            if (!exempt.isEmpty()) {
+                claims.add(takeClaim(Claims.Work.RECOVER, exempt));
+            }
+            Set<Integer> unclaimed = new TreeSet<>(nodes);
+            unclaimed.removeAll(leftOut);
+            if (!unclaimed.isEmpty()) {
+                work.accept(unclaimed);
+            }
+            return leftOut;
+        } finally {
+            claims.forEach(HeldClaim::close);
+        }
+    }
+
+    /** Waits until one of the nodes may be started, as far as claims go. Ends the run after the gate timeout. */
+    public void awaitEndOfAnyClaim(Set<Integer> nodes) {
+        awaitClaim(() -> takeFirstFreeClaim(List.copyOf(nodes))).close();
+    }
+
+    private HeldClaim takeFirstFreeClaim(List<Integer> nodes) {
+        try {
+            return takeClaim(Claims.Work.START, Set.of(nodes.getFirst()));
+        } catch (ClaimException e) {
+            if (nodes.size() == 1) {
+                throw e;
+            }
+            return takeFirstFreeClaim(nodes.subList(1, nodes.size()));
         }
     }
 

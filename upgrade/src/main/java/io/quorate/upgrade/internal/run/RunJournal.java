@@ -9,6 +9,7 @@ import io.quorate.upgrade.journal.UpgradeRecord.Kind;
 import io.quorate.upgrade.lifecycle.Fence;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import io.quorate.upgrade.version.DetectedVersion;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -74,6 +75,9 @@ public final class RunJournal {
     /** Marks values of a {@code RUN_BEGUN} record that hold an intent of the previous run: {@code inherited/ACTION/SUBJECT/NAME}. */
     private static final String INHERITED = "inherited";
 
+    /** Followed by a node's id, the name of the run value with the release that the run's first plan found on it. */
+    private static final String FOUND_RELEASE_PREFIX = "from/";
+
     private static final String REASON_PREFIX = "reason/";
     private static final int BASELINE_VALUES_PER_RECORD = 1000;
 
@@ -97,6 +101,8 @@ public final class RunJournal {
     private final Set<String> approvals = new HashSet<>();
     private final Map<String, Set<String>> overrideReasonsByCheck = new HashMap<>();
     private final Map<Integer, NodeHistory> histories = new TreeMap<>();
+    /** For each node that may have a release from an earlier run, the {@linkplain PlanKeys#goal goal} of that run. */
+    private final Map<Integer, String> goalsOfEarlierUpgrades = new HashMap<>();
     /** The values of the record that ended the latest call; empty if that call is still running or was killed. */
     private Map<String, String> endValues = Map.of();
 
@@ -107,6 +113,7 @@ public final class RunJournal {
     /** Replays the journal for a caller that owns it, and so may add records. */
     public RunJournal(JournalSession session, Time time) {
         this.session = session;
+
         this.time = time;
         session.read().forEach(this::applyRecord);
     }
@@ -114,6 +121,7 @@ public final class RunJournal {
     /** Replays records without owning the journal, for the status of a run that another process may own. The instance is read-only. */
     public RunJournal(List<UpgradeRecord> records, Time time) {
         this.session = null;
+
         this.time = time;
         records.forEach(this::applyRecord);
     }
@@ -142,6 +150,7 @@ public final class RunJournal {
     private void applyRecord(UpgradeRecord record) {
         switch (record.kind()) {
             case RUN_BEGUN -> {
+histories.values().forEach(this::rememberUpgrade);
                 // A new run starts with an empty state. The intents of earlier runs stay available for look-up.
                 runValues.clear();
                 baseline.clear();
@@ -167,6 +176,7 @@ public final class RunJournal {
                 if (nextMode == Mode.ROLL_BACK) {
                     histories.replaceAll((node, history) ->
                             keepsEarlierUpdateInRevert(node) ? history.withRevertCancelled() : history);
+ histories.replaceAll((node, history) -> goal().equals(goalsOfEarlierUpgrades.get(node)) ? history.withEarlierUpgrade() : history);
                 }
                 mode = Optional.of(nextMode);
                 wasStarted |= mode.get() == Mode.ROLL;
@@ -175,6 +185,7 @@ public final class RunJournal {
                 Stream.of(PREVIOUS_RELEASE, SETTINGS_REMAIN)
                         .filter(record.values()::containsKey)
                         .forEach(name -> runValues.put(name, record.value(name)));
+                
                 endValues = Map.of();
                 outcome = Optional.empty();
             }
@@ -217,6 +228,19 @@ public final class RunJournal {
                 .orElse(Map.of())
                 .forEach((name, value) -> values.put(String.join("/", INHERITED, key.toString(), name), value));
         return values;
+    }
+
+    /** Notes what the run that is about to be replaced has done to the node's release. */
+    private void rememberUpgrade(NodeHistory history) {
+        if (history.isRestored()) {
+            goalsOfEarlierUpgrades.remove(history.nodeId(), goal());
+        } else if (history.restart(Roll.Purpose.BINARIES).update().isBegun()) {
+            goalsOfEarlierUpgrades.put(history.nodeId(), goal());
+        }
+    }
+
+    private String goal() {
+        return PlanKeys.goal(runValue(PlanKeys.PLAN_KEY));
     }
 
     private void applyIntent(UpgradeRecord record) {
@@ -311,6 +335,22 @@ public final class RunJournal {
                 .filter(condition)
                 .map(NodeHistory::nodeId)
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Encodes the releases that a run's first plan has found, as values for its first record. They name the nodes of the run. */
+    public static Map<String, String> encodeFoundReleases(Map<Integer, DetectedVersion> versions) {
+        Map<String, String> values = new TreeMap<>();
+        versions.forEach((node, version) -> values.put(FOUND_RELEASE_PREFIX + node, version.describe()));
+        return values;
+    }
+
+    /** The nodes that belong to the run, in a new set: those of its first plan, and any other that it has begun to stop or may have to restore. */
+    public synchronized Set<Integer> nodesOfRun() {
+        Set<Integer> nodes = nodesWhere(node -> node.hasStopIntent() || node.mayBeUpdated());
+        runValues.keySet().stream()
+                .filter(name -> name.startsWith(FOUND_RELEASE_PREFIX))
+                .forEach(name -> nodes.add(Integer.valueOf(name.substring(FOUND_RELEASE_PREFIX.length()))));
+        return nodes;
     }
 
     /** Short for {@link NodeHistory#mayBeUpdated}. */

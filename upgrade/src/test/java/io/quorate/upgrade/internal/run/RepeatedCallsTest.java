@@ -16,7 +16,7 @@ class RepeatedCallsTest {
             overriddenSettings brokerSettings ignoredDefaults oldestRecords bytesBehind logSizes futureReplicas answers
             loginFailure refusesNewLogin denial certificate highWatermarks highWatermarksWithin leaderEpochs versions
             finalizedFeatures minIsrDefaults groups brokersNotFollowing metricsSubscriptions acceptsNewLogin
-            scramMechanismsByUser
+            scramMechanismsByUser observeQuorum
             """;
 
     private static final String REPEATED_WRITES =
