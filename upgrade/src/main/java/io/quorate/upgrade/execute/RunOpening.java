@@ -10,7 +10,6 @@ import io.quorate.upgrade.internal.phase.UpgradeRollback;
 import io.quorate.upgrade.internal.phase.UpgradeRun;
 import io.quorate.upgrade.internal.roll.NodeRoller;
 import io.quorate.upgrade.internal.run.JournalKey;
-import io.quorate.upgrade.internal.run.NodeHistory;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
@@ -402,7 +401,8 @@ final class RunOpening {
         values.putAll(RunJournal.encodeFoundReleases(plan.versions()));
         if (isSamePlan) {
             // The nodes have the plan's settings already, so only the earlier run knows the previous ones.
-journal.nodesOfRun().stream().filter(node -> journal.mayBeUpdated(node) || journal.keepsEarlierUpdateInRevert(node))
+            journal.nodesOfRun().stream()
+                    .filter(node -> journal.mayBeUpdated(node) || journal.keepsEarlierUpdateInRevert(node))
                     .forEach(node -> values.putAll(journal.encodeIntentForNextRun(JournalKey.previousSettings(node))));
         }
         if (isSamePlan || !journal.isSettled()) {

@@ -3,7 +3,10 @@ package io.quorate.upgrade.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.plan.UpgradePlanner;
+import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
@@ -83,6 +86,26 @@ class ClaimedNodesTest {
 
         assertThat(simulation.start(upgrade).describe()).contains("BLOCKED", "the storage team holds [2]");
         assertThat(cluster.node(2).running).isFalse();
+    }
+
+    @Test
+    void theRepairOfABrokerThatLocksTheRunOutStartsNoClaimedOne() {
+        UpgradePlan locking = UpgradePlanner.targeting(Simulation.careless(UpgradeRequest.restart())
+                        .change(ConfigChange.setting("num.io.threads", "11"))
+                        .change(2, ConfigChange.setting("replica.selector.class", SimulatedLifecycle.LOCKED))
+                        .build())
+                .plan(simulation.survey());
+        weather = _ -> cluster.node(1).running &= !cluster.node(2).refusesLogins();
+        assertThat(simulation.start(locking).outcome()).isEqualTo(Outcome.BLOCKED);
+        weather = SimulatedCluster.Weather.CALM;
+        assertThat(cluster.node(2).refusesLogins()).isTrue();
+        claimAndStop(1);
+
+        assertThat(simulation.rollBack(locking).outcome()).isEqualTo(Outcome.BLOCKED);
+        assertThat(cluster.node(1).running).isFalse();
+
+        cluster.claims.nodesOfOtherTool.clear();
+        simulation.rollBack(locking).requireSuccess();
     }
 
     private void claimAndStop(int nodeId) {

@@ -153,8 +153,8 @@ public record NodeHistory(
     }
 
     NodeHistory withEarlierUpgrade() {
-return new NodeHistory(nodeId, restarts, interruptedRoll, hasInheritedUpdate, true);
-}
+        return new NodeHistory(nodeId, restarts, interruptedRoll, hasInheritedUpdate, true);
+    }
 
     private NodeHistory withInterruptedRoll(Optional<Purpose> roll) {
         return new NodeHistory(nodeId, restarts, roll, hasInheritedUpdate, hasEarlierUpgrade);

@@ -36,8 +36,6 @@ public record Restart(
             return position > other.position;
         }
 
-        
-
         private Step withDone(boolean done) {
             return new Step(isBegun, done, position);
         }

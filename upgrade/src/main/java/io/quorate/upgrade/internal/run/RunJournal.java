@@ -150,7 +150,7 @@ public final class RunJournal {
     private void applyRecord(UpgradeRecord record) {
         switch (record.kind()) {
             case RUN_BEGUN -> {
-histories.values().forEach(this::rememberUpgrade);
+                histories.values().forEach(this::rememberUpgrade);
                 // A new run starts with an empty state. The intents of earlier runs stay available for look-up.
                 runValues.clear();
                 baseline.clear();
@@ -176,7 +176,8 @@ histories.values().forEach(this::rememberUpgrade);
                 if (nextMode == Mode.ROLL_BACK) {
                     histories.replaceAll((node, history) ->
                             keepsEarlierUpdateInRevert(node) ? history.withRevertCancelled() : history);
- histories.replaceAll((node, history) -> goal().equals(goalsOfEarlierUpgrades.get(node)) ? history.withEarlierUpgrade() : history);
+                    histories.replaceAll((node, history) ->
+                            goal().equals(goalsOfEarlierUpgrades.get(node)) ? history.withEarlierUpgrade() : history);
                 }
                 mode = Optional.of(nextMode);
                 wasStarted |= mode.get() == Mode.ROLL;
@@ -185,7 +186,7 @@ histories.values().forEach(this::rememberUpgrade);
                 Stream.of(PREVIOUS_RELEASE, SETTINGS_REMAIN)
                         .filter(record.values()::containsKey)
                         .forEach(name -> runValues.put(name, record.value(name)));
-                
+
                 endValues = Map.of();
                 outcome = Optional.empty();
             }
