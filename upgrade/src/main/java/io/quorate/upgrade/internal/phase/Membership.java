@@ -8,6 +8,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.text.Reasons;
 import io.quorate.upgrade.internal.run.ClusterIdCheck;
+import io.quorate.upgrade.internal.run.NodeHistory;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
@@ -99,7 +100,7 @@ record Membership(RunContext context) {
 
     private List<String> describeMissingNodes(ClusterState state) {
         Set<Integer> brokers = context.plan().brokerIds();
-        Set<Integer> restartedControllers = context.journal().nodesWithStopIntent();
+        Set<Integer> restartedControllers = context.journal().nodesWhere(NodeHistory::hasStartIntent);
         restartedControllers.retainAll(controllerIds());
         List<Integer> behind = findControllersBehind(state);
         List<String> missing = new ArrayList<>();

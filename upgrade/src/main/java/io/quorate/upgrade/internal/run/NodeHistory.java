@@ -57,6 +57,11 @@ public record NodeHistory(
         return restarts.values().stream().anyMatch(restart -> restart.stop().isBegun());
     }
 
+    /** Whether the run has begun to start the node in any roll. */
+    public boolean hasStartIntent() {
+        return restarts.values().stream().anyMatch(restart -> restart.start().isBegun());
+    }
+
     /** Whether the run has begun an update in any roll, even one that has been undone. */
     public boolean hasUpdateIntent() {
         return restarts.values().stream().anyMatch(restart -> restart.update().isBegun());
