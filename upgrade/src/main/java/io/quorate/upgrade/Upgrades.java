@@ -192,9 +192,9 @@ public final class Upgrades {
      *
      * <p>If the lifecycle can read the nodes' files, the plan also judges the edits that wait in them. So that no secret leaves a host, it
      * compares only topic defaults, log dirs, thread counts, the authorizer class, the switch for tiered storage,
-     * {@code offsets.retention.minutes}, and the limits of request size, session timeout and transaction timeout. A broker that is down is
-     * started whatever its file says. If it then differs from the other brokers, the run may only warn, because it cannot always tell an
-     * edit from a value that this broker has always had.
+     * {@code offsets.retention.minutes}, and the limits of request size, session timeout and transaction timeout. The file of a broker
+     * that is down is judged by the run, right before its start: it stays down if it would delete records, compared with what it ran with,
+     * or else with the brokers that share its partitions.
      *
      * @param request the target, config changes and safety policy
      * @return the plan; if it is not {@linkplain UpgradePlan#isExecutable executable}, {@link UpgradePlan#describe} says why

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.upgrade.internal.roll.StartCheck;
 import io.quorate.upgrade.internal.run.RunClaims;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.lifecycle.FencedException;
@@ -38,6 +39,11 @@ record MissingSecrets(RunContext context) {
         if (!context.journal().node(nodeId).isSafeToStart()) {
             return "Node " + nodeId + " stays down, because its update was interrupted or has failed."
                     + " To restore it without the secrets, call rollBack(plan).";
+        }
+        List<String> obstacles =
+                new StartCheck(context, context.plan().rolls().getFirst(), nodeId).obstaclesToUnwatchedStart();
+        if (!obstacles.isEmpty()) {
+            return String.join(" ", obstacles);
         }
         try {
             Set<Integer> claimed = new RunClaims(context)

@@ -195,13 +195,14 @@ public interface BrokerLifecycle {
 
     /**
      * Returns what the node would start with if it were restarted now. Changes nothing. A plan compares the result with the running node,
-     * and judges each difference like a requested change. A run repeats this before it stops the node.
+     * and judges each difference like a requested change. A run repeats this before it stops the node, and before it starts a broker
+     * that was down or that it has restored.
      *
      * @param nodeId the node id
      * @param keys the config keys to report; none of them holds a secret. Take into account whatever replaces a value of the file, such as
      *     {@code --override} arguments. Declare a key unreadable if you cannot determine its value, because an omitted key counts as removed
      * @return the next start. If it is unavailable, the plan has a note, and a run notices an edit only after the broker has started with
-     *     it, which can be too late for its records
+     *     it. The run then stops that broker if it can, but the broker may have deleted its own copies
      */
     default Observed<NextStart> nextStart(int nodeId, Set<String> keys) {
         return notAvailable("next start of node " + nodeId);

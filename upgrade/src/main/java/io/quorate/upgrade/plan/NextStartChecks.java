@@ -45,8 +45,8 @@ final class NextStartChecks {
 
     /**
      * The nodes to restart that are already stopped. These checks must not delay their start, so if there is one, {@code NEXT_START} at
-     * most warns. So does {@code DATA_LOSS}, with the exceptions in {@link #checkDataLoss}. The run then still refuses a harmful stop of
-     * another node.
+     * most warns. So does {@code DATA_LOSS}, with the exceptions in {@link #checkDataLoss}. The run then still refuses a harmful stop or
+     * start.
      */
     private final List<Integer> stoppedNodes;
 
@@ -237,8 +237,8 @@ final class NextStartChecks {
             findings.addWarning(
                     PreflightCheck.DATA_LOSS,
                     lines,
-                    "The run is blocked before such a stop, but it starts " + Text.named("node", stoppedNodes)
-                            + " regardless, so check the configuration there first. " + String.join(" ", remedies));
+                    "The run is blocked before such a stop. It starts " + Text.named("node", stoppedNodes)
+                            + " unless that start would delete records too. " + String.join(" ", remedies));
         }
     }
 }

@@ -62,7 +62,7 @@ public enum PreflightCheck {
     /**
      * The restarts delete no existing records and lose no replicas, whether through requested settings, pending edits or storage that is
      * not persistent. This check is reported only if it finds a loss. An override accepts the losses that the plan shows. To
-     * accept a loss that no plan can show, such as one in a rollback, continue the run with a plan whose override has a new reason: one that
+     * accept a loss that no plan can show, such as one in a rollback or at the start of a broker that is down, continue the run with a plan whose override has a new reason: one that
      * the run did not begin with, and that was not given for a loss in a plan.
      */
     DATA_LOSS,

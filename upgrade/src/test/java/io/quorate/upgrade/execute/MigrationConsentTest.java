@@ -63,7 +63,7 @@ class MigrationConsentTest {
 
         assertThat(operator.run(consenting, Mode.ROLL, Outcome.BLOCKED).describe())
                 .contains("started with", "a new reason");
-        assertThat(operator.stops()).hasSize(1);
+        assertThat(operator.stops()).containsExactly("stop 1", "stop 1");
         operator.run(consenting, Mode.ROLL, Outcome.BLOCKED);
 
         operator.run(withNewReason, Mode.ROLL, Outcome.ROLLED);

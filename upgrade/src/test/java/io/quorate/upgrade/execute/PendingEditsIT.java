@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.fixture.OldRecords;
+import io.quorate.testkit.cluster.NodeState;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.internal.FileDeletion;
 import io.quorate.upgrade.Upgrades;
@@ -52,10 +53,10 @@ class PendingEditsIT {
                     Upgrades.of(quorate, withoutFiles(new TestClusterLifecycle(cluster)), new MemoryUpgradeJournal());
             UpgradePlan plan = blind.plan(restart);
             assertThat(blind.start(plan).await(LIMIT).describe())
-                    .contains("BLOCKED", "Broker 2 started with", OldRecords.TOPIC);
+                    .contains("BLOCKED", "Broker 2 started with", "the run has stopped it", OldRecords.TOPIC);
+            assertThat(cluster.node(2).state()).isNotEqualTo(NodeState.RUNNING);
 
             // The result's remedy.
-            cluster.stop(2);
             cluster.configure(2, Map.of(HOURS, "720"), Set.of());
             for (int partition = 0; partition < 3; partition++) {
                 FileDeletion.delete(cluster.node(2).logDirs().getFirst().resolve(OldRecords.TOPIC + "-" + partition));
@@ -69,15 +70,22 @@ class PendingEditsIT {
             assertThat(reading.start(earlier).await(LIMIT).describe()).contains("BLOCKED", "expects an integer");
             assertThat(cluster.node(2).pid()).isEqualTo(process);
 
-            // A broker that is down has its own limit, which its logs exceed by less than a segment.
+            // A broker that is down has got a retention of one day, and no journal knows what it ran with.
             cluster.stop(2);
-            cluster.configure(2, Map.of("message.max.bytes", "10485760", "log.retention.bytes", "10"), Set.of());
+            cluster.configure(2, Map.of("message.max.bytes", "10485760", HOURS, "24"), Set.of());
             Upgrades fresh = Upgrades.of(quorate, new TestClusterLifecycle(cluster), new MemoryUpgradeJournal());
             UpgradeRequest.Builder start = UpgradeRequest.restart().onlyNodes(Set.of(2));
             Set.of(PreflightCheck.NODES, PreflightCheck.REPLICATION, PreflightCheck.QUORUM)
                     .forEach(check -> start.override(check, "broker 2 is down"));
-            fresh.start(fresh.plan(start.build())).await(LIMIT).requireSuccess();
-            records.assertPresent();
+            UpgradePlan startOfBroker2 = fresh.plan(start.build());
+            assertThat(fresh.start(startOfBroker2).await(LIMIT).describe())
+                    .contains("BLOCKED", "Broker 2 was not started", OldRecords.TOPIC);
+            assertThat(cluster.node(2).state()).isNotEqualTo(NodeState.RUNNING);
+
+            // A limit of its own that deletes nothing holds up no start.
+            cluster.configure(2, Map.of(HOURS, "480"), Set.of());
+            fresh.start(startOfBroker2).await(LIMIT).requireSuccess();
+            records.assertKept();
         }
     }
 

@@ -260,7 +260,7 @@ class PendingEditsTest {
         edit(HOURS, "1");
 
         assertThat(simulation.start(consenting).describe()).contains("BLOCKED", "started with", "a new reason");
-        assertThat(cluster.rounds).hasSize(1);
+        assertThat(cluster.rounds).containsOnly(Set.of(2));
 
         simulation.lifecycle().readsFiles = true;
         edit(HOURS, "200");
@@ -375,16 +375,15 @@ class PendingEditsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"720", "24"})
-    void aNodeThatIsDownIsStartedAndNoOtherIsStopped(String itsHours) {
+    void aNodeThatIsDownIsStartedIfThatIsHarmlessAndNoOtherIsStopped(String itsHours) {
         edit(HOURS, "24");
         cluster.node(2).installed = TOO_OLD;
         cluster.node(3).files.put(HOURS, itsHours);
-        cluster.losses.areExpected = itsHours.equals("24");
         cluster.node(3).running = false;
 
         assertThat(simulation.start(plan()).describe())
-                .contains("BLOCKED", itsHours.equals("24") ? "Broker 3 started with" : "was not stopped");
-        assertThat(cluster.node(3).running).isTrue();
+                .contains("BLOCKED", itsHours.equals("24") ? "Broker 3 was not started" : "was not stopped");
+        assertThat(cluster.node(3).running).isEqualTo(itsHours.equals("720"));
         assertThat(cluster.rounds).isEmpty();
     }
 
@@ -477,25 +476,6 @@ class PendingEditsTest {
         edit("log.message.downconversion.enable", "no");
         assertThat(plan().isExecutable()).isFalse();
         simulation.start(plan(UpgradeRequest.to(Simulation.NEW))).throwIfFailed();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"none, true", "journal, false", "template, false"})
-    void aDownBrokersRetentionNeedsConsentOnlyWithEvidenceOfAnEdit(String evidence, boolean passes) {
-        if (evidence.equals("journal")) {
-            simulation.start(plan()).throwIfFailed();
-        }
-        cluster.node(1).files.put(HOURS, evidence.equals("template") ? "24" : "900");
-        cluster.node(3).files.put(HOURS, "24");
-        cluster.node(3).running = false;
-        if (passes) {
-            cluster.node(3).loaded.put(HOURS, "24");
-        }
-        cluster.losses.areExpected = !passes;
-        var result = simulation.start(plan(UpgradeRequest.restart().onlyNodes(Set.of(3))));
-
-        assertThat(result.isSuccess()).isEqualTo(passes);
-        assertThat(result.describe()).contains("the other brokers", HOURS + "=24");
     }
 
     @ParameterizedTest

@@ -33,10 +33,13 @@ class RepeatedStartTest {
     void aRollbackElectsNoBrokerThatWasDownUntilItsRetentionIsCorrected(boolean readsFiles) {
         UpgradePlan plan = restartThenEditAndStopBroker3("24");
         simulation.lifecycle().readsFiles = readsFiles;
-        cluster.losses.areExpected = true;
+        cluster.losses.areExpected = !readsFiles;
 
         for (int call = 0; call < 2; call++) {
-            assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "Broker 3 started with", "Topics: t2");
+            assertThat(simulation.rollBack(plan).describe())
+                    .contains(
+                            "BLOCKED", readsFiles ? "Broker 3 was not started" : "Broker 3 started with", "Topics: t2");
+            assertThat(cluster.node(3).running).isFalse();
             assertThat(cluster.partitions).noneMatch(partition -> partition.leader == 3);
         }
 
@@ -75,16 +78,16 @@ class RepeatedStartTest {
     void aRevertNamesABrokerThatStartedWithAnEditAndIsDoneOnlyIfThatIsHarmless(String hours) {
         boolean losesRecords = hours.equals("24");
         cluster.losses.areExpected = losesRecords;
+        simulation.lifecycle().readsFiles = !losesRecords;
         UpgradePlan plan = simulation.restart("replica.selector.class", SimulatedLifecycle.FATAL);
-        simulation.lifecycle().misfortune = node -> cluster.node(node).files.put(HOURS, hours);
+        simulation.lifecycle().misfortune = node -> cluster.node(node).overrides.put(HOURS, hours);
 
         String result = simulation.start(plan).describe();
 
         assertThat(result)
-                .contains(
-                        "Broker 2 started with", losesRecords ? "Stop this broker at once" : "previous settings again");
+                .contains("Broker 2 started with", losesRecords ? "the run has stopped it" : "previous settings again");
         simulation.lifecycle().misfortune = node -> {};
-        cluster.node(2).files.put(HOURS, "720");
+        cluster.node(2).overrides.clear();
         simulation.rollBack(plan).requireSuccess();
         assertThat(cluster.node(2).loaded).containsEntry(HOURS, losesRecords ? "720" : hours);
     }

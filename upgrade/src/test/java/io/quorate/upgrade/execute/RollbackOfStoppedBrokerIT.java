@@ -8,7 +8,6 @@ import io.quorate.Quorate;
 import io.quorate.fixture.OldRecords;
 import io.quorate.testkit.cluster.NodeState;
 import io.quorate.testkit.cluster.TestCluster;
-import io.quorate.testkit.internal.FileDeletion;
 import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
@@ -19,7 +18,6 @@ import io.quorate.upgrade.testcluster.TestClusterLifecycle;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -37,7 +35,7 @@ class RollbackOfStoppedBrokerIT {
     private static final String SELECTOR = "replica.selector.class";
 
     @Test
-    void itDoesNotLeadUntilItsShorterRetentionIsCorrected() throws Exception {
+    void itIsNotStartedUntilItsShorterRetentionIsCorrected() throws Exception {
         try (TestCluster cluster = startCluster();
                 Quorate quorate = Quorate.connect(cluster.clientConfig())) {
             OldRecords records = OldRecords.on(cluster);
@@ -49,24 +47,10 @@ class RollbackOfStoppedBrokerIT {
             cluster.configure(2, Map.of(HOURS, "24"), Set.of());
 
             assertThat(upgrades.rollBack(plan).await(LIMIT).describe())
-                    .contains("BLOCKED", "Broker 2 started with", OldRecords.TOPIC);
-            assertThat(cluster.admin()
-                            .describeTopics(List.of(OldRecords.TOPIC))
-                            .allTopicNames()
-                            .get()
-                            .values())
-                    .flatMap(topic -> topic.partitions().stream()
-                            .map(partition -> partition.leader().id())
-                            .toList())
-                    .hasSize(3)
-                    .doesNotContain(2);
+                    .contains("BLOCKED", "Broker 2 was not started", OldRecords.TOPIC);
+            assertThat(cluster.node(2).state()).isNotEqualTo(NodeState.RUNNING);
 
-            // The result's remedy.
-            cluster.stop(2);
             cluster.configure(2, Map.of(HOURS, "720"), Set.of());
-            for (int partition = 0; partition < 3; partition++) {
-                FileDeletion.delete(cluster.node(2).logDirs().getFirst().resolve(OldRecords.TOPIC + "-" + partition));
-            }
             upgrades.rollBack(plan).await(LIMIT).requireSuccess();
             records.assertKept();
         }

@@ -10,6 +10,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.ConfigValue.Source;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
@@ -118,6 +119,7 @@ final class SimulatedCluster implements PartialGateway, Time {
 
     final Map<String, Instant> oldestRecords = new TreeMap<>();
     IntFunction<Observed<List<String>>> ignoredDefaults = node -> Observed.present(List.of());
+    Optional<Gap> brokerSettingsGap = Optional.empty();
     Runnable beforeConfigWrite = () -> {};
 
     /** Is told of each node that a run stops, while it still runs. */
@@ -386,7 +388,7 @@ final class SimulatedCluster implements PartialGateway, Time {
                     .forEach((key, value) -> add.accept(key, new ConfigValue(value, Source.DEFAULT)));
             brokers.put(id, new BrokerSettings(values));
         }
-        return Observed.present(brokers);
+        return brokerSettingsGap.isEmpty() ? Observed.present(brokers) : Observed.unavailable(brokerSettingsGap.get());
     }
 
     @Override

@@ -12,8 +12,12 @@ import io.quorate.cluster.Observed;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rollbacks in which two things go wrong, as {@link HistoriesTest} found them. */
 class UndoInTroubleTest {
@@ -63,9 +67,10 @@ class UndoInTroubleTest {
         assertThatThrownBy(() -> simulation.start(plan)).hasCauseInstanceOf(KillingJournal.Killed.class);
         simulation.lifecycle().misfortune = node -> {};
         cluster.node(2).files.put(RETENTION, SHORT_RETENTION);
+        simulation.lifecycle().readsFiles = false;
+        cluster.partitions.getFirst().lagging.put(3, Long.MAX_VALUE);
         assertThat(simulation.rollBack(plan).describe()).contains("Stop this broker at once");
         cluster.node(2).files.put(RETENTION, LONG_RETENTION);
-        cluster.partitions.getFirst().lagging.put(3, Long.MAX_VALUE);
 
         assertThat(simulation.rollBack(plan).isSuccess()).isFalse();
 
@@ -78,7 +83,7 @@ class UndoInTroubleTest {
     void aRollbackChecksAnUnchangedBrokerThatWasStartedSinceItsStop() {
         UpgradePlan plan = killRunAndStartBroker(2, SHORT_RETENTION);
 
-        assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "Stop this broker at once");
+        assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "the run has stopped it");
 
         cluster.node(2).files.put(RETENTION, LONG_RETENTION);
         assertThat(simulation.rollBack(plan).isSuccess()).isTrue();
@@ -103,20 +108,20 @@ class UndoInTroubleTest {
         cluster.sleep(Duration.ofMinutes(1));
         cluster.node(2).running = false;
 
-        assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "Stop this broker at once");
+        assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "the run has stopped it");
 
         assertThat(cluster.node(2).running).isTrue();
         assertThat(cluster.node(2).runs).isEqualTo(Simulation.OLD);
     }
 
     @Test
-    void noNodeIsStoppedOnceAnUnchangedBrokerThatDeletesRecordsHasComeOnline() {
+    void noOtherNodeIsStoppedOnceAnUnchangedBrokerThatDeletesRecordsHasComeOnline() {
         UpgradePlan plan = killRunAndStartBroker(3, SHORT_RETENTION);
         cluster.rounds.clear();
 
-        assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "Stop this broker at once");
+        assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "the run has stopped it");
 
-        assertThat(cluster.rounds).isEmpty();
+        assertThat(cluster.rounds).containsExactly(Set.of(3));
     }
 
     @Test
@@ -127,7 +132,7 @@ class UndoInTroubleTest {
 
         assertThatThrownBy(() -> simulation.start(plan)).hasMessageContaining("has begun its rollback");
 
-        assertThat(simulation.rollBack(plan).describe()).contains("Stop this broker at once");
+        assertThat(simulation.rollBack(plan).describe()).contains("the run has stopped it");
         cluster.node(2).files.put(RETENTION, LONG_RETENTION);
         assertThat(simulation.rollBack(plan).isSuccess()).isTrue();
         assertThat(simulation.start(plan).isSuccess()).isTrue();
@@ -146,19 +151,35 @@ class UndoInTroubleTest {
         assertThat(simulation.rollBack(plan).isSuccess()).isTrue();
     }
 
-    @Test
-    void withoutAQuorumNoFurtherNodeIsStoppedBesideABrokerThatDeletesRecords() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void withoutAQuorumNoFurtherNodeIsStoppedBesideABrokerThatDeletesRecords(boolean hasTemplates) {
         UpgradePlan plan = restartAndLoseTheQuorum();
-        cluster.losses.areExpected = true;
+        simulation.lifecycle().hasTemplates = hasTemplates;
+        cluster.losses.areExpected = hasTemplates;
         cluster.rounds.clear();
         simulation.lifecycle().misfortune = node -> {
             cluster.node(node).files.put(RETENTION, SHORT_RETENTION);
             simulation.lifecycle().editSavedCopies(Map.of(RETENTION, SHORT_RETENTION));
         };
 
-        assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "Stop this broker at once");
+        assertThat(simulation.rollBack(plan).describe())
+                .contains("BLOCKED", hasTemplates ? "Stop this broker at once" : "was not started");
 
         assertThat(cluster.rounds).hasSize(1);
+    }
+
+    @Test
+    void withoutAQuorumABrokerThatIsHeldBackKeepsNoOtherDown() {
+        UpgradePlan plan = restartAndLoseTheQuorum();
+        cluster.rounds.clear();
+        cluster.node(2).files.put(RETENTION, SHORT_RETENTION);
+        List.of(2, 3).forEach(node -> cluster.node(node).running = false);
+
+        assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "Broker 2 was not started");
+
+        assertThat(cluster.node(3).running).isTrue();
+        assertThat(cluster.rounds).isEmpty();
     }
 
     /** The run is killed after the broker's stop, and before its update. */

@@ -3,6 +3,7 @@ package io.quorate.upgrade.internal.migration;
 
 import io.quorate.upgrade.internal.roll.BaselineVerifier;
 import io.quorate.upgrade.internal.roll.NodeRoller;
+import io.quorate.upgrade.internal.roll.StartCheck;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -328,9 +329,10 @@ final class MigrationSteps {
                 journal.interruptedNodes().forEach(strandedBrokers()::mark);
             }
             Set<Integer> stranded = strandedBrokers().stoppedIds();
+            Roll roll = rolls.brokerRoll(Roll.Purpose.MIGRATION_MODE);
             journal.interruptedNodes().stream()
                     .filter(node -> isStopped(node) && !stranded.contains(node))
-                    .forEach(node -> context.lifecycle().start(context.journal().fence(), node));
+                    .forEach(node -> new StartCheck(contextFor(roll), roll, node).startOrWarn());
             context.tracker()
                     .warn("ZooKeeper was not compared with KRaft, because the brokers have no current metadata. "
                             + ZooKeeperSync.MANUAL_CHECK_ADVICE);

@@ -11,6 +11,7 @@ import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.change.InheritedChange;
 import io.quorate.internal.text.Text;
 import io.quorate.topic.Risk;
+import io.quorate.upgrade.internal.roll.LossConsent;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
@@ -41,20 +42,55 @@ import java.util.function.Consumer;
  * because dynamic configs may have changed since the plan was made.
  */
 record RollbackRetention(RunContext context, Roll undoRoll) {
-    /** Ends the run if a topic would lose records. If a broker would meet a bug but no records would be deleted, only warns. */
+    /**
+     * Like {@link #requireNoRecordsLost(Consumer)}, for the repair of a quorum. That goes on with a warning if a node is interrupted or
+     * down and no broker reports its configs, because the brokers may need the quorum in order to respond.
+     */
     void requireNoRecordsLost() {
-        requireNoRecordsLost(endangeredBrokers -> {});
+        if (keepValuesAndNeedPrediction()) {
+            Observed<Map<Integer, BrokerSettings>> brokers = RequiredReads.tryOnce(context.gateway()::brokerSettings);
+            boolean mayNeedRepair = !context.journal().interruptedNodes().isEmpty()
+                    || !context.stoppedNodesOfRun().isEmpty()
+                    || RunStoppedException.firstDenial(brokers.gaps()).isPresent();
+            if (!isRead(brokers) && mayNeedRepair) {
+                warnOfUncheckedRetention(brokers);
+            } else {
+                requireNoLoss(isRead(brokers) ? brokers.orElse(Map.of()) : awaitBrokerSettings(), heldBack -> {});
+            }
+        }
     }
 
-    /** Like {@link #requireNoRecordsLost()}. {@code beforeRefusal} gets the brokers that would meet a bug, and may repair other nodes. */
-    void requireNoRecordsLost(Consumer<Set<Integer>> beforeRefusal) {
+    /**
+     * Ends the run if a topic would lose records, or if no broker reports its configs. If a broker would meet a bug but no records would be
+     * deleted, only warns.
+     *
+     * @param restoreStoppedNodesExcept runs before a refusal or a wait, so that neither keeps nodes down. It gets the brokers that would
+     *     meet a bug
+     */
+    void requireNoRecordsLost(Consumer<Set<Integer>> restoreStoppedNodesExcept) {
+        if (!keepValuesAndNeedPrediction()) {
+            return;
+        }
+        Observed<Map<Integer, BrokerSettings>> brokers = RequiredReads.tryOnce(context.gateway()::brokerSettings);
+        if (isRead(brokers)) {
+            requireNoLoss(brokers.orElse(Map.of()), restoreStoppedNodesExcept);
+        } else if (new LossConsent(context).hasNewReason()) {
+            warnOfUncheckedRetention(brokers);
+        } else {
+            restoreStoppedNodesExcept.accept(Set.of());
+            requireNoLoss(awaitBrokerSettings(), restoreStoppedNodesExcept);
+        }
+    }
+
+    /** Lets {@link KeptRetention} decide. Returns false for a cluster with ZooKeeper, whose brokers have none of the bugs. */
+    private boolean keepValuesAndNeedPrediction() {
         KeptRetention kept = new KeptRetention(context, undoRoll);
         kept.keepValuesThatHoldRecords();
         kept.skipNodesWithNothingToRestore();
-        if (context.plan().era() != Era.KRAFT) {
-            return;
-        }
-        Map<Integer, BrokerSettings> brokers = readBrokerSettings();
+        return context.plan().era() == Era.KRAFT;
+    }
+
+    private void requireNoLoss(Map<Integer, BrokerSettings> brokers, Consumer<Set<Integer>> beforeRefusal) {
         Map<Integer, InheritedChange.Defaults> defaultsByBroker = new TreeMap<>();
         Set<String> causes = new TreeSet<>();
         for (int node : context.plan().brokerIds()) {
@@ -80,24 +116,33 @@ record RollbackRetention(RunContext context, Roll undoRoll) {
         causes.forEach(context.tracker()::warn);
     }
 
-    /**
-     * Reads the settings of the online brokers. If none can be read, the run waits for them, unless a node is interrupted or down: the
-     * cluster may then need this very rollback in order to respond. In that case, and if the read was denied, it warns and returns no
-     * settings.
-     */
-    private Map<Integer, BrokerSettings> readBrokerSettings() {
-        Observed<Map<Integer, BrokerSettings>> brokers = RequiredReads.tryOnce(context.gateway()::brokerSettings);
-        if (brokers.orElse(Map.of()).isEmpty() && !brokers.isComplete()) {
-            if (context.journal().interruptedNodes().isEmpty()
-                    && context.stoppedNodesOfRun().isEmpty()
-                    && RunStoppedException.firstDenial(brokers.gaps()).isEmpty()) {
-                return new RequiredReads(context).read("the brokers' retention", context.gateway()::brokerSettings);
+    /** One broker is enough, because it stands for those that cannot be read. */
+    private static boolean isRead(Observed<Map<Integer, BrokerSettings>> brokers) {
+        return brokers.isComplete() || !brokers.orElse(Map.of()).isEmpty();
+    }
+
+    private Map<Integer, BrokerSettings> awaitBrokerSettings() {
+        try {
+            return new RequiredReads(context).read("the brokers' retention", () -> {
+                Observed<Map<Integer, BrokerSettings>> brokers =
+                        context.gateway().brokerSettings();
+                return isRead(brokers) ? Observed.present(brokers.orElse(Map.of())) : brokers;
+            });
+        } catch (RunStoppedException unread) {
+            if (unread.outcome() != Outcome.BLOCKED) {
+                throw unread;
             }
-            context.tracker()
-                    .warn("Could not check whether the brokers keep their retention in the rollback: "
-                            + brokers.gaps().getFirst().describe() + ".");
+            List<String> reasons = new ArrayList<>(unread.reasons());
+            reasons.add("The rollback could not check whether the brokers keep their retention, so it stopped no node. "
+                    + new LossConsent(context).adviceOnAcceptingLoss());
+            throw new RunStoppedException(Outcome.BLOCKED, reasons);
         }
-        return brokers.orElse(Map.of());
+    }
+
+    private void warnOfUncheckedRetention(Observed<?> brokers) {
+        context.tracker()
+                .warn("Could not check whether the brokers keep their retention in the rollback: "
+                        + brokers.gaps().getFirst().describe() + ".");
     }
 
     /**

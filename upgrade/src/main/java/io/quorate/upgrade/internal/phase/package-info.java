@@ -46,7 +46,7 @@
  *   <li>After a finalization, the feature levels are lowered, and the run waits for a new metadata snapshot on every node.
  *   <li>{@link KeptRetention} keeps a longer retention or tiered storage if the previous value would delete records. From then on, these
  *       {@link KeptSettings} take the place of the previous values. A node that has nothing else to restore counts as done.
- *   <li>{@link RollbackRetention} checks that no broker would delete records when it starts.
+ *   <li>{@link RollbackRetention} checks that no broker would delete records when it starts. Until it can, only nodes that are down are restored.
  *   <li>The changed nodes restart. {@link ReleaseUpdate} installs the previous release, and {@link SettingsUndo} restores the settings.
  *   <li>{@link Membership} and {@link ReadBack} check the result, as after a start, and name the settings that were not restored.
  * </ol>

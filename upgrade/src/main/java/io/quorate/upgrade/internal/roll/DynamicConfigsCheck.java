@@ -2,10 +2,13 @@
 package io.quorate.upgrade.internal.roll;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigValue.Source;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.bugs.IgnoredDefaults;
+import io.quorate.internal.bugs.StartSettings;
 import io.quorate.internal.config.BrokerSettings;
+import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.NodeHistory;
@@ -14,17 +17,22 @@ import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.UpgradeSurvey;
+import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.plan.internal.KraftStart;
+import io.quorate.upgrade.plan.internal.PendingEdits;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.Era;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Stops a roll at the first broker that no longer uses its dynamic configs after its restart, be they the cluster's defaults or its own. A
@@ -32,7 +40,8 @@ import java.util.Map;
  * such as a shorter retention, and without this check the roll would do the same to every broker.
  *
  * <p>{@link NodeRoller} calls {@link #beforeStop} once the gate has admitted a wave, and {@link #afterStart} once its nodes have rejoined.
- * Configs that the broker already ignored before its stop only cause a warning, and so does any loss in the rollback of a migration.
+ * If the file's values delete records, the broker gets an {@link UrgentStop}. Configs that it already ignored before its stop only cause a
+ * warning, and so does any other loss in the rollback of a migration.
  *
  * <p>A migration also stops before a broker's first start in KRaft mode, if {@link KraftStart} finds that it would lose records or
  * listeners.
@@ -96,10 +105,11 @@ record DynamicConfigsCheck(RunContext context, Roll roll) {
 
     /** Ends the run if the broker ignores a dynamic config that it did not ignore before. The next call checks the broker again. */
     void afterStart(NodeStep step) {
-        if (!step.role().isBroker()) {
+        int node = step.nodeId();
+        // A broker whose start was rejected may have been stopped since.
+        if (!step.role().isBroker() || new StartCheck(context, roll, node).hasRejectedStart()) {
             return;
         }
-        int node = step.nodeId();
         List<String> ignoredBeforeStop = List.of(recordedIgnoredKeys(step).split(",", -1));
         // A change that is still spreading looks like a loss, so give new keys some time to disappear.
         Observed<List<String>> ignored = context.poller()
@@ -121,17 +131,55 @@ record DynamicConfigsCheck(RunContext context, Roll roll) {
                 + Text.plural(ignoredKeys.size(), "value", "values") + " of " + Text.list(ignoredKeys) + ": "
                 + IgnoredDefaults.REMEDY
                 + ".";
-        if (!ignoredBeforeStop.containsAll(ignoredKeys) && !NodeUpdate.leavesKraft(roll)) {
+        List<String> lostKeys = new ArrayList<>(ignoredKeys);
+        lostKeys.removeAll(ignoredBeforeStop);
+        stopIfFileDeletesRecords(node, lostKeys, text);
+        if (!lostKeys.isEmpty() && !NodeUpdate.leavesKraft(roll)) {
             throw FailedRestart.CHECK_AGAIN.prepareEndOfRoll(
                     context,
-                    roll,
                     step,
                     "lacks dynamic configs",
                     List.of(
                             text,
-                            "No further nodes were restarted. Fix this at once, because the broker applies the values of its file meanwhile. Then repeat the call."));
+                            "No further nodes were restarted. The broker applies the values of its file until you fix this. Then repeat the call."));
         }
         context.tracker().warn(text);
+    }
+
+    /** Judges the loss of the dynamic values like an edit of a file that had them. */
+    private void stopIfFileDeletesRecords(int node, List<String> lostKeys, String finding) {
+        if (lostKeys.stream().noneMatch(InheritedConfigs.brokerKeys()::contains)) {
+            return;
+        }
+        // The broker still lists the values that it has rejected.
+        BrokerSettings configured =
+                StartVerdict.readBrokerSettings(context, node).orElse(new BrokerSettings(Map.of()));
+        Map<String, String> lostValues = new TreeMap<>();
+        lostKeys.stream()
+                .filter(key -> InheritedConfigs.brokerKeys().contains(key) && configured.isDynamic(key))
+                .forEach(key -> configured.strongestValue(key).ifPresent(value -> lostValues.put(key, value.value())));
+        BrokerSettings inUse = StartSettings.withoutValuesAt(
+                StartSettings.withoutValuesAt(configured, Source.DYNAMIC_BROKER, lostKeys),
+                Source.DYNAMIC_CLUSTER_DEFAULT,
+                lostKeys);
+        StartVerdict verdict = StartVerdict.ofStart(
+                context,
+                roll,
+                StartVerdict.readClusterState(context),
+                new StartVerdict.Start(
+                        node,
+                        Changes.settingsAfter(ConfigChange.of(lostValues, Set.of()), inUse),
+                        PendingEdits.asNextStart(PendingEdits.loadedValues(inUse, PendingEdits.COMPARED_KEYS))));
+        if (!new LossConsent(context).covers(verdict)) {
+            List<String> lines = lostValues.entrySet().stream()
+                    .map(value -> value.getKey() + "=" + value.getValue())
+                    .toList();
+            throw new UrgentStop(context, roll, node)
+                    .stopAndExplain(
+                            finding + " It has started with the values of its file instead.",
+                            verdict,
+                            "put " + Text.and(lines) + " into its file");
+        }
     }
 
     /** Reads the keys that the broker ignores, and waits out a transient failure. A denied or unsupported read is returned as a gap. */

@@ -4,7 +4,6 @@ package io.quorate.upgrade.internal.roll;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.plan.NodeStep;
-import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.List;
 
@@ -15,24 +14,17 @@ import java.util.List;
 enum FailedRestart {
     /** {@link NodeRevert} gives the node its previous release and settings back, if that is safe. */
     REVERT,
-    /** The node keeps running, and the next call restarts it. */
-    RESTART_ON_NEXT_CALL,
     /**
      * The node keeps running, and the next call checks it again. It restarts the node only if {@link RestartHistory} finds that necessary.
      */
     CHECK_AGAIN;
 
     /** Returns the exception to throw. Unless the node is to be reverted, it first marks the node as failed with {@code summary}. */
-    RuntimeException prepareEndOfRoll(
-            RunContext context, Roll roll, NodeStep step, String summary, List<String> reasons) {
+    RuntimeException prepareEndOfRoll(RunContext context, NodeStep step, String summary, List<String> reasons) {
         if (this == REVERT) {
             return new NodeFailedException(List.of(step), reasons);
         }
         context.tracker().markFailed(step.nodeId(), summary);
-        if (this == RESTART_ON_NEXT_CALL) {
-            // A new stop intent names the running process, so the next call takes it for the one to stop.
-            new NodeRestart(context, roll, step.nodeId()).recordStopIntent();
-        }
         return new RunStoppedException(Outcome.BLOCKED, reasons);
     }
 }

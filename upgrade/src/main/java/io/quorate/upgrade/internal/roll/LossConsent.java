@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides which losses the plan's override of {@code DATA_LOSS} accepts, for {@link NextStartCheck}, {@link StorageCheck} and
- * {@link UnreplicatedRecords}. The override that the run began with covers only the losses that the plan shows, because nobody had seen any other when it was written. So does one
+ * Decides which losses the plan's override of {@code DATA_LOSS} accepts, for every check of a run that
+ * can find one. The override that the run began with covers only the losses that the plan shows, because nobody had seen any other when it was written. So does one
  * that continued the run for a further loss in its plan. One with a new reason also covers those that no plan can show, such as the losses
  * of a repair or a rollback.
  */
-record LossConsent(RunContext context) {
+public record LossConsent(RunContext context) {
     /** Whether there is no loss, or the plan overrides the check and shows the cause of every loss. A file can be edited after the review. */
     boolean coversAsPlanned(StartVerdict verdict) {
         return plannedCauses()
@@ -43,8 +43,14 @@ record LossConsent(RunContext context) {
                 : "";
     }
 
+    /** The last sentence of a refusal for a loss that no plan has shown. */
+    public String adviceOnAcceptingLoss() {
+        return "To accept the loss, continue with a new plan of the same request that has override(PreflightCheck.DATA_LOSS, reason)."
+                + adviceOnNewReason();
+    }
+
     /** Whether the override also covers the losses that no plan can show. */
-    boolean hasNewReason() {
+    public boolean hasNewReason() {
         return reason().filter(reason -> !context.journal().beganWithOverride(PreflightCheck.DATA_LOSS.id(), reason))
                 .isPresent();
     }

@@ -41,6 +41,7 @@ import org.apache.kafka.common.KafkaException;
  *   <li>The stop is reported as failed, and the process exits later.
  *   <li>The node's host stays unreachable (see {@link HostWait}), or the start itself fails.
  *   <li>Another coordinator has taken over, so this one must leave the node alone.
+ *   <li>The {@link StartCheck} finds that the broker's file would delete records.
  *   <li>A {@link RestoredFile} could not be corrected, and a start with that file could delete records.
  *   <li>Any other exception ends the restart, such as a bug in a lifecycle.
  * </ul>
@@ -56,6 +57,9 @@ final class NodeRestart {
     private final PostStopCheck postStopCheck;
     private final HeldClaim claim;
     private final HostWait hostWait;
+
+    /** Whether the file that the node starts with has been judged, so that the {@link StartCheck} need not read it. */
+    private boolean isStartJudged;
 
     /** For a restart without a check after the stop and without a claim to verify, or only to record an intent or to start the node. */
     NodeRestart(RunContext context, Roll roll, int nodeId) {
@@ -122,11 +126,12 @@ final class NodeRestart {
             // staged first, and there is no moment for the check after the stop.
             if (lifecycle.swapOrder() == SwapOrder.INSTALL_STOP_START) {
                 update();
-                stop();
+                stop(this::requireSafeStartAfterUpdate);
                 recorder.recordStopped();
             } else {
-                stop();
+                boolean wasRunning = stop(() -> {});
                 checkAndUpdateStoppedNode();
+                isStartJudged = wasRunning && isJudgedBeforeStop();
             }
             start();
         } catch (FencedException e) {
@@ -141,11 +146,44 @@ final class NodeRestart {
         return context.journal().node(nodeId).restart(roll.purpose());
     }
 
-    private void stop() {
+    /** Stops the node, whose stop intent must be in the journal, and does not start it. The next call finds it interrupted. */
+    void stopAndLeaveDown() {
+        context.tracker().markFailed(nodeId, "must be stopped");
+        context.tracker().setNodeStage(nodeId, NodeStage.WAITING, "");
+        stop(() -> {});
+        recorder.recordStopped();
+    }
+
+    /** The {@link NextStartCheck} knows what a forward update writes, but can only predict what an undo puts back. */
+    private boolean isJudgedBeforeStop() {
+        return !context.nodeUpdate().isUndoRoll(roll);
+    }
+
+    /** For a running node whose stop is also its start. */
+    private void requireSafeStartAfterUpdate() {
+        isStartJudged = isJudgedBeforeStop();
+        requireSafeStart(List.of());
+    }
+
+    /** Ends the run, with {@code earlierReasons} first, if the start would delete records. */
+    private void requireSafeStart(List<String> earlierReasons) {
+        List<String> obstacles = isStartJudged ? List.of() : new StartCheck(context, roll, nodeId).obstaclesToStart();
+        if (!obstacles.isEmpty()) {
+            context.tracker().markFailed(nodeId, "not started, because it would delete records");
+            List<String> reasons = new ArrayList<>(earlierReasons);
+            reasons.addAll(obstacles);
+            throw new StartRefusedException(Set.of(nodeId), reasons);
+        }
+        isStartJudged = true;
+    }
+
+    /** Returns false if the node was down already. Otherwise {@code lastCheck} runs first, and may end the run. */
+    private boolean stop(Runnable lastCheck) {
         NodeStatus status = requireKnownStatus(context, nodeId);
         if (status.isStopped()) {
-            return;
+            return false;
         }
+        lastCheck.run();
         // Name the process that the intent recorded, and not one that has been started since.
         String startId = journaledRestart()
                 .startIdToStop()
@@ -163,6 +201,7 @@ final class NodeRestart {
                             "Node " + nodeId + " did not stop: " + failure.get().getMessage(),
                             "If it is still shutting down, it will stay down until you repeat the call, which starts it."));
         }
+        return true;
     }
 
     /**
@@ -205,6 +244,7 @@ final class NodeRestart {
     /** Starts the node without a journal entry, because the journal may be what failed. */
     private void startAfterError(RuntimeException failure) {
         context.tracker().markFailed(nodeId, String.valueOf(failure.getMessage()));
+        requireSafeStart(List.of("Could not restart node " + nodeId + ": " + failure.getMessage()));
         hostWait.startWithRetries();
         context.tracker()
                 .warn("Node " + nodeId + " was started again after an error. Check that it rejoins the cluster.");
@@ -220,6 +260,8 @@ final class NodeRestart {
             return;
         }
         recorder.recordObjectionAfterExit(loss.get().cause());
+        requireSafeStart(List.of(Reasons.concat(
+                "Node " + nodeId + " is needed at once, because ", loss.get().cause(), ".")));
         start();
         context.tracker()
                 .markFailed(
@@ -262,8 +304,12 @@ final class NodeRestart {
         recorder.recordUpdated();
     }
 
-    /** Starts the node, even if the intent cannot be journaled. {@link NodeReadiness} also calls this after a new process's first crash. */
+    /**
+     * Starts the node unless that would delete records, even if the intent cannot be journaled. {@link NodeReadiness} also calls this after
+     * a new process's first crash.
+     */
     void start() {
+        requireSafeStart(List.of());
         context.tracker().setNodeStage(nodeId, NodeStage.STARTING, "");
         try {
             recorder.recordStartIntent();

@@ -26,7 +26,7 @@ record RecordedSettings(RunJournal journal, JournalKey journalKey) {
     private static final String UNREADABLE = "unreadable";
 
     /**
-     * The values that the broker should start with. {@link NextStartCheck#afterStart} compares the restarted broker with them. If it
+     * The values that the broker should start with. {@link StartCheck} compares the restarted broker with them. If it
      * accepts the start, it writes the broker's actual values where the two maps differ, and closes the entry.
      */
     static RecordedSettings expected(RunContext context, int node) {

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.upgrade.internal.run.RequiredReads;
@@ -17,11 +19,11 @@ import io.quorate.upgrade.plan.PreflightReport;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
-import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.ReleaseTable;
 import io.quorate.upgrade.version.UpgradePath;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,8 +32,8 @@ import java.util.TreeMap;
 
 /**
  * What the planner's checks find wrong with the start of one node, beyond what they find wrong with the run's own change. It runs
- * {@link Preflight} on a fresh survey, so that plans and runs follow one set of rules. {@link NextStartCheck}, {@link RollbackCheck} and
- * {@link StorageCheck} ask for it, and decide whether the run ends.
+ * {@link Preflight} on a fresh survey, so that plans and runs follow one set of rules. {@link NextStartCheck}, {@link StartCheck},
+ * {@link DynamicConfigsCheck}, {@link RollbackCheck} and {@link StorageCheck} ask for it, and decide whether the run ends.
  *
  * @param losses the lines of the {@code DATA_LOSS} finding that the requested change alone does not cause
  * @param remedy what to do about those losses
@@ -49,18 +51,24 @@ record StartVerdict(List<String> losses, String remedy, Optional<PreflightFindin
                 .map(release -> UpgradeRequest.to(release).change(node, ownChange))
                 .orElseGet(
                         () -> UpgradeRequest.restart().onlyNodes(Set.of(node)).change(ownChange));
-        return judgeStart(readSurvey(context, roll, node, ConfigChange.NONE), request.build(), node, nextStart);
+        return judgeStart(readSurvey(context, roll, node), request.build(), node, nextStart);
     }
 
     /**
-     * Judges a start that has happened, as if it were still to come.
+     * The start of a broker that may be down, or may have started already.
      *
-     * @param undoEdit the change that turns the values which the broker has now into those that it had before this start
+     * @param before the settings that it is taken to have had before this start
+     * @param values what it starts with
      */
-    static StartVerdict afterStart(RunContext context, Roll roll, int node, ConfigChange undoEdit, NextStart started) {
-        UpgradeRequest request =
-                UpgradeRequest.restart().onlyNodes(Set.of(node)).build();
-        return judgeStart(readSurvey(context, roll, node, undoEdit), request, node, started);
+    record Start(int node, BrokerSettings before, NextStart values) {}
+
+    /** Judges a start as if the broker still ran with its earlier settings. Does not wait for the cluster. */
+    static StartVerdict ofStart(RunContext context, Roll roll, ClusterState state, Start start) {
+        return judgeStart(
+                completeSurvey(context, roll, start.node(), state, Optional.of(start.before())),
+                UpgradeRequest.restart().onlyNodes(Set.of(start.node())).build(),
+                start.node(),
+                start.values());
     }
 
     /**
@@ -102,24 +110,41 @@ record StartVerdict(List<String> losses, String remedy, Optional<PreflightFindin
         });
     }
 
-    private static UpgradeSurvey.Builder readSurvey(RunContext context, Roll roll, int node, ConfigChange undoEdit) {
+    private static UpgradeSurvey.Builder readSurvey(RunContext context, Roll roll, int node) {
         ClusterState state = readClusterState(context);
+        return completeSurvey(
+                context,
+                roll,
+                node,
+                state,
+                state.onlineBrokers().contains(node) ? readBrokerSettings(context, node) : Optional.empty());
+    }
+
+    private static UpgradeSurvey.Builder completeSurvey(
+            RunContext context, Roll roll, int node, ClusterState state, Optional<BrokerSettings> settingsOfNode) {
         Map<Integer, Map<String, List<ConfigValue>>> settings = new TreeMap<>();
-        if (state.onlineBrokers().contains(node)) {
-            readBrokerSettings(context, node)
-                    .ifPresent(broker -> settings.put(
-                            node, Changes.settingsAfter(undoEdit, broker).values()));
-        }
+        settingsOfNode.ifPresent(broker -> settings.put(node, broker.values()));
         Map<Integer, DetectedVersion> versions = new TreeMap<>(context.plan().versions());
         context.status(node)
                 .version()
                 .ifPresent(release ->
                         versions.put(node, DetectedVersion.ofExact(node, release, "its lifecycle reports it")));
-        return UpgradeSurvey.builder(state, eraOfStart(context, roll))
+        return UpgradeSurvey.builder(
+                        settings.isEmpty() ? state : withListedBroker(state, node), eraOfStart(context, roll))
                 .versions(versions)
                 .brokerSettings(settings)
                 .oldestRecords(Observed.present(context.gateway()
                         .oldestRecords(state.topics().orElse(Map.of()).values())));
+    }
+
+    /** Before Kafka 4.0 a broker that is down is not listed, and the planner judges only the nodes that it finds. */
+    private static ClusterState withListedBroker(ClusterState state, int node) {
+        List<Broker> brokers = new ArrayList<>(state.brokers().orElse(List.of()));
+        if (brokers.stream().anyMatch(broker -> broker.nodeId() == node)) {
+            return state;
+        }
+        brokers.add(new Broker(node, new Endpoint("unknown", 9092), null, true));
+        return state.toBuilder().brokers(Observed.present(brokers)).build();
     }
 
     private static StartVerdict judgeStart(
@@ -155,7 +180,7 @@ record StartVerdict(List<String> losses, String remedy, Optional<PreflightFindin
     }
 
     /** Reads one broker's configs. It does not wait for the other brokers, and returns empty if the read is denied. */
-    private static Optional<BrokerSettings> readBrokerSettings(RunContext context, int node) {
+    static Optional<BrokerSettings> readBrokerSettings(RunContext context, int node) {
         return new RequiredReads(context).read("the configs of broker " + node, () -> {
             Observed<Map<Integer, BrokerSettings>> all = context.gateway().brokerSettings();
             Optional<BrokerSettings> ofNode =

@@ -10,6 +10,8 @@ import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.apache.kafka.common.KafkaException;
@@ -96,8 +98,16 @@ final class WaveFailures {
                         .forEach(reasons::add);
             }
         }
-        return failedSteps.isEmpty()
-                ? new RunStoppedException(Outcome.BLOCKED, reasons)
-                : new NodeFailedException(failedSteps, reasons);
+        if (!failedSteps.isEmpty()) {
+            return new NodeFailedException(failedSteps, reasons);
+        }
+        Set<Integer> heldBackBrokers = new TreeSet<>();
+        for (RuntimeException failure : failures) {
+            if (!(failure instanceof StartRefusedException refused)) {
+                return new RunStoppedException(Outcome.BLOCKED, reasons);
+            }
+            heldBackBrokers.addAll(refused.brokers());
+        }
+        return new StartRefusedException(heldBackBrokers, reasons);
     }
 }

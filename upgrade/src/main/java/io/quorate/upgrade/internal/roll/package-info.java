@@ -23,10 +23,12 @@
  *       {@link StartVerdict}, and in a rollback {@link RollbackCheck}) and the {@link DynamicConfigsCheck}. The journal records which
  *       processes will be stopped, and a last poll confirms the decision.
  *   <li><b>Restart.</b> {@link NodeRestart} stops each node ({@link NodeStop}), runs the {@link PostStopCheck}, installs and configures,
- *       and starts the node. On Kubernetes the update comes before the stop, and there is no check in between.
+ *       and starts the node. On Kubernetes the update comes before the stop, and there is no check in between. A broker whose file step 2
+ *       has not judged, because it was down or is being restored, passes the {@link StartCheck} right before its start.
  *   <li><b>Wait until they have rejoined.</b> {@link NodeReadiness} waits for proof of the new process ({@link NodeLiveness}) and for its
- *       ISRs or its place in the quorum ({@link ReadinessCriteria}). The node must then pass the {@link NextStartCheck}, report the new
- *       settings, and pass the {@link DynamicConfigsCheck} and {@link ControllerCertificates}. From here on, {@link ProcessWatch}
+ *       ISRs or its place in the quorum ({@link ReadinessCriteria}). A broker passes the {@link StartCheck} as soon as it responds
+ *       ({@link RejoiningBrokers}). The node must then pass the {@link DynamicConfigsCheck}, report the new settings, and pass
+ *       {@link ControllerCertificates}. From here on, {@link ProcessWatch}
  *       requires that the same process keeps running.
  *   <li><b>Let them lead again.</b> {@link PreferredLeaderElection} waits for the checks of step 4: a broker with a wrong retention must
  *       not lead, because followers delete what their leader has deleted. The {@link FollowerCheck} begins.
@@ -154,6 +156,11 @@
  *     <td>starts the node, and blocks</td><td>{@code RollingUpgradeTest.startsANodeAsItIsWhenNothingCanBeInstalledOnIt}</td></tr>
  * <tr><td>The journal cannot be written</td><td>{@link NodeRestart}</td>
  *     <td>starts the node, and ends the run</td><td>{@code NodeLeftDownTest.everyNodeRunsWhereverTheJournalsDiskFills}</td></tr>
+ * <tr><td>The broker's file would delete records, compared with a {@link StartReference}</td><td>{@link StartCheck}</td>
+ *     <td>blocks, and leaves the broker down, unless there is
+ *     consent</td><td>{@code StartCheckTest.aStoppedBrokerWhoseFileDeletesRecordsStaysDownUntilThatIsCorrected}</td></tr>
+ * <tr><td>Other nodes are down beside such a broker</td><td>{@link HeldBackBrokers}, {@link StartRefusedException}</td>
+ *     <td>starts them, and stops none</td><td>{@code StartCheckTest.inARollbackABrokerThatIsHeldBackKeepsNoOtherDown}</td></tr>
  * <tr><td>A restored key has a pending edit that the run's change replaced</td><td>{@link RestoredKeys}</td>
  *     <td>writes the value that the node ran with</td><td>{@code RestoredKeysTest.aRevertDoesNotApplyThePendingEditThatTheRunReplaced}</td></tr>
  * <tr><td>The present retention cannot be kept in a restored file</td><td>{@link RestoredFile}</td>
@@ -189,13 +196,18 @@
  * <tr><td>It does not report the new settings</td><td>{@link NodeRoller}</td>
  *     <td>blocks; the next call restarts it if they still
  *     differ</td><td>{@code ReadBackTest.aSettingThatKafkaDoesNotReadEndsTheRunAtTheFirstNode}</td></tr>
- * <tr><td>It has unexpected values that delete records</td><td>{@link NextStartCheck}</td>
- *     <td>blocks before it
- *     leads</td><td>{@code PendingEditsTest.anUnreadableEditStopsTheRunBeforeTheBrokerLeadsUntilItIsCorrected}</td></tr>
- * <tr><td>It has such values, and a rollback skips it as unchanged</td><td>{@link NodeRoller}, {@link NextStartCheck}</td>
- *     <td>starts the changed nodes that are down, and
+ * <tr><td>It has unexpected values that delete records</td><td>{@link StartCheck}, {@link UrgentStop}</td>
+ *     <td>stops it, and blocks; each later call starts it
+ *     once</td><td>{@code StartCheckTest.aBrokerWithAnUnreadableFileIsStoppedOnceInEachCallUntilItIsCorrected}</td></tr>
+ * <tr><td>The gate refuses that stop, or the platform would start it again</td><td>{@link UrgentStop}</td>
+ *     <td>blocks before it leads, and asks the operator to stop
+ *     it</td><td>{@code StartCheckTest.itKeepsRunningIfAPartitionNeedsItForItsMinIsr}</td></tr>
+ * <tr><td>It has such values, and a rollback skips it as unchanged</td><td>{@link NodeRoller}, {@link StartCheck}</td>
+ *     <td>starts the changed nodes that are down, stops this one, and
  *     blocks</td><td>{@code UndoInTroubleTest.aRollbackChecksAnUnchangedBrokerThatWasStartedSinceItsStop}</td></tr>
- * <tr><td>It newly ignores a dynamic config</td><td>{@link DynamicConfigsCheck}</td>
+ * <tr><td>It newly ignores a dynamic config, and its file's value deletes records</td><td>{@link DynamicConfigsCheck}, {@link UrgentStop}</td>
+ *     <td>stops it, and blocks</td><td>{@code StartCheckTest.aBrokerThatIgnoresItsDynamicRetentionIsStoppedOnlyIfItsFileDeletesRecords}</td></tr>
+ * <tr><td>It newly ignores any other dynamic config</td><td>{@link DynamicConfigsCheck}</td>
  *     <td>blocks; the next call checks it
  *     again</td><td>{@code DynamicDefaultsTest.aRepeatedCallDoesNotPassABrokerThatLostTheDefaults}</td></tr>
  * <tr><td>A controller's certificate has expired or names another host</td><td>{@link ControllerCertificates}</td>
@@ -250,8 +262,8 @@
  *     <td>blocks without the revert</td><td>{@code CarefulRevertTest.noReleaseIsInstalledThatCannotReadTheMetadata}</td></tr>
  * <tr><td>An edit of the running broker's file would delete records</td><td>{@link NextStartCheck}</td>
  *     <td>blocks without the revert</td><td>{@code FollowerCheckTest.aBrokerIsRevertedOnlyIfAnEditSinceItsStartDeletesNoRecords}</td></tr>
- * <tr><td>The reverted broker has unexpected values that delete records</td><td>{@link NextStartCheck}</td>
- *     <td>blocks; the next call restarts
+ * <tr><td>The reverted broker has unexpected values that delete records</td><td>{@link StartCheck}</td>
+ *     <td>stops it, and blocks; the next call starts
  *     it</td><td>{@code RepeatedStartTest.aRevertNamesABrokerThatStartedWithAnEditAndIsDoneOnlyIfThatIsHarmless}</td></tr>
  * <tr><td>The reverted broker newly ignores a dynamic config</td><td>{@link DynamicConfigsCheck}</td>
  *     <td>blocks; the node stays interrupted</td><td>{@code CarefulRevertTest.aRevertNamesDynamicConfigsThatTheBrokerNoLongerUses}</td></tr>

@@ -12,7 +12,7 @@ import java.util.Optional;
  * Ends the current call of a run early, with an outcome such as {@code BLOCKED} or {@code ABORTED}. Any step may throw it, and
  * {@code UpgradeRun} turns it into the result for the operator. All that was done is in the journal, so a repeated call can continue.
  */
-public final class RunStoppedException extends RuntimeException {
+public class RunStoppedException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.roll;
+
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.lifecycle.NodeStatus;
+import io.quorate.upgrade.plan.NodeStep;
+import io.quorate.upgrade.plan.Roll;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Runs the {@link StartCheck} as soon as the started brokers respond, while {@link NodeReadiness} still waits for them. A broker can
+ * need hours to catch up on all partitions, and Kafka meanwhile makes it the leader of those on which it has. The values of each process
+ * are read once, and serve again for the check after it has rejoined.
+ */
+final class RejoiningBrokers {
+    private record BrokerProcess(int node, String startId) {}
+
+    private final RunContext context;
+    private final Roll roll;
+    private final Map<Integer, NodeStatus> latestStatuses;
+    private final Map<BrokerProcess, Map<String, Optional<String>>> loadedValues = new HashMap<>();
+
+    /** {@code latestStatuses} is the live map in which {@link NodeReadiness} keeps what the lifecycle has reported. */
+    RejoiningBrokers(RunContext context, Roll roll, Map<Integer, NodeStatus> latestStatuses) {
+        this.context = context;
+        this.roll = roll;
+        this.latestStatuses = latestStatuses;
+    }
+
+    /** Checks each process that has not been checked yet. The nodes must be proven alive. */
+    void checkWhileRejoining(List<NodeStep> steps) {
+        WaveFailures.checkEach(
+                steps,
+                step -> processOf(step)
+                        .filter(process -> !loadedValues.containsKey(process))
+                        .ifPresent(process -> {
+                            StartCheck check = new StartCheck(context, roll, step.nodeId());
+                            Map<String, Optional<String>> loaded = check.readLoadedValues();
+                            loadedValues.put(process, loaded);
+                            check.whileRejoining(loaded);
+                        }));
+    }
+
+    /** Checks the static values and the dynamic configs of each broker, even if another one ends the run. */
+    void checkAfterRejoin(List<NodeStep> steps) {
+        WaveFailures.checkEach(steps, step -> {
+            StartCheck check = new StartCheck(context, roll, step.nodeId());
+            check.afterStart(processOf(step)
+                    .map(loadedValues::get)
+                    .filter(loaded -> !loaded.isEmpty())
+                    .orElseGet(check::readLoadedValues));
+            new DynamicConfigsCheck(context, roll).afterStart(step);
+        });
+    }
+
+    private Optional<BrokerProcess> processOf(NodeStep step) {
+        return Optional.ofNullable(latestStatuses.get(step.nodeId()))
+                .filter(NodeStatus::isRunning)
+                .flatMap(NodeStatus::startId)
+                .map(startId -> new BrokerProcess(step.nodeId(), startId));
+    }
+}

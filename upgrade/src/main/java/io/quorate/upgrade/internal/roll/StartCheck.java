@@ -1,0 +1,265 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.internal.roll;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.ConfigValue.Source;
+import io.quorate.cluster.Observed;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.bugs.StartSettings;
+import io.quorate.internal.config.BrokerSettings;
+import io.quorate.upgrade.internal.run.HostWait;
+import io.quorate.upgrade.internal.run.RequiredReads;
+import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.plan.Roll;
+import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.PendingEdits;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.kafka.common.KafkaException;
+
+/**
+ * Judges whether the values that a broker starts with delete records. It compares them with a {@link StartReference}, and asks
+ * {@link StartVerdict} about the difference. There are two sources of those values:
+ *
+ * <ul>
+ *   <li>Its file, in {@link #obstaclesToStart}. Every start passes this check, except that of a broker which a forward roll has just
+ *       stopped and updated, because {@link NextStartCheck} has judged its file before the stop. What cannot be read holds up no start.
+ *   <li>The started broker, in {@link #afterStart}. That finds what the lifecycle could not read, and leads to an {@link UrgentStop}.
+ * </ul>
+ */
+public record StartCheck(RunContext context, Roll roll, int node) {
+
+    /** The values of a start, and the keys in which they differ from a reference without having been judged before. */
+    private record Difference(Map<String, Optional<String>> values, StartReference reference, ConfigChange edit) {
+        String describe() {
+            return "settings that " + reference.describeDifference() + " (" + edit.describe() + ")";
+        }
+    }
+
+    private record Loss(Difference difference, StartVerdict verdict) {}
+
+    /** Returns why the node must not be started with its present file; nothing if it may. Never waits for the cluster. */
+    public List<String> obstaclesToStart() {
+        if (!context.plan().brokerIds().contains(node)) {
+            return List.of();
+        }
+        try {
+            return findLossInFile().map(this::explainRefusedStart).orElse(List.of());
+        } catch (KafkaException e) {
+            warnOfUnjudgedFile(AdminErrors.reason(e));
+            return List.of();
+        }
+    }
+
+    /** Like {@link #obstaclesToStart}, for a caller that will not check the started broker, and so could not stop it again. */
+    public List<String> obstaclesToUnwatchedStart() {
+        return hasRejectedStart()
+                ? List.of("Broker " + node + " stays down, because its last start had settings that delete records."
+                        + " Correct its configuration, then repeat the call.")
+                : obstaclesToStart();
+    }
+
+    /** Starts a node that a later step of the run will check, without a journal entry. A broker that is held back only causes a warning. */
+    public void startOrWarn() {
+        List<String> obstacles = obstaclesToStart();
+        if (obstacles.isEmpty()) {
+            new HostWait(context, node).startWithRetries();
+        } else {
+            context.tracker().warn(String.join(" ", obstacles));
+        }
+    }
+
+    /** Whether the broker has started with settings that delete records, and no later start of it has been accepted. */
+    boolean hasRejectedStart() {
+        return NodeRoller.hasRejectedStart(context, node);
+    }
+
+    private Optional<Loss> findLossInFile() {
+        List<Difference> differences = findDifferences(
+                context.readNextStart(node).map(PendingEdits::validValues).orElse(Map.of()));
+        if (differences.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<BrokerSettings> settings = readOrAssumeSettings();
+        Optional<ClusterState> state = settings.flatMap(_ -> RequiredReads.tryOnce(
+                                () -> Observed.present(context.gateway().observeAll()))
+                        .value())
+                .filter(observed -> observed.topics().value().isPresent());
+        if (state.isEmpty()) {
+            warnOfUnjudgedFile("the cluster could not be read");
+            return Optional.empty();
+        }
+        return findLoss(differences, state.get(), settings.orElseThrow());
+    }
+
+    /** Kafka does not describe a broker that is down. Another one shows the cluster's defaults, but its own dynamic values do not count. */
+    private Optional<BrokerSettings> readOrAssumeSettings() {
+        Map<Integer, BrokerSettings> online =
+                RequiredReads.tryOnce(context.gateway()::brokerSettings).orElse(Map.of());
+        return Optional.ofNullable(online.get(node))
+                .or(() -> online.values().stream()
+                        .findFirst()
+                        .map(other -> StartSettings.withoutValuesAt(
+                                other, Source.DYNAMIC_BROKER, other.values().keySet())));
+    }
+
+    private void warnOfUnjudgedFile(String cause) {
+        context.tracker().report("The settings of broker " + node + " are judged only after its start: " + cause);
+    }
+
+    private List<String> explainRefusedStart(Loss loss) {
+        return List.of(
+                "Broker " + node + " was not started, because it would delete records with "
+                        + loss.difference().describe() + ".",
+                loss.verdict()
+                        .describeLosses("Correct its configuration, or set the longer value on these topics. Then"
+                                + " repeat the call, which starts it."),
+                new LossConsent(context).adviceOnAcceptingLoss());
+    }
+
+    /** Reads what the running broker has started with, and judges it as in {@link #afterStart(Map)}. */
+    void afterStart() {
+        afterStart(readLoadedValues());
+    }
+
+    /** The static values that the running broker reports; none for a dedicated controller, or if it refuses this client. */
+    Map<String, Optional<String>> readLoadedValues() {
+        return context.plan().brokerIds().contains(node)
+                ? NextStartCheck.readLoadedSettings(context, node, PendingEdits.COMPARED_KEYS)
+                : Map.of();
+    }
+
+    /**
+     * Stops the broker and ends the run if it has started with values that delete records. Otherwise warns of unexpected values, and
+     * journals the start as accepted. It runs before the broker gets its leaderships back, because followers delete what their leader has
+     * deleted.
+     */
+    void afterStart(Map<String, Optional<String>> loaded) {
+        if (loaded.isEmpty()) {
+            if (context.plan().brokerIds().contains(node)) {
+                context.tracker()
+                        .report("Not verified which settings broker " + node
+                                + " started with, because its configs could not be read");
+            }
+            return;
+        }
+        for (Difference harmless : stopIfRecordsAreDeleted(loaded)) {
+            ConfigChange unexpected =
+                    PendingEdits.between(harmless.reference().values(), PendingEdits.asNextStart(loaded), ownChange());
+            if (!unexpected.isEmpty()) {
+                context.tracker()
+                        .warn("Broker " + node + " started with "
+                                + new Difference(loaded, harmless.reference(), unexpected).describe()
+                                + ". A rollback does not undo them.");
+            }
+        }
+        // Leave the actual values in the entry, for later starts and later runs.
+        RecordedSettings recorded = RecordedSettings.expected(context, node);
+        if (!loaded.equals(recorded.read())) {
+            recorded.write("", loaded);
+        }
+        if (!recorded.isClosed()) {
+            recorded.close();
+        }
+    }
+
+    /** The first half of {@link #afterStart(Map)}, for a broker that has not rejoined yet. Accepts no start. */
+    void whileRejoining(Map<String, Optional<String>> loaded) {
+        stopIfRecordsAreDeleted(loaded);
+    }
+
+    /** Returns the differences, if each is harmless or has consent. */
+    private List<Difference> stopIfRecordsAreDeleted(Map<String, Optional<String>> loaded) {
+        List<Difference> differences = findDifferences(loaded);
+        if (differences.isEmpty()) {
+            return differences;
+        }
+        ClusterState state = StartVerdict.readClusterState(context);
+        Optional<Loss> loss = StartVerdict.readBrokerSettings(context, node)
+                .flatMap(settings -> findLoss(differences, state, settings));
+        if (loss.isEmpty()) {
+            return differences;
+        }
+        Difference difference = loss.get().difference();
+        // Leave the entry open and tied to no process, so that the next start is compared with the same values.
+        RecordedSettings.expected(context, node)
+                .write("", difference.reference().values());
+        // The saved file may hold the edit too. Record that, or restoring it would overwrite the operator's correction.
+        Map<String, Optional<String>> saved =
+                RecordedSettings.saved(context, node).read();
+        PendingEdits.writeInto(difference.edit(), saved);
+        RecordedSettings.saved(context, node).write("", saved);
+        throw new UrgentStop(context, roll, node)
+                .stopAndExplain(
+                        "Broker " + node + " started with " + difference.describe() + ".",
+                        loss.get().verdict(),
+                        "correct its configuration");
+    }
+
+    private List<Difference> findDifferences(Map<String, Optional<String>> values) {
+        if (values.isEmpty()) {
+            return List.of();
+        }
+        ConfigChange judgedChange = findJudgedChange(values);
+        return StartReference.findAll(context, node).stream()
+                .map(reference -> new Difference(
+                        values,
+                        reference,
+                        PendingEdits.between(reference.values(), PendingEdits.asNextStart(values), judgedChange)))
+                .filter(difference -> !difference.edit().isEmpty())
+                .toList();
+    }
+
+    /**
+     * Returns the part of the roll's own change that is in these values, if it needs no further verdict. The plan has judged a forward
+     * change, and a revert returns to what the broker ran with a moment ago. A rollback has judged its values only if it stopped the broker.
+     */
+    private ConfigChange findJudgedChange(Map<String, Optional<String>> values) {
+        if (context.isRollingBack()
+                && (!RecordedSettings.expected(context, node).isOpen() || hasRejectedStart())) {
+            return ConfigChange.NONE;
+        }
+        Map<String, Optional<String>> intended = new TreeMap<>();
+        PendingEdits.writeInto(ownChange(), intended);
+        intended.keySet()
+                .removeAll(Changes.keys(
+                        PendingEdits.between(intended, PendingEdits.asNextStart(values), ConfigChange.NONE)));
+        return ConfigChange.of(Map.of(), intended.keySet());
+    }
+
+    private ConfigChange ownChange() {
+        return context.nodeUpdate().settingsChangedByRoll(context, node, roll);
+    }
+
+    /** Returns the first difference that deletes records without consent. {@code settings} supplies the dynamic values and the defaults. */
+    private Optional<Loss> findLoss(List<Difference> differences, ClusterState state, BrokerSettings settings) {
+        return differences.stream()
+                .map(difference -> new Loss(
+                        difference,
+                        StartVerdict.ofStart(
+                                context,
+                                roll,
+                                difference.reference().limitToSharedTopics(state, node),
+                                new StartVerdict.Start(
+                                        node,
+                                        settingsWithoutEdit(difference, settings),
+                                        PendingEdits.asNextStart(difference.values())))))
+                .filter(loss -> !new LossConsent(context).covers(loss.verdict()))
+                .findFirst();
+    }
+
+    /** The edited keys, and those that the start does not show, get the values of the reference. */
+    private static BrokerSettings settingsWithoutEdit(Difference difference, BrokerSettings settings) {
+        Map<String, Optional<String>> values = new TreeMap<>(difference.values());
+        values.keySet().removeAll(Changes.keys(difference.edit()));
+        difference.reference().values().forEach(values::putIfAbsent);
+        Map<String, Optional<ConfigValue>> staticValues = new TreeMap<>();
+        values.forEach((key, value) ->
+                staticValues.put(key, value.map(text -> new ConfigValue(text, Source.STATIC_BROKER))));
+        return settings.withEdits(Source.STATIC_BROKER, staticValues);
+    }
+}
