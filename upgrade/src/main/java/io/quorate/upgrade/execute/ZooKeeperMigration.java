@@ -159,7 +159,8 @@ public final class ZooKeeperMigration {
      * metadata again, and compares the topics. If ZooKeeper still differs, the run ends as {@link Outcome#BLOCKED} and names the repair.
      *
      * <p>The comparison covers topic ids, partitions, and the retention and cleanup configs of topics and the cluster. The run warns of
-     * what it cannot compare, for example while the controllers are down or if ACLs hide znodes.
+     * what it cannot compare, for example while the controllers are down or if ACLs hide znodes. Without the controllers, a topic or
+     * partition that ZooKeeper lacks blocks the rollback until you start them, or override {@code DATA_LOSS} with a new reason.
      *
      * <p>The brokers' files are restored as they were before the migration. Later edits of topic defaults such as the retention, of log
      * dirs, of thread counts and of a few limits are kept, unless the file comes from a template. A key in the request's broker settings

@@ -15,8 +15,10 @@ import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
+import io.quorate.upgrade.migration.plan.MigrationRequest;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.plan.NodeRole;
+import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
@@ -25,6 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A rollback in the situations in which it is needed most. */
 class MigrationRollbackTest {
@@ -150,6 +154,31 @@ class MigrationRollbackTest {
         UpgradeResult back = operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
 
         assertThat(back.describe()).contains("The quorum is down");
+        operator.assertBrokersRunIn(BrokerMode.ZOOKEEPER);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void withoutAQuorumATopicThatZooKeeperLacksNeedsConsentOrTheControllers(boolean isAccepted) {
+        operator.crash(Mode.ROLL, "start 3", 1);
+        cluster.sleep(Duration.ofMinutes(1));
+        operator.migration.outdated.put("/brokers/topics/t1", Optional.empty());
+        operator.migration.outdated.put("/config/topics/t1", Optional.empty());
+        operator.stopControllers();
+        operator.afterCall = call -> operator.stopControllers();
+
+        assertThat(operator.run(Mode.ROLL_BACK, Outcome.BLOCKED).describe())
+                .contains("Topic t1 is missing in ZooKeeper", "PreflightCheck.DATA_LOSS");
+        assertThat(operator.migration.isQuorumInCharge()).isTrue();
+
+        MigrationRequest.Builder request = operator.migration.request();
+        if (isAccepted) {
+            request.override(PreflightCheck.DATA_LOSS, "t1 can be produced again");
+        } else {
+            SimulatedMigration.CONTROLLERS.forEach(node -> cluster.node(node).start(cluster.nanos()));
+            operator.afterCall = call -> operator.migration.outdated.clear();
+        }
+        operator.run(operator.migration.plan(request), Mode.ROLL_BACK, Outcome.ROLLED_BACK);
         operator.assertBrokersRunIn(BrokerMode.ZOOKEEPER);
     }
 

@@ -344,7 +344,7 @@ final class MigrationRollback {
         // Both steps need a current ZooKeeper: a broker reads its configs there as soon as it is in migration mode.
         // If the copy has not ended, the quorum has changed nothing, and no sync is needed.
         if (!hasQuorum) {
-            steps().zooKeeperSync().warnWithoutQuorum();
+            steps().zooKeeperSync().requireMatchOrConsentWithoutQuorum();
         } else if (!kraftBrokers.isEmpty() || steps().failback().isMetadataCopied()) {
             new ScramUserCheck(context, access.zooKeeper(), kraftBrokers.containsAll(scope.brokers()))
                     .requireUsersToSurvive(() -> syncZooKeeper(kraftBrokers));

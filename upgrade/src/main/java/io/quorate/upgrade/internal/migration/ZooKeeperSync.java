@@ -5,6 +5,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.migration.ZooKeeperComparison.Difference;
+import io.quorate.upgrade.internal.roll.LossConsent;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
@@ -116,12 +117,26 @@ record ZooKeeperSync(
                         + MANUAL_CHECK_ADVICE);
     }
 
-    /** Replaces the sync if the quorum is down. Compares ZooKeeper with the brokers' topics, and only warns of the differences. */
-    void warnWithoutQuorum() {
+    /**
+     * Replaces the sync if the quorum is down. Compares ZooKeeper with the brokers' topics, and ends the run at a difference unless the plan
+     * accepts its loss. Kafka reveals no other change that ZooKeeper has missed, and no broker in migration mode has applied one.
+     */
+    void requireMatchOrConsentWithoutQuorum() {
+        List<String> differences =
+                comparison.topicDifferences().stream().map(Difference::text).toList();
+        LossConsent consent = new LossConsent(context);
+        if (!differences.isEmpty() && !consent.hasNewReason()) {
+            List<String> reasons = new ArrayList<>(List.of("The rollback stopped, because it would lose topics or"
+                    + " partitions that the quorum had not written to ZooKeeper when it went down."));
+            reasons.addAll(differences);
+            reasons.add("The cluster has no controller. Start a majority of the controllers, then repeat the call.");
+            reasons.add(consent.adviceOnAcceptingLoss());
+            throw new RunStoppedException(Outcome.BLOCKED, reasons);
+        }
         context.tracker()
                 .warn("ZooKeeper was compared only with the brokers' topics, because the quorum is down. "
                         + MANUAL_CHECK_ADVICE);
-        comparison.topicDifferences().forEach(difference -> context.tracker().warn(difference.text()));
+        differences.forEach(context.tracker()::warn);
     }
 
     /**
