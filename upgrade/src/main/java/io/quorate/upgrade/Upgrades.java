@@ -289,8 +289,8 @@ public final class Upgrades {
      * <p>An override of {@code NEXT_START} with a new reason accepts the first case, and one of {@code DATA_LOSS} the others.
      *
      * <p>A node that is down, or whose change has locked the run out or broken the quorum, is restored at once, because that may be its
-     * repair. It is held back only in the first case above, or
-     * if the running brokers show that the restored values would delete records.
+     * repair. It is held back only in the first case above, or if its restored file, or the values of the running brokers, show that its
+     * start would delete records.
      *
      * <p>Journals of {@code 6597e731} and earlier have no listeners or logins to compare, which the node script then compares itself.
      * Those of {@code e1bf81cc} and earlier have no access settings at all, and those before it also lack a template's old values.
