@@ -70,14 +70,13 @@ class HistoriesTest {
     }
 
     @Test
-    void aRepeatedRollbackChecksTheBrokerThatAKilledOneStarted() {
+    void aRollbackHoldsBackTheBrokerThatAKilledRunLeftDownWithAShortRetention() {
         History history = new History(244335240079082L);
 
         history.play();
 
         assertThat(history.brokenInvariant()).as(history.describe()).isEmpty();
-        assertThat(history.describe())
-                .containsSubsequence("-> killed", "-> killed", "Stop this broker at once", "-> ROLLED_BACK");
+        assertThat(history.describe()).containsSubsequence("-> killed", "Broker 2 was not started", "-> ROLLED_BACK");
     }
 
     private static void playHistories(LongFunction<GeneratedHistory> historyOfSeed, List<String> commonEvents) {
