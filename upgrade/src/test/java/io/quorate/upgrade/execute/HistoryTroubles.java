@@ -93,20 +93,25 @@ final class HistoryTroubles {
     }
 
     void scheduleForNextCall() {
-        stopTimes.clear();
-        journalRecords = 0;
         BooleanSupplier sharedMoment = chooseMoment();
         for (Kind kind : kinds) {
             if (random.nextInt(8) > 0) {
                 beginnings.add(new Pending(random.nextInt(8) > 0 ? sharedMoment : chooseMoment(), () -> begin(kind)));
             }
         }
+        scheduleKillForNextCall();
+        cluster.sleep(Duration.ofSeconds(random.nextInt(1, 15)));
+    }
+
+    /** Schedules no other trouble, and in most histories no kill either. */
+    void scheduleKillForNextCall() {
+        stopTimes.clear();
+        journalRecords = 0;
         if (hasKills && random.nextInt(3) > 0) {
             int stops = random.nextInt(3) > 0 ? 1 : random.nextInt(2, 4);
             int records = random.nextInt(1, 60);
             isKilled = random.nextBoolean() ? () -> stopTimes.size() >= stops : () -> journalRecords >= records;
         }
-        cluster.sleep(Duration.ofSeconds(random.nextInt(1, 15)));
     }
 
     private BooleanSupplier chooseMoment() {
