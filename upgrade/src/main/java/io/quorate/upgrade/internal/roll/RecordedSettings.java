@@ -4,6 +4,7 @@ package io.quorate.upgrade.internal.roll;
 import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.plan.internal.PendingEdits;
 import java.util.List;
@@ -59,6 +60,18 @@ record RecordedSettings(RunJournal journal, JournalKey journalKey) {
         values.put(UNREADABLE, String.join(",", start.unreadable().keySet()));
         values.put(START_ID, startId);
         journal.recordIntent(journalKey, values);
+    }
+
+    /** Changes some values, and leaves the entry open or closed. An open entry keeps its process, and a closed one gets this one. */
+    void amend(String startId, ConfigChange change) {
+        Map<String, Optional<String>> values = read();
+        PendingEdits.writeInto(change, values);
+        if (isOpen()) {
+            write(journal.intent(journalKey).orElseThrow().getOrDefault(START_ID, ""), values);
+        } else {
+            write(startId, values);
+            close();
+        }
     }
 
     /** The latest values that this run has written, in a new map. The map is empty if there are none. */
