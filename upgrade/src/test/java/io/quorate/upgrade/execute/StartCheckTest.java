@@ -135,6 +135,19 @@ class StartCheckTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"24, 720, true", "720, 24, false"})
+    void whatItRanWithAlsoCountsIfNoRunHasRecordedTheOthers(String ownHours, String otherHours, boolean isStarted) {
+        List.of(1, 2).forEach(broker -> runWith(broker, otherHours));
+        runWith(3, ownHours);
+        simulation.start(plan(restartOf(3))).requireSuccess();
+        editAndCrash(3, "24");
+
+        UpgradeResult result = simulation.start(plan(restartOf(3)));
+
+        assertThat(cluster.node(3).running).as(result.describe()).isEqualTo(isStarted);
+    }
+
+    @ParameterizedTest
     @CsvSource({"2, false", "3, false", "2, true"})
     void inARollbackABrokerThatIsHeldBackKeepsNoOtherDown(int heldBack, boolean hidesStoppedBrokers) {
         UpgradePlan plan = simulation.restart("num.io.threads", "9");

@@ -76,13 +76,17 @@ record RecordedSettings(RunJournal journal, JournalKey journalKey) {
 
     /** The latest values that this run has written, in a new map. The map is empty if there are none. */
     Map<String, Optional<String>> read() {
-        return journal.hasIntent(journalKey) ? readOfAnyRun() : new TreeMap<>();
+        return parse(journal.intent(journalKey));
     }
 
-    /** Like {@link #read}, but falls back on the values of an earlier run. */
-    Map<String, Optional<String>> readOfAnyRun() {
+    /** Like {@link #read}, for the latest values that a run before this one has written. */
+    Map<String, Optional<String>> readOfEarlierRun() {
+        return parse(journal.intentOfEarlierRun(journalKey));
+    }
+
+    private static Map<String, Optional<String>> parse(Optional<Map<String, String>> intent) {
         Map<String, Optional<String>> values = new TreeMap<>();
-        journal.intentOfAnyRun(journalKey).ifPresent(recorded -> {
+        intent.ifPresent(recorded -> {
             PendingEdits.COMPARED_KEYS.forEach(key -> values.put(key, Optional.ofNullable(recorded.get(key))));
             List.of(recorded.getOrDefault(UNREADABLE, "").split(",", -1)).forEach(values::remove);
         });

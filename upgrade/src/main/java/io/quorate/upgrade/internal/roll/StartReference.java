@@ -44,8 +44,8 @@ record StartReference(Map<String, Optional<String>> values, Set<Integer> otherBr
                 .forEach((other, settings) ->
                         others.put(other, PendingEdits.loadedValues(settings, PendingEdits.COMPARED_KEYS)));
         others.remove(broker);
-        if (!recorded.readOfAnyRun().isEmpty() && areUnchangedSinceEarlierRun(context, others)) {
-            return List.of(new StartReference(recorded.readOfAnyRun(), Set.of()));
+        if (!recorded.readOfEarlierRun().isEmpty() && areUnchangedSinceEarlierRun(context, others)) {
+            return List.of(new StartReference(recorded.readOfEarlierRun(), Set.of()));
         }
         // Other keys, such as the log dirs, may differ between brokers.
         Set<String> sharedKeys = new TreeSet<>(InheritedConfigs.brokerKeys());
@@ -60,12 +60,16 @@ record StartReference(Map<String, Optional<String>> values, Set<Integer> otherBr
                 .toList();
     }
 
-    /** If the other brokers were reconfigured since, this one probably was too, and what an earlier run recorded of it is out of date. */
+    /**
+     * If another broker was reconfigured since, this one probably was too, and what an earlier run recorded of it is out of date. A broker
+     * of which no earlier run has a record says nothing about that.
+     */
     private static boolean areUnchangedSinceEarlierRun(
             RunContext context, Map<Integer, Map<String, Optional<String>>> loadedByBroker) {
         return loadedByBroker.entrySet().stream().allMatch(loaded -> {
-            RecordedSettings recorded = RecordedSettings.expected(context, loaded.getKey());
-            return recorded.read().isEmpty() && recorded.readOfAnyRun().equals(loaded.getValue());
+            Map<String, Optional<String>> earlier =
+                    RecordedSettings.expected(context, loaded.getKey()).readOfEarlierRun();
+            return earlier.isEmpty() || earlier.equals(loaded.getValue());
         });
     }
 

@@ -452,7 +452,12 @@ public final class RunJournal {
 
     /** Like {@link #intent}, but falls back to the latest such intent of an earlier run. */
     public synchronized Optional<Map<String, String>> intentOfAnyRun(JournalKey key) {
-        return intent(key).or(() -> Optional.ofNullable(intentsOfEarlierRuns.get(key.toString())));
+        return intent(key).or(() -> intentOfEarlierRun(key));
+    }
+
+    /** The values of the latest intent with this key before this run began; empty if there is none. */
+    public synchronized Optional<Map<String, String>> intentOfEarlierRun(JournalKey key) {
+        return Optional.ofNullable(intentsOfEarlierRuns.get(key.toString()));
     }
 
     /** The position of the latest such intent among the intents of all runs, which tells their order. It is -1 if there is none. */
