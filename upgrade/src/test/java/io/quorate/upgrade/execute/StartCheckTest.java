@@ -4,6 +4,7 @@ package io.quorate.upgrade.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -17,8 +18,10 @@ import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +90,52 @@ class StartCheckTest {
         simulation.start(plan(restartOf(3))).requireSuccess();
 
         assertThat(cluster.node(3).loaded).containsEntry(HOURS, hours);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"correction, 300", "rollback, 720", "override, 24"})
+    void theRequestsOwnChangeIsJudgedForABrokerThatIsDown(String wayForward, String finalHours) {
+        editAndCrash(3, "720");
+        UpgradePlan plan = plan(retentionOfBroker3("24"));
+
+        assertThat(simulation.start(plan).describe())
+                .contains("BLOCKED", "Broker 3 was not started", "Topics: t0", "the request's own change");
+        assertThat(cluster.node(3).starts).isOne();
+
+        cluster.losses.areExpected = wayForward.equals("override");
+        UpgradeResult result = switch (wayForward) {
+            case "correction" -> simulation.start(plan(retentionOfBroker3("300")));
+            case "rollback" -> simulation.rollBack(plan);
+            default -> simulation.start(plan(retentionOfBroker3("24").override(PreflightCheck.DATA_LOSS, "archived")));
+        };
+        result.requireSuccess();
+        assertThat(cluster.node(3).running).isTrue();
+        assertThat(cluster.node(3).loaded).containsEntry(HOURS, finalHours);
+    }
+
+    @Test
+    void aHarmlessChangeOfABrokerThatIsDownIsApplied() {
+        editAndCrash(3, "720");
+
+        simulation.start(plan(retentionOfBroker3("300"))).requireSuccess();
+
+        assertThat(cluster.node(3).loaded).containsEntry(HOURS, "300");
+    }
+
+    @Test
+    void aLossThatThePlanShowsAndAcceptsAlsoPassesIfTheBrokerHasCrashedSince() {
+        cluster.surroundings = survey -> {
+            Map<Integer, Map<String, List<ConfigValue>>> settings = new TreeMap<>();
+            cluster.brokerSettings().orElse(Map.of()).forEach((node, broker) -> settings.put(node, broker.values()));
+            return survey.brokerSettings(settings).oldestRecords(Observed.present(cluster.oldestRecords));
+        };
+        UpgradePlan plan = plan(retentionOfBroker3("24").override(PreflightCheck.DATA_LOSS, "archived"));
+        editAndCrash(3, "720");
+        cluster.losses.areExpected = true;
+
+        simulation.start(plan).requireSuccess();
+
+        assertThat(cluster.node(3).loaded).containsEntry(HOURS, "24");
     }
 
     @Test
@@ -313,6 +362,10 @@ class StartCheckTest {
         cluster.node(broker).files.put(HOURS, hours);
         cluster.node(broker).running = false;
         cluster.sleep(Duration.ofMinutes(1));
+    }
+
+    private static UpgradeRequest.Builder retentionOfBroker3(String hours) {
+        return restartOf(3).change(ConfigChange.setting(HOURS, hours));
     }
 
     private static UpgradeRequest.Builder restartOf(Integer... nodes) {

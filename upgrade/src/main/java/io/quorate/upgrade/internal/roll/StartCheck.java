@@ -9,12 +9,14 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.bugs.StartSettings;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.upgrade.internal.run.HostWait;
+import io.quorate.upgrade.internal.run.NodeUpdate;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.plan.internal.PendingEdits;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -112,12 +114,19 @@ public record StartCheck(RunContext context, Roll roll, int node) {
     }
 
     private List<String> explainRefusedStart(Loss loss) {
+        boolean isRequested = NodeUpdate.isForward(roll)
+                && !Collections.disjoint(
+                        Changes.keys(ownChange()),
+                        Changes.keys(loss.difference().edit()));
+        String adviceOnRequest = isRequested
+                ? " If the request's own change is the cause, call start with a new plan that corrects it, or call rollBack(plan)."
+                : "";
         return List.of(
                 "Broker " + node + " was not started, because it would delete records with "
                         + loss.difference().describe() + ".",
                 loss.verdict()
                         .describeLosses("Correct its configuration, or set the longer value on these topics. Then"
-                                + " repeat the call, which starts it."),
+                                + " repeat the call, which starts it." + adviceOnRequest),
                 new LossConsent(context).adviceOnAcceptingLoss());
     }
 
@@ -148,8 +157,7 @@ public record StartCheck(RunContext context, Roll roll, int node) {
             return;
         }
         for (Difference harmless : stopIfRecordsAreDeleted(loaded)) {
-            ConfigChange unexpected =
-                    PendingEdits.between(harmless.reference().values(), PendingEdits.asNextStart(loaded), ownChange());
+            ConfigChange unexpected = withoutOwnChange(harmless);
             if (!unexpected.isEmpty()) {
                 context.tracker()
                         .warn("Broker " + node + " started with "
@@ -191,7 +199,8 @@ public record StartCheck(RunContext context, Roll roll, int node) {
         // The saved file may hold the edit too. Record that, or restoring it would overwrite the operator's correction.
         Map<String, Optional<String>> saved =
                 RecordedSettings.saved(context, node).read();
-        PendingEdits.writeInto(difference.edit(), saved);
+        // It was saved before a forward change.
+        PendingEdits.writeInto(NodeUpdate.isForward(roll) ? withoutOwnChange(difference) : difference.edit(), saved);
         RecordedSettings.saved(context, node).write("", saved);
         throw new UrgentStop(context, roll, node)
                 .stopAndExplain(
@@ -215,11 +224,12 @@ public record StartCheck(RunContext context, Roll roll, int node) {
     }
 
     /**
-     * Returns the part of the roll's own change that is in these values, if it needs no further verdict. The plan has judged a forward
-     * change, and a revert returns to what the broker ran with a moment ago. A rollback has judged its values only if it stopped the broker.
+     * Returns the part of the roll's own change that is in these values, if it needs no further verdict. A revert returns to what the
+     * broker ran with a moment ago. A forward change and a rollback have been judged only if the run stopped the broker, because Kafka does
+     * not show a plan the configs of one that is down.
      */
     private ConfigChange findJudgedChange(Map<String, Optional<String>> values) {
-        if (context.isRollingBack()
+        if ((context.isRollingBack() || NodeUpdate.isForward(roll))
                 && (!RecordedSettings.expected(context, node).isOpen() || hasRejectedStart())) {
             return ConfigChange.NONE;
         }
@@ -229,6 +239,11 @@ public record StartCheck(RunContext context, Roll roll, int node) {
                 .removeAll(Changes.keys(
                         PendingEdits.between(intended, PendingEdits.asNextStart(values), ConfigChange.NONE)));
         return ConfigChange.of(Map.of(), intended.keySet());
+    }
+
+    private ConfigChange withoutOwnChange(Difference difference) {
+        return PendingEdits.between(
+                difference.reference().values(), PendingEdits.asNextStart(difference.values()), ownChange());
     }
 
     private ConfigChange ownChange() {
