@@ -346,6 +346,23 @@ class StartCheckTest {
         simulation.rollBack(plan).requireSuccess();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void aRollbackThatStopsNoBrokerNeedsNoConfigs(int changedNode) {
+        UpgradePlan plan = plan(restartOf(changedNode).change(ConfigChange.setting("num.io.threads", "9")));
+        simulation.start(plan).requireSuccess();
+        if (cluster.node(changedNode).role.isBroker()) {
+            editAndCrash(changedNode, "720");
+        }
+        cluster.brokerSettingsGap = Optional.of(new Gap("configs of broker 1", Gap.Kind.DENIED, "no ACL"));
+
+        UpgradeResult result = simulation.rollBack(plan);
+
+        result.requireSuccess();
+        assertThat(result.warnings()).anyMatch(warning -> warning.contains("whether the brokers keep their retention"));
+        assertThat(cluster.node(changedNode).loaded).doesNotContainKey("num.io.threads");
+    }
+
     private UpgradePlan planWithUnreadableEditOfBroker3() {
         simulation.lifecycle().hasTemplates = true;
         cluster.losses.areExpected = true;

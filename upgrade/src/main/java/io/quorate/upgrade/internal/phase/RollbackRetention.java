@@ -15,6 +15,7 @@ import io.quorate.upgrade.internal.roll.LossConsent;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.plan.internal.PinChange;
@@ -52,7 +53,7 @@ record RollbackRetention(RunContext context, Roll undoRoll) {
             boolean mayNeedRepair = !context.journal().interruptedNodes().isEmpty()
                     || !context.stoppedNodesOfRun().isEmpty()
                     || RunStoppedException.firstDenial(brokers.gaps()).isPresent();
-            if (!isRead(brokers) && mayNeedRepair) {
+            if (!isRead(brokers) && (mayNeedRepair || !mayStopBroker())) {
                 warnOfUncheckedRetention(brokers);
             } else {
                 requireNoLoss(isRead(brokers) ? brokers.orElse(Map.of()) : awaitBrokerSettings(), heldBack -> {});
@@ -61,8 +62,8 @@ record RollbackRetention(RunContext context, Roll undoRoll) {
     }
 
     /**
-     * Ends the run if a topic would lose records, or if no broker reports its configs. If a broker would meet a bug but no records would be
-     * deleted, only warns.
+     * Ends the run if a topic would lose records, or if a running broker awaits its rollback and no broker reports its configs. If a broker
+     * would meet a bug but no records would be deleted, only warns.
      *
      * @param restoreStoppedNodesExcept runs before a refusal or a wait, so that neither keeps nodes down. It gets the brokers that would
      *     meet a bug
@@ -74,12 +75,24 @@ record RollbackRetention(RunContext context, Roll undoRoll) {
         Observed<Map<Integer, BrokerSettings>> brokers = RequiredReads.tryOnce(context.gateway()::brokerSettings);
         if (isRead(brokers)) {
             requireNoLoss(brokers.orElse(Map.of()), restoreStoppedNodesExcept);
-        } else if (new LossConsent(context).hasNewReason()) {
+        } else if (new LossConsent(context).hasNewReason() || !mayStopBroker()) {
             warnOfUncheckedRetention(brokers);
         } else {
             restoreStoppedNodesExcept.accept(Set.of());
             requireNoLoss(awaitBrokerSettings(), restoreStoppedNodesExcept);
         }
+    }
+
+    /** Whether a broker that is not known to be down has something to undo. */
+    private boolean mayStopBroker() {
+        return context.plan().brokerIds().stream().anyMatch(node -> {
+            NodeStatus status = context.status(node);
+            boolean hasOtherRelease = undoRoll.version().isPresent()
+                    && status.version().isPresent()
+                    && !status.version().equals(undoRoll.version());
+            return !status.isStopped()
+                    && (hasOtherRelease || context.journal().node(node).awaitsRollback());
+        });
     }
 
     /** Lets {@link KeptRetention} decide. Returns false for a cluster with ZooKeeper, whose brokers have none of the bugs. */
