@@ -237,6 +237,34 @@ class StartCheckTest {
     }
 
     @Test
+    void aRefusedStartDoesNotExemptABrokerThatWasFoundDownFromClaims() {
+        UpgradePlan plan = plan(restartOf(3));
+        editAndCrash(3, "24");
+        assertThat(simulation.start(plan).describe()).contains("Broker 3 was not started");
+        cluster.claims.nodesOfOtherTool.add(3);
+        cluster.node(3).files.put(HOURS, "720");
+
+        assertThat(simulation.start(plan).describe()).contains("BLOCKED", "the storage team holds [3]");
+        assertThat(cluster.node(3).running).isFalse();
+
+        cluster.claims.nodesOfOtherTool.clear();
+        simulation.start(plan).requireSuccess();
+    }
+
+    @Test
+    void aBrokerThatTheRunHasStoppedForItsSettingsStaysExemptFromClaims() {
+        UpgradePlan plan = planWithUnreadableEditOfBroker3();
+        editAndCrash(3, "24");
+        assertThat(simulation.start(plan).describe()).contains("the run has stopped it");
+        cluster.claims.nodesOfOtherTool.add(3);
+        cluster.node(3).files.put(HOURS, "720");
+
+        simulation.start(plan).requireSuccess();
+
+        assertThat(cluster.node(3).running).isTrue();
+    }
+
+    @Test
     void aFailedUpdateDoesNotStartTheEditThatItWasToReplace() {
         cluster.nodes.values().forEach(node -> node.files.put(HOURS, "24"));
         UpgradePlan plan = simulation.plan(request -> request.change(ConfigChange.setting(HOURS, "720")));

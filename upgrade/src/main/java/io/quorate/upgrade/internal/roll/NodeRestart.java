@@ -4,6 +4,7 @@ package io.quorate.upgrade.internal.roll;
 import io.quorate.claim.HeldClaim;
 import io.quorate.internal.text.Reasons;
 import io.quorate.upgrade.internal.run.HostWait;
+import io.quorate.upgrade.internal.run.NodeHistory;
 import io.quorate.upgrade.internal.run.Restart;
 import io.quorate.upgrade.internal.run.RestartRecorder;
 import io.quorate.upgrade.internal.run.RunClaims;
@@ -112,7 +113,10 @@ final class NodeRestart {
         NodeStatus status = requireKnownStatus(context, nodeId);
         context.nodeUpdate().prepareUndo(context, nodeId, roll);
         Map<String, String> values = new TreeMap<>(extraValues);
-
+        NodeHistory history = context.journal().node(nodeId);
+        if (status.isStopped() && (!history.isInterrupted() || history.isRestartOfNodeFoundDown())) {
+            values.put(Restart.FOUND_DOWN, "true");
+        }
         if (status.isRunning() && new AuthorizerLockout(context, roll).allowsProbeBeforeStop(nodeId)) {
             values.put(AuthorizerLockout.ALLOWED_BEFORE_STOP, "true");
         }

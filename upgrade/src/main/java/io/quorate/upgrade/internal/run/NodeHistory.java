@@ -85,8 +85,17 @@ public record NodeHistory(
 
     /** Whether the run may have stopped the node, and has not started it since. Any other node that is down has crashed, or was stopped by somebody else. */
     public boolean mayBeLeftDown() {
+        return !isRestartOfNodeFoundDown()
+                && interruptedRestart()
+                        .filter(restart ->
+                                !(restart.start().isDone() && restart.start().wasBegunAfter(restart.stop())))
+                        .isPresent();
+    }
+
+    /** Whether the node is interrupted, but was down before the run began to restart it. */
+    public boolean isRestartOfNodeFoundDown() {
         return interruptedRestart()
-                .filter(restart -> !(restart.start().isDone() && restart.start().wasBegunAfter(restart.stop())))
+                .filter(restart -> restart.stopDetails().containsKey(Restart.FOUND_DOWN))
                 .isPresent();
     }
 
