@@ -237,6 +237,27 @@ class StartCheckTest {
     }
 
     @Test
+    void aClaimedBrokerBesideOneThatIsHeldBackKeepsNoThirdDown() {
+        runWith(simulation.addBroker(Simulation.OLD).nodeId, "720");
+        UpgradePlan plan = plan(restartOf(1, 2, 3));
+        simulation.lifecycle().misfortune = node -> {
+            throw new KillingJournal.Killed();
+        };
+        assertThatThrownBy(() -> simulation.start(plan)).hasCauseInstanceOf(KillingJournal.Killed.class);
+        simulation.lifecycle().misfortune = node -> {};
+        cluster.node(1).files.put(HOURS, "24");
+        editAndCrash(2, "720");
+        editAndCrash(3, "720");
+        cluster.claims.nodesOfOtherTool.add(2);
+
+        UpgradeResult result = simulation.start(plan);
+
+        assertThat(result.describe()).contains("Broker 1 was not started").doesNotContain("waiting for a claim");
+        assertThat(cluster.node(2).running).isFalse();
+        assertThat(cluster.node(3).running).as(result.describe()).isTrue();
+    }
+
+    @Test
     void aRefusedStartDoesNotExemptABrokerThatWasFoundDownFromClaims() {
         UpgradePlan plan = plan(restartOf(3));
         editAndCrash(3, "24");

@@ -61,7 +61,7 @@ record HeldBackBrokers(RunContext context, Roll roll) {
 
     /**
      * The gate admits no node beside a broker that stays down, so those that are down too become interrupted, and need no gate. Nodes of
-     * another role wait, because the order of the roles must hold.
+     * another role wait, because the order of the roles must hold. A node that another tool has claimed is skipped without a wait.
      */
     private void beginRestartsOfStoppedBrokers(Set<Integer> excludedNodes, Set<Integer> heldBackBrokers) {
         List<NodeRole> roles = roll.steps().stream()
@@ -74,11 +74,8 @@ record HeldBackBrokers(RunContext context, Roll roll) {
                     && !excludedNodes.contains(node)
                     && !context.journal().node(node).isInterrupted()
                     && context.status(node).isStopped()) {
-                new RunClaims(context).claimForRestart(Set.of(node)).ifPresent(claim -> {
-                    try (claim) {
-                        new NodeRestart(context, roll, node).recordStopIntent();
-                    }
-                });
+                NodeRestart restart = new NodeRestart(context, roll, node);
+                new RunClaims(context).recoverUnclaimedNodes(Set.of(node), _ -> restart.recordStopIntent());
             }
         }
     }
