@@ -374,6 +374,25 @@ class StartCheckTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"log.retention.ms, 2592000000", "log.retention.hours, 300", "num.io.threads, 16"})
+    void aBrokerThatWasStoppedForIgnoringItsDynamicRetentionStaysDownUntilItsFileChanges(String key, String value) {
+        List.of(1, 2, 3).forEach(broker -> runWith(broker, "24"));
+        cluster.dynamic.put("cluster/" + DYNAMIC_KEY, THIRTY_DAYS);
+        cluster.ignoredDefaults =
+                node -> Observed.present(cluster.node(node).starts == 2 ? List.of(DYNAMIC_KEY) : List.of());
+        UpgradePlan plan = plan(restartOf(3));
+        assertThat(simulation.start(plan).describe()).contains("the run has stopped it");
+
+        assertThat(simulation.start(plan).describe())
+                .contains("Broker 3 was not started", "put " + DYNAMIC_KEY + "=" + THIRTY_DAYS + " into its file");
+        assertThat(cluster.node(3).starts).isEqualTo(2);
+
+        cluster.node(3).files.put(key, value);
+        simulation.start(plan).requireSuccess();
+        assertThat(cluster.node(3).running).isTrue();
+    }
+
+    @ParameterizedTest
     @CsvSource({"UNREACHABLE, false", "DENIED, false", "DENIED, true"})
     void aRollbackThatCannotCheckTheRetentionStartsNodesButStopsNone(Gap.Kind failure, boolean isAccepted) {
         UpgradePlan plan = simulation.plan();

@@ -7,6 +7,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.bugs.IgnoredDefaults;
 import io.quorate.internal.bugs.StartSettings;
+import io.quorate.internal.bugs.ThreadCounts;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.text.Text;
@@ -29,8 +30,11 @@ import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.Era;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -40,8 +44,8 @@ import java.util.TreeMap;
  * such as a shorter retention, and without this check the roll would do the same to every broker.
  *
  * <p>{@link NodeRoller} calls {@link #beforeStop} once the gate has admitted a wave, and {@link #afterStart} once its nodes have rejoined.
- * If the file's values delete records, the broker gets an {@link UrgentStop}. Configs that it already ignored before its stop only cause a
- * warning, and so does any other loss in the rollback of a migration.
+ * If the file's values delete records, the broker gets an {@link UrgentStop}, and the {@link StartCheck} keeps it down until its file is
+ * corrected. Configs that it already ignored before its stop only cause a warning, and so does any other loss in the rollback of a migration.
  *
  * <p>A migration also stops before a broker's first start in KRaft mode, if {@link KraftStart} finds that it would lose records or
  * listeners.
@@ -125,6 +129,7 @@ record DynamicConfigsCheck(RunContext context, Roll roll) {
                                 + "."));
         List<String> ignoredKeys = ignored.orElse(List.of());
         if (ignoredKeys.isEmpty()) {
+            forgetLostValues(node);
             return;
         }
         String text = "After its restart, broker " + node + " does not use the dynamic "
@@ -134,6 +139,7 @@ record DynamicConfigsCheck(RunContext context, Roll roll) {
         List<String> lostKeys = new ArrayList<>(ignoredKeys);
         lostKeys.removeAll(ignoredBeforeStop);
         stopIfFileDeletesRecords(node, lostKeys, text);
+        forgetLostValues(node);
         if (!lostKeys.isEmpty() && !NodeUpdate.leavesKraft(roll)) {
             throw FailedRestart.CHECK_AGAIN.prepareEndOfRoll(
                     context,
@@ -158,27 +164,83 @@ record DynamicConfigsCheck(RunContext context, Roll roll) {
         lostKeys.stream()
                 .filter(key -> InheritedConfigs.brokerKeys().contains(key) && configured.isDynamic(key))
                 .forEach(key -> configured.strongestValue(key).ifPresent(value -> lostValues.put(key, value.value())));
-        BrokerSettings inUse = StartSettings.withoutValuesAt(
-                StartSettings.withoutValuesAt(configured, Source.DYNAMIC_BROKER, lostKeys),
-                Source.DYNAMIC_CLUSTER_DEFAULT,
-                lostKeys);
-        StartVerdict verdict = StartVerdict.ofStart(
-                context,
-                roll,
-                StartVerdict.readClusterState(context),
-                new StartVerdict.Start(
-                        node,
-                        Changes.settingsAfter(ConfigChange.of(lostValues, Set.of()), inUse),
-                        PendingEdits.asNextStart(PendingEdits.loadedValues(inUse, PendingEdits.COMPARED_KEYS))));
+        BrokerSettings inUse = withoutDynamicValues(configured, lostKeys);
+        StartVerdict verdict = judgeWithoutLostValues(node, lostValues, inUse, StartVerdict.readClusterState(context));
         if (!new LossConsent(context).covers(verdict)) {
-            List<String> lines = lostValues.entrySet().stream()
-                    .map(value -> value.getKey() + "=" + value.getValue())
-                    .toList();
+            Map<String, Optional<String>> entry = new TreeMap<>();
+            PendingEdits.writeInto(ConfigChange.of(lostValues, Set.of()), entry);
+            RecordedSettings.lostDynamicValues(context, roll, node).write("", entry);
             throw new UrgentStop(context, roll, node)
                     .stopAndExplain(
                             finding + " It has started with the values of its file instead.",
                             verdict,
-                            "put " + Text.and(lines) + " into its file");
+                            describeCorrection(lostValues));
+        }
+    }
+
+    /**
+     * Returns the dynamic values that the broker lost at its last start and would lose again with this file; none if the file has other
+     * thread counts, which may remove the cause. A value that is unreadable in the file may have been put there, and is left out.
+     */
+    Map<String, String> findValuesLostAgain(int node, Map<String, Optional<String>> fileValues) {
+        RecordedSettings lost = RecordedSettings.lostDynamicValues(context, roll, node);
+        ConfigChange edit = PendingEdits.between(
+                RecordedSettings.expected(context, node).read(),
+                PendingEdits.asNextStart(fileValues),
+                ConfigChange.NONE);
+        if (!lost.isOpen() || !Collections.disjoint(Changes.keys(edit), ThreadCounts.KEYS)) {
+            return Map.of();
+        }
+        return PendingEdits.between(fileValues, PendingEdits.asNextStart(lost.read()), ConfigChange.NONE)
+                .set();
+    }
+
+    /** Returns why the broker must not start with {@code settings} if it ignores these dynamic values again; nothing if it may. */
+    List<String> obstaclesToStart(
+            int node, Map<String, String> lostValues, BrokerSettings settings, ClusterState state) {
+        StartVerdict verdict =
+                judgeWithoutLostValues(node, lostValues, withoutDynamicValues(settings, lostValues.keySet()), state);
+        LossConsent consent = new LossConsent(context);
+        return consent.covers(verdict)
+                ? List.of()
+                : List.of(
+                        "Broker " + node + " was not started, because it would delete records with the values of its"
+                                + " file. After its last start it used them instead of its dynamic ones.",
+                        verdict.describeLosses("Before its next start, " + describeCorrection(lostValues)
+                                + ". Then repeat the call, which starts it."),
+                        consent.adviceOnAcceptingLoss());
+    }
+
+    private StartVerdict judgeWithoutLostValues(
+            int node, Map<String, String> lostValues, BrokerSettings inUse, ClusterState state) {
+        return StartVerdict.ofStart(
+                context,
+                roll,
+                state,
+                new StartVerdict.Start(
+                        node,
+                        Changes.settingsAfter(ConfigChange.of(lostValues, Set.of()), inUse),
+                        PendingEdits.asNextStart(PendingEdits.loadedValues(inUse, PendingEdits.COMPARED_KEYS))));
+    }
+
+    private static BrokerSettings withoutDynamicValues(BrokerSettings settings, Collection<String> keys) {
+        return StartSettings.withoutValuesAt(
+                StartSettings.withoutValuesAt(settings, Source.DYNAMIC_BROKER, keys),
+                Source.DYNAMIC_CLUSTER_DEFAULT,
+                keys);
+    }
+
+    private static String describeCorrection(Map<String, String> lostValues) {
+        List<String> lines = lostValues.entrySet().stream()
+                .map(value -> value.getKey() + "=" + value.getValue())
+                .toList();
+        return "put " + Text.and(lines) + " into its file";
+    }
+
+    private void forgetLostValues(int node) {
+        RecordedSettings lost = RecordedSettings.lostDynamicValues(context, roll, node);
+        if (lost.isOpen()) {
+            lost.close();
         }
     }
 

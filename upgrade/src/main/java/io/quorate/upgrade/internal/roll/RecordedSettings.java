@@ -6,6 +6,7 @@ import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.NextStart;
+import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.internal.PendingEdits;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,14 @@ record RecordedSettings(RunJournal journal, JournalKey journalKey) {
      */
     static RecordedSettings unreached(RunContext context, int node) {
         return new RecordedSettings(context.journal(), JournalKey.unreachedSettings(node));
+    }
+
+    /**
+     * The dynamic values that the broker ignored after its start in this roll, so that it deleted records. {@link DynamicConfigsCheck} closes
+     * the entry after a start that deletes none. Another roll may remove the cause, so it has its own entry.
+     */
+    static RecordedSettings lostDynamicValues(RunContext context, Roll roll, int node) {
+        return new RecordedSettings(context.journal(), JournalKey.lostDynamicValues(roll.purpose(), node));
     }
 
     /** Journals the values. The start id names the process that ran when they were read, or is empty to name none. */

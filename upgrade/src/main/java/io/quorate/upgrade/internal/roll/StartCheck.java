@@ -50,7 +50,7 @@ public record StartCheck(RunContext context, Roll roll, int node) {
             return List.of();
         }
         try {
-            return findLossInFile().map(this::explainRefusedStart).orElse(List.of());
+            return findObstaclesInFile();
         } catch (KafkaException e) {
             warnOfUnjudgedFile(AdminErrors.reason(e));
             return List.of();
@@ -80,11 +80,14 @@ public record StartCheck(RunContext context, Roll roll, int node) {
         return NodeRoller.hasRejectedStart(context, node);
     }
 
-    private Optional<Loss> findLossInFile() {
-        List<Difference> differences = findDifferences(
-                context.readNextStart(node).map(PendingEdits::validValues).orElse(Map.of()));
-        if (differences.isEmpty()) {
-            return Optional.empty();
+    private List<String> findObstaclesInFile() {
+        Map<String, Optional<String>> fileValues =
+                context.readNextStart(node).map(PendingEdits::validValues).orElse(Map.of());
+        List<Difference> differences = findDifferences(fileValues);
+        DynamicConfigsCheck dynamicConfigs = new DynamicConfigsCheck(context, roll);
+        Map<String, String> lostValues = dynamicConfigs.findValuesLostAgain(node, fileValues);
+        if (differences.isEmpty() && lostValues.isEmpty()) {
+            return List.of();
         }
         Optional<BrokerSettings> settings = readOrAssumeSettings();
         Optional<ClusterState> state = settings.flatMap(_ -> RequiredReads.tryOnce(
@@ -93,9 +96,14 @@ public record StartCheck(RunContext context, Roll roll, int node) {
                 .filter(observed -> observed.topics().value().isPresent());
         if (state.isEmpty()) {
             warnOfUnjudgedFile("the cluster could not be read");
-            return Optional.empty();
+            return List.of();
         }
-        return findLoss(differences, state.get(), settings.orElseThrow());
+        Optional<Loss> loss = findLoss(differences, state.get(), settings.orElseThrow());
+        if (loss.isPresent() || lostValues.isEmpty()) {
+            return loss.map(this::explainRefusedStart).orElse(List.of());
+        }
+        return dynamicConfigs.obstaclesToStart(
+                node, lostValues, withStaticValues(settings.orElseThrow(), fileValues), state.get());
     }
 
     /** Kafka does not describe a broker that is down. Another one shows the cluster's defaults, but its own dynamic values do not count. */
@@ -272,6 +280,10 @@ public record StartCheck(RunContext context, Roll roll, int node) {
         Map<String, Optional<String>> values = new TreeMap<>(difference.values());
         values.keySet().removeAll(Changes.keys(difference.edit()));
         difference.reference().values().forEach(values::putIfAbsent);
+        return withStaticValues(settings, values);
+    }
+
+    private static BrokerSettings withStaticValues(BrokerSettings settings, Map<String, Optional<String>> values) {
         Map<String, Optional<ConfigValue>> staticValues = new TreeMap<>();
         values.forEach((key, value) ->
                 staticValues.put(key, value.map(text -> new ConfigValue(text, Source.STATIC_BROKER))));

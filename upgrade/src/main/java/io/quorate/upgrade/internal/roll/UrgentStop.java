@@ -17,7 +17,8 @@ import java.util.Set;
  * Stops a broker that has started with settings that delete records, and leaves it down. Kafka would make it a leader within minutes, and
  * its followers would then delete those records too. {@link StartCheck} and {@link DynamicConfigsCheck} call it, and end the run.
  *
- * <p>The stop needs the gate like any other. The broker stays interrupted, so each later call starts it once, and checks it again.
+ * <p>The stop needs the gate like any other. The broker stays interrupted, so each later call checks its file, and starts it once
+ * unless that is known to delete records.
  */
 record UrgentStop(RunContext context, Roll roll, int node) {
     /** Far below the gate's timeout, because only the result tells the operator of a broker that the run cannot stop. */

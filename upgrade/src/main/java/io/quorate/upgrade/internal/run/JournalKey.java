@@ -109,6 +109,11 @@ public final class JournalKey {
         return new JournalKey(JournalAction.EXPECTED_SETTINGS, "unreached/" + nodeId);
     }
 
+    /** The dynamic values that the broker did not use after its start in this roll, and without which it deletes records. */
+    public static JournalKey lostDynamicValues(Roll.Purpose roll, int nodeId) {
+        return new JournalKey(JournalAction.EXPECTED_SETTINGS, "lost/" + restartSubject(roll, nodeId));
+    }
+
     /** The values that must survive the restore of the node's file. */
     public static JournalKey settingsToSurviveRestore(int nodeId) {
         return new JournalKey(JournalAction.EXPECTED_SETTINGS, "kept/" + nodeId);
