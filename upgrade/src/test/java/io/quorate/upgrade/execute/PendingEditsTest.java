@@ -260,7 +260,7 @@ class PendingEditsTest {
         edit(HOURS, "1");
 
         assertThat(simulation.start(consenting).describe()).contains("BLOCKED", "started with", "a new reason");
-        assertThat(cluster.rounds).containsOnly(Set.of(2));
+        assertThat(cluster.rounds).containsExactly(Set.of(2), Set.of(2));
 
         simulation.lifecycle().readsFiles = true;
         edit(HOURS, "200");
@@ -299,7 +299,8 @@ class PendingEditsTest {
 
         for (int call = 0; call < 2; call++) {
             assertThat(simulation.start(plan).describe()).contains("BLOCKED", "Broker 2 started with", "Topics: t0");
-            assertThat(cluster.rounds).containsOnly(Set.of(2));
+            // One stop for its restart, and in each call one for its settings.
+            assertThat(cluster.rounds).containsOnly(Set.of(2)).hasSize(2 + call);
             assertThat(cluster.partitions).noneMatch(partition -> partition.leader == 2);
         }
 
