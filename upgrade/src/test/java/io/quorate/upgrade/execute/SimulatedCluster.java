@@ -134,6 +134,8 @@ final class SimulatedCluster implements PartialGateway, Time {
     /** Whether reading an offline broker's static settings times out, so that a run waits for the broker before its last checks. */
     boolean staticSettingsNeedOnlineBroker;
 
+    IntConsumer beforeStaticSettingsRead = broker -> {};
+
     final SimulatedBrokerList brokerList = new SimulatedBrokerList();
     final SimulatedClaims claims = new SimulatedClaims();
 
@@ -341,6 +343,7 @@ final class SimulatedCluster implements PartialGateway, Time {
 
     @Override
     public Map<String, Optional<String>> staticSettings(int brokerId, Set<String> keys) {
+        beforeStaticSettingsRead.accept(brokerId);
         if (staticSettingsNeedOnlineBroker) {
             settle();
             if (!node(brokerId).isOnline(now)) {

@@ -327,6 +327,24 @@ class StartCheckTest {
     }
 
     @Test
+    void itIsAlsoStoppedEarlyIfItWasSilentWhenItWasFirstAsked() {
+        UpgradePlan plan = planWithUnreadableEditOfBroker3();
+        cluster.staticSettingsNeedOnlineBroker = true;
+        cluster.afterStart = node -> {
+            cluster.partitions.get(1).lagging.put(3, Long.MAX_VALUE);
+            cluster.beforeStaticSettingsRead = broker -> {
+                cluster.node(broker).startedAt = cluster.nanos();
+                cluster.beforeStaticSettingsRead = _ -> {};
+            };
+        };
+
+        assertThat(simulation.start(plan).describe()).contains("the run has stopped it");
+
+        assertThat(Duration.ofNanos(cluster.nanos() - cluster.node(3).startedAt))
+                .isLessThan(Duration.ofSeconds(30));
+    }
+
+    @Test
     void itKeepsRunningIfAPartitionNeedsItForItsMinIsr() {
         UpgradePlan plan = planWithUnreadableEditOfBroker3();
         cluster.afterStart = node -> {

@@ -6,9 +6,11 @@ import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Runs the {@link StartCheck} as soon as the started brokers respond, while {@link NodeReadiness} still waits for them. A broker can
@@ -22,6 +24,7 @@ final class RejoiningBrokers {
     private final Roll roll;
     private final Map<Integer, NodeStatus> latestStatuses;
     private final Map<BrokerProcess, Map<String, Optional<String>>> loadedValues = new HashMap<>();
+    private final Set<BrokerProcess> readTwice = new HashSet<>();
 
     /** {@code latestStatuses} is the live map in which {@link NodeReadiness} keeps what the lifecycle has reported. */
     RejoiningBrokers(RunContext context, Roll roll, Map<Integer, NodeStatus> latestStatuses) {
@@ -35,13 +38,25 @@ final class RejoiningBrokers {
         WaveFailures.checkEach(
                 steps,
                 step -> processOf(step)
-                        .filter(process -> !loadedValues.containsKey(process))
+                        .filter(this::isDueForRead)
                         .ifPresent(process -> {
                             StartCheck check = new StartCheck(context, roll, step.nodeId());
                             Map<String, Optional<String>> loaded = check.readLoadedValues();
-                            loadedValues.put(process, loaded);
+                            if (loadedValues.put(process, loaded) != null) {
+                                readTwice.add(process);
+                            }
                             check.whileRejoining(loaded);
                         }));
+    }
+
+    /** A broker that reported nothing may have been silent for a moment, so it is asked once more when it answers. */
+    private boolean isDueForRead(BrokerProcess process) {
+        Map<String, Optional<String>> loaded = loadedValues.get(process);
+        return loaded == null
+                || (loaded.isEmpty()
+                        && !readTwice.contains(process)
+                        && context.plan().brokerIds().contains(process.node())
+                        && context.gateway().answers(process.node(), SignsOfLife.PROBE_TIMEOUT));
     }
 
     /** Checks the static values and the dynamic configs of each broker, even if another one ends the run. */
