@@ -16,7 +16,7 @@ import java.util.TreeMap;
 /**
  * A journal entry with the values that a node's configuration file gives to {@link PendingEdits#COMPARED_KEYS} (retention, log dirs and
  * others), so that they outlast the node's restart and a crash of the run. {@link NextStartCheck} writes the {@link #expected}, {@link
- * #saved} and {@link #unreached} entries before a stop. {@link RestoredFile} writes a fourth kind, with the values that must survive the restore of a file.
+ * #saved} and {@link #unreached} entries before a stop. {@link RestoredFile} writes another kind, with the values that must survive the restore of a file.
  *
  * <p>An entry is <em>open</em> from a {@link #write} (an intent) until {@link #close} (its result), and a further write opens it again.
  * Closing only marks the entry: its values stay those of the last write. In the maps, an empty value means that the key is not set, and an

@@ -14,7 +14,7 @@ enum JournalAction {
     /**
      * Stopping a node. The subject is a restart. The intent precedes the last poll of the gate and the stop, so the node may never have
      * been stopped. It holds the {@code startId} of the process to stop, by which a resumed run tells the old process from a new one,
-     * and it makes the node interrupted. The result proves that the old process has exited.
+     * and it makes the node interrupted. It may hold {@link Restart#FOUND_DOWN}. The result proves that the old process has exited.
      */
     STOP,
     /**
@@ -95,7 +95,8 @@ enum JournalAction {
      * With a node id as the subject, the intent holds the static values that the broker is expected to start with, and precedes its
      * stop. The result proves that one start of the broker was accepted, and says nothing about a later start. Subjects with a prefix ({@code saved/}, {@code kept/},
      * {@code access/}) store values of the node's saved configuration, or values that must survive when that is restored. With
-     * {@code unreached/}, they store the values that a broker ran with before the run's first restart.
+     * {@code unreached/}, they store the values that a broker ran with before the run's first restart. With {@code lost/} and a restart,
+     * they store the dynamic values that the broker ignored after that start, and the result says that a later start deleted no records.
      */
     EXPECTED_SETTINGS,
     /**
