@@ -37,16 +37,14 @@ final class RejoiningBrokers {
     void checkWhileRejoining(List<NodeStep> steps) {
         WaveFailures.checkEach(
                 steps,
-                step -> processOf(step)
-                        .filter(this::isDueForRead)
-                        .ifPresent(process -> {
-                            StartCheck check = new StartCheck(context, roll, step.nodeId());
-                            Map<String, Optional<String>> loaded = check.readLoadedValues();
-                            if (loadedValues.put(process, loaded) != null) {
-                                readTwice.add(process);
-                            }
-                            check.whileRejoining(loaded);
-                        }));
+                step -> processOf(step).filter(this::isDueForRead).ifPresent(process -> {
+                    StartCheck check = new StartCheck(context, roll, step.nodeId());
+                    Map<String, Optional<String>> loaded = check.readLoadedValues();
+                    if (loadedValues.put(process, loaded) != null) {
+                        readTwice.add(process);
+                    }
+                    check.whileRejoining(loaded);
+                }));
     }
 
     /** A broker that reported nothing may have been silent for a moment, so it is asked once more when it answers. */
