@@ -176,6 +176,58 @@ class RestoredKeysTest {
         assertThat(simulation.cluster().nodes.values()).allMatch(node -> node.runs.equals(older));
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, new, old", "false, new, old", "true, mine, mine", "false, mine, mine"})
+    void aRepeatedRollbackRestoresOnlyTheValueOfTheRunAgain(boolean restoresKeys, String edit, String expected) {
+        simulation.lifecycle().restoresKeys = restoresKeys;
+        UpgradePlan plan = leaveRestoredNodeDown(PLUGIN, "old", "new");
+        SimulatedNode down = nodeThatIsDown();
+        down.files.put(PLUGIN, edit);
+
+        simulation.rollBack(plan).requireSuccess();
+
+        assertThat(down.loaded).containsEntry(PLUGIN, expected);
+    }
+
+    @Test
+    void aRepeatedRollbackAcceptsAThirdValueWithAWarning() {
+        UpgradePlan plan = leaveRestoredNodeDown("num.io.threads", "8", "9");
+        nodeThatIsDown().files.put("num.io.threads", "10");
+
+        UpgradeResult result = simulation.rollBack(plan);
+
+        result.requireSuccess();
+        assertThat(result.warnings()).anyMatch(warning -> warning.contains("runs with num.io.threads=10"));
+        assertThat(simulation.cluster().nodes.values())
+                .extracting(node -> node.loaded.get("num.io.threads"))
+                .containsExactlyInAnyOrder("8", "8", "10");
+    }
+
+    @Test
+    void aRepeatedRollbackSaysWhatItCouldNotCompare() {
+        UpgradePlan plan = leaveRestoredNodeDown(PLUGIN, "old", "new");
+        simulation.lifecycle().hasTemplates = true;
+
+        assertThat(simulation.rollBack(plan).warnings())
+                .anyMatch(warning -> warning.contains("got its previous plugin.mode back earlier"));
+    }
+
+    private UpgradePlan leaveRestoredNodeDown(String key, String previous, String ofRun) {
+        runWith(Map.of(key, previous));
+        UpgradePlan plan = restart(Map.of(key, ofRun));
+        simulation.start(plan).requireSuccess();
+        failNextRestart();
+        assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED");
+        return plan;
+    }
+
+    private SimulatedNode nodeThatIsDown() {
+        return simulation.cluster().nodes.values().stream()
+                .filter(node -> !node.running)
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** The next node that is restarted exits at its first two starts, so that it is reverted. */
     private void failNextRestart() {
         AtomicInteger starts = new AtomicInteger();

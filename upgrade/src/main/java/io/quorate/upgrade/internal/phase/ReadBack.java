@@ -35,7 +35,7 @@ import org.apache.kafka.common.KafkaException;
  *
  * <p>Beside the value in effect, a broker reports the text that it read from its file when it started. That text is compared, so neither
  * Kafka's parsing nor a dynamic value causes a false difference. What cannot be compared, such as a password, only causes a warning.
- * So do settings of the plan that a rollback could not restore.
+ * So do settings of the plan that a rollback could not restore, and values that the operator chose after a restore.
  */
 public final class ReadBack {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
@@ -169,13 +169,24 @@ public final class ReadBack {
             if (expected == null
                     ? found.isPresent() && !NODE_ID_KEYS.contains(key)
                     : found.isEmpty() || differsOrNoteUnverified(key, expected, found.get(), unverifiedKeysByReason)) {
-                differences.add("Node " + nodeId + " runs with " + describeSetting(key, found) + ", expected "
-                        + describeSetting(key, Optional.ofNullable(expected)) + ".");
+                String difference = "Node " + nodeId + " runs with " + describeSetting(key, found) + ", expected "
+                        + describeSetting(key, Optional.ofNullable(expected)) + ".";
+                if (isChosenAfterRestore(nodeId, key, found)) {
+                    context.tracker().warn(difference + " That edit was made after its restore, so it stays.");
+                } else {
+                    differences.add(difference);
+                }
             }
         }
         unverifiedKeysByReason.forEach((reason, keys) ->
                 noteUnverified(nodeId, "the value of " + eachOf(keys) + ", which is set but " + reason));
         return differences;
+    }
+
+    private boolean isChosenAfterRestore(int nodeId, String key, Optional<String> reported) {
+        return roll.purpose() == Roll.Purpose.BACK
+                && new SettingsUndo(context, nodeId).isRestored()
+                && RestoredValues.read(context, nodeId).isChosenByOperator(key, reported);
     }
 
     private static String eachOf(Collection<String> keys) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.phase;
 
+import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.roll.RestoredFile;
 import io.quorate.upgrade.internal.roll.RestoredKeys;
 import io.quorate.upgrade.internal.run.JournalKey;
@@ -22,7 +23,8 @@ import java.util.Set;
  * journaled values if they suffice, which every lifecycle can do. The whole copy comes back only if it is needed and the lifecycle cannot
  * restore single keys from it. In each way, a rollback leaves the values in place that {@link KeptRetention} keeps.
  *
- * <p>Settings are restored once. If the node does not start with them, the operator repairs its file, and a repeated call must not undo that.
+ * <p>If the node does not start with the restored settings, the operator repairs its file, and a repeated call must not undo that. So a key
+ * is restored again only if it has the run's value again, which {@link RestoredValues} tells.
  */
 record SettingsUndo(RunContext context, int nodeId) {
     /** The journal entry that says which of the two kinds of {@link PreviousSettings} the node got. */
@@ -32,10 +34,10 @@ record SettingsUndo(RunContext context, int nodeId) {
         UpgradeRollback.undoRollOf(UpgradeRollback.rollbackBeforeFinalization(context.plan(), context.journal()))
                 .ifPresent(undoRoll -> new KeptRetention(context, undoRoll).keepValuesThatHoldRecords());
         if (isRestored()) {
-            write(Changes.merge(valuesToWriteAgain(wasStoppedSinceRestore()), keptValues()));
+            restoreAgain();
             return;
         }
-        if (!needsCopy() || !restoreFromCopy(previous().savedCopy().orElseThrow())) {
+        if (!needsCopy() || !restoreFromCopy(previous().changedKeys())) {
             restoreFromJournal();
         }
         if (!previous().changedKeys().isEmpty()) {
@@ -47,17 +49,52 @@ record SettingsUndo(RunContext context, int nodeId) {
         previous().restoreObstacle().ifPresent(context.tracker()::warn);
     }
 
+    private void restoreAgain() {
+        RestoredValues present = RestoredValues.read(context, nodeId);
+        Set<String> keys = keysToRestoreAgain(present, wasStoppedSinceRestore());
+        if (!needsCopyAgain(keys) || !restoreFromCopy(keys)) {
+            write(Changes.merge(KeptRetention.filterKeys(previous().journaledValues(), keys::contains), keptValues()));
+        }
+        // The node reports the other keys after its start.
+        Set<String> unverified = present.incomparableKeys();
+        unverified.retainAll(previous().unknownKeys());
+        if (!unverified.isEmpty()) {
+            context.tracker()
+                    .warn("Node " + nodeId + " got its previous " + Text.and(unverified)
+                            + " back earlier, and what its file holds now could not be compared. If somebody has"
+                            + " written the run's value again since then, the node still has it: check the file.");
+        }
+    }
+
     /** Whether {@link #restore} would replace the node's whole configuration. */
     boolean restoresFile() {
-        return !isRestored() && needsCopy() && !context.lifecycle().canRestoreKeys(nodeId);
+        return needsCopy()
+                && !context.lifecycle().canRestoreKeys(nodeId)
+                && (!isRestored() || needsCopyAgain(keysToRestore()));
     }
 
     /** The keys that {@link #restore} would give their previous values after a stop of the node, unless it {@link #restoresFile}. */
     Set<String> keysToRestore() {
         return isRestored()
-                ? Changes.keys(valuesToWriteAgain(
-                        wasStoppedSinceRestore() || context.status(nodeId).isRunning()))
+                ? keysToRestoreAgain(
+                        RestoredValues.read(context, nodeId),
+                        wasStoppedSinceRestore() || context.status(nodeId).isRunning())
                 : previous().changedKeys();
+    }
+
+    /**
+     * A restored node that runs is restarted if it reports other values. Where its file cannot be read, it must therefore get those again
+     * that the journal can give it.
+     */
+    private Set<String> keysToRestoreAgain(RestoredValues present, boolean hasRunSinceRestore) {
+        Set<String> keys = present.incomparableKeys();
+        keys.retainAll(hasRunSinceRestore ? Changes.keys(literalValuesOfOwnFile()) : Set.of());
+        keys.addAll(present.keysWithValueOfRun());
+        return keys;
+    }
+
+    private boolean needsCopyAgain(Set<String> keys) {
+        return needsCopy() && !Changes.keys(literalValuesOfOwnFile()).containsAll(keys);
     }
 
     private boolean needsCopy() {
@@ -67,11 +104,11 @@ record SettingsUndo(RunContext context, int nodeId) {
     }
 
     /** Returns false if the copy is gone, and the journaled values can replace it. */
-    private boolean restoreFromCopy(String copy) {
+    private boolean restoreFromCopy(Set<String> keys) {
         PreviousSettings previous = previous();
+        String copy = previous.savedCopy().orElseThrow();
         boolean isRestored = context.lifecycle().canRestoreKeys(nodeId)
-                ? new RestoredKeys(context, nodeId, knownValuesOfOwnFile())
-                        .restore(copy, previous.changedKeys(), keptValues())
+                ? new RestoredKeys(context, nodeId, knownValuesOfOwnFile()).restore(copy, keys, keptValues())
                 : restoreFile(copy);
         if (!isRestored && !previous.unknownKeys().isEmpty()) {
             throw new LifecycleException(
@@ -107,9 +144,9 @@ record SettingsUndo(RunContext context, int nodeId) {
         }
     }
 
-    /** A restored node that runs is restarted if it reports other values, so it must get those again that the journal can give it. */
-    private ConfigChange valuesToWriteAgain(boolean hasRunSinceRestore) {
-        return hasRunSinceRestore && !previous().mayBeResolved() ? knownValuesOfOwnFile() : ConfigChange.NONE;
+    /** Like {@link #knownValuesOfOwnFile}, but none if one may have been resolved from a reference. */
+    private ConfigChange literalValuesOfOwnFile() {
+        return previous().mayBeResolved() ? ConfigChange.NONE : knownValuesOfOwnFile();
     }
 
     /** The journaled values; none if they would go into a template of pods that had different ones. */
@@ -118,7 +155,7 @@ record SettingsUndo(RunContext context, int nodeId) {
     }
 
     /** Whether these previous settings were restored, and no forward update has followed, of this node or of a template that it may share. */
-    private boolean isRestored() {
+    boolean isRestored() {
         boolean maySharePodTemplate = context.lifecycle().swapOrder() == SwapOrder.INSTALL_STOP_START;
         int position = positionOfRestore();
         return context.journal()

@@ -48,6 +48,7 @@
  *       {@link KeptSettings} take the place of the previous values. A node that has nothing else to restore counts as done.
  *   <li>{@link RollbackRetention} checks that no broker would delete records when it starts. Until it can, only nodes that are down are restored.
  *   <li>The changed nodes restart. {@link ReleaseUpdate} installs the previous release, and {@link SettingsUndo} restores the settings.
+ *       In a repeated call, {@link RestoredValues} tells it which keys need that again.
  *   <li>{@link Membership} and {@link ReadBack} check the result, as after a start, and name the settings that were not restored.
  * </ol>
  */
