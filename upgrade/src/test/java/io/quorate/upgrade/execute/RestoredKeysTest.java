@@ -125,8 +125,24 @@ class RestoredKeysTest {
         assertAllRunWith(Map.of(HOURS, "168", PLUGIN, "old"));
     }
 
-    @Test
-    void aRevertDoesNotApplyThePendingEditThatTheRunReplaced() {
+    @ParameterizedTest
+    @ValueSource(strings = {"1", "168"})
+    void aRollbackUncoversNoPendingSynonymInAFileThatCannotBeRead(String pending) {
+        simulation.lifecycle().hasTemplates = true;
+        runWith(Map.of(HOURS, "168", PLUGIN, "old"));
+        UpgradePlan plan = restart(Map.of("log.retention.ms", "2592000000", PLUGIN, "new"));
+        simulation.start(plan).requireSuccess();
+        simulation.cluster().nodes.values().forEach(node -> node.files.put(HOURS, pending));
+
+        simulation.rollBack(plan).requireSuccess();
+
+        assertAllRunWith(Map.of(HOURS, "168", PLUGIN, "old"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRevertDoesNotApplyThePendingEditThatTheRunReplaced(boolean hasTemplates) {
+        simulation.lifecycle().hasTemplates = hasTemplates;
         runWith(Map.of(HOURS, "168"));
         simulation.cluster().nodes.values().forEach(node -> node.files.put(HOURS, "1"));
 

@@ -108,7 +108,8 @@ record SettingsUndo(RunContext context, int nodeId) {
         PreviousSettings previous = previous();
         String copy = previous.savedCopy().orElseThrow();
         boolean isRestored = context.lifecycle().canRestoreKeys(nodeId)
-                ? new RestoredKeys(context, nodeId, knownValuesOfOwnFile()).restore(copy, keys, keptValues())
+                ? new RestoredKeys(context, nodeId, knownValuesOfOwnFile(), previous.mayBeResolved())
+                        .restore(copy, keys, keptValues())
                 : restoreFile(copy);
         if (!isRestored && !previous.unknownKeys().isEmpty()) {
             throw new LifecycleException(

@@ -2,14 +2,18 @@
 package io.quorate.upgrade.internal.roll;
 
 import io.quorate.internal.config.BrokerKeys;
+import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.upgrade.internal.run.HostWait;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.FencedException;
+import io.quorate.upgrade.lifecycle.HostLimits;
 import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.NextStart;
+import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.plan.internal.PendingEdits;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -21,11 +25,15 @@ import java.util.TreeSet;
  * {@code SettingsUndo} uses it if the lifecycle can do that, and otherwise {@link RestoredFile}.
  *
  * <p>The copy can hold a pending edit that the run's change replaced, such as a shorter retention. The node never ran with that, so its
- * previous values win wherever the restored file shows other ones.
+ * previous values win wherever the restored file shows other ones. If a host's file cannot be read, the retention that the node ran with is
+ * written without a comparison.
  *
  * @param previousValues the values that the node ran with, where they are known and can be written for this node alone
+ * @param mayBeResolved whether one of those values may have been resolved from a reference to a config provider
  */
-public record RestoredKeys(RunContext context, int node, ConfigChange previousValues) {
+public record RestoredKeys(RunContext context, int node, ConfigChange previousValues, boolean mayBeResolved) {
+    private static final Set<String> RETENTION_LIMITS = Set.of("retention.ms", "retention.bytes");
+
     /**
      * Restores the keys. It can be repeated after a crash.
      *
@@ -45,11 +53,73 @@ public record RestoredKeys(RunContext context, int node, ConfigChange previousVa
         } catch (LifecycleException e) {
             // The caller starts the node after this failure, and the keys may have been restored all the same.
             new HostWait(context, node).awaitKnownStatus();
-            file.writeCorrections(undoOfPendingEdits(keys, context.plan().change(node)));
+            file.writeCorrections(Changes.merge(
+                    undoOfPendingEdits(keys, context.plan().change(node)), unreadableRetention(keys, keptValues)));
             throw e;
         }
-        file.writeCorrections(Changes.merge(undoOfPendingEdits(keys, ConfigChange.NONE), keptValues));
+        ConfigChange corrections =
+                Changes.merge(undoOfPendingEdits(keys, ConfigChange.NONE), unreadableRetention(keys, keptValues));
+        file.writeCorrections(Changes.merge(corrections, keptValues));
         return true;
+    }
+
+    /**
+     * Returns those {@link #retentionBeforeRestore values} that cannot be compared with the file, and warns of them. References stay, and so
+     * does a pod template, whose unreadable values are references or are shared.
+     */
+    private ConfigChange unreadableRetention(Set<String> keys, ConfigChange keptValues) {
+        Map<String, Optional<String>> values = retentionBeforeRestore(keys, Changes.keys(keptValues));
+        if (values.isEmpty() || mayBeResolved || context.lifecycle().swapOrder() == SwapOrder.INSTALL_STOP_START) {
+            return ConfigChange.NONE;
+        }
+        context.readNextStart(node)
+                .ifPresent(file -> values.keySet().retainAll(file.unreadable().keySet()));
+        if (values.isEmpty()) {
+            return ConfigChange.NONE;
+        }
+        context.lifecycle()
+                .references(node, Set.copyOf(values.keySet()))
+                .value()
+                .ifPresent(references -> values.keySet().removeAll(references.keySet()));
+        // The host would refuse to write a key that the start command overrides, and the node would stay down.
+        HostLimits limits = context.lifecycle().hostLimits(node).orElse(HostLimits.NONE);
+        values.keySet().removeIf(key -> limits.settingObstacle(key).isPresent());
+        Map<String, String> set = new TreeMap<>();
+        Set<String> unset = new TreeSet<>();
+        values.forEach((key, value) -> value.ifPresentOrElse(text -> set.put(key, text), () -> unset.add(key)));
+        ConfigChange change = ConfigChange.of(set, unset);
+        if (!change.isEmpty()) {
+            context.tracker()
+                    .warn("The file of node " + node + " could not be read, so it got the retention that it ran with: "
+                            + change.describe() + ". That replaces any pending edit or placeholder of these keys.");
+        }
+        return change;
+    }
+
+    /** Returns the known values of the restored retention keys and, where one is not set, of the weaker synonyms that then take effect. */
+    private Map<String, Optional<String>> retentionBeforeRestore(Set<String> keys, Set<String> keptKeys) {
+        Map<String, Optional<String>> known = RecordedSettings.expected(context, node).read();
+        known.keySet().removeAll(keys);
+        PendingEdits.writeInto(previousValues, known);
+        known.keySet().removeAll(keptKeys);
+        Map<String, Optional<String>> values = new TreeMap<>();
+        for (String key : keys) {
+            if (InheritedConfigs.topicKeyOf(key).filter(RETENTION_LIMITS::contains).isEmpty()) {
+                continue;
+            }
+            List<String> synonyms = InheritedConfigs.synonyms(key);
+            for (String synonym : synonyms.subList(synonyms.indexOf(key), synonyms.size())) {
+                if (!known.containsKey(synonym)) {
+                    break;
+                }
+                Optional<String> value = known.getOrDefault(synonym, Optional.empty());
+                values.put(synonym, value);
+                if (value.isPresent()) {
+                    break;
+                }
+            }
+        }
+        return values;
     }
 
     /** Returns the previous value of each key for which the file has neither that nor the tolerated one. A reference stays. */
