@@ -244,6 +244,25 @@ class RestoredKeysTest {
                 .orElseThrow();
     }
 
+    @ParameterizedTest
+    @CsvSource({"inter.broker.listener.name, B, BLOCKED", "ssl.client.auth, required, ROLLED_BACK"})
+    void aListenerIsNotTakenAwayFromALaterEditThatMayNeedIt(String key, String value, UpgradeResult.Outcome outcome) {
+        runWith(Map.of(PLUGIN, "old", "listeners", "A://:9092"));
+        Map<String, String> change = Map.of(PLUGIN, "new", "listeners", "A://:9092,B://:9093");
+        UpgradePlan plan = restart(change);
+        UpgradePlan overridden = plan(UpgradeRequest.restart().override(PreflightCheck.NEXT_START, "agreed"), change);
+        simulation.start(plan).requireSuccess();
+        runWith(Map.of(key, value));
+
+        assertThat(simulation.rollBack(plan).outcome()).isEqualTo(outcome);
+
+        if (outcome == UpgradeResult.Outcome.BLOCKED) {
+            assertAllRunWith(change);
+            simulation.rollBack(overridden).requireSuccess();
+        }
+        assertAllRunWith(Map.of("listeners", "A://:9092", key, value));
+    }
+
     /** The next node that is restarted exits at its first two starts, so that it is reverted. */
     private void failNextRestart() {
         AtomicInteger starts = new AtomicInteger();

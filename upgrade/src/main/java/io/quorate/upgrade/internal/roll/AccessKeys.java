@@ -5,6 +5,7 @@ import io.quorate.internal.config.NodeListeners;
 import io.quorate.upgrade.internal.AuthorizerSettings;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,6 +32,13 @@ final class AccessKeys {
                             "sasl.oauthbearer.expected.issuer"))
             .collect(Collectors.toUnmodifiableSet());
 
+    /** The keys that define the listeners. */
+    private static final Set<String> LISTENER_DEFINITIONS =
+            Set.of(NodeListeners.LISTENERS, NodeListeners.ADVERTISED, NodeListeners.PROTOCOL_MAP);
+
+    private static final Set<String> LISTENER_CHOICES =
+            Set.of("inter.broker.listener.name", "security.inter.broker.protocol");
+
     private static final List<String> LOGIN_PARTS = List.of("sasl.", "ssl.truststore.certificates");
 
     private AccessKeys() {}
@@ -39,6 +47,16 @@ final class AccessKeys {
     static boolean contains(String key) {
         return JOURNALED.contains(key.replaceFirst("^listener\\.name\\.[^.]+\\.", ""))
                 || LOGIN_PARTS.stream().anyMatch(part -> key.startsWith(part) || isOfListener(key, part));
+    }
+
+    /** Returns the keys, and those whose values must fit them: a node does not start if it refers to a listener that is gone. */
+    static Set<String> withDependentKeys(Set<String> keys) {
+        Set<String> all = new TreeSet<>(keys);
+        if (keys.stream().anyMatch(LISTENER_DEFINITIONS::contains)) {
+            all.addAll(LISTENER_DEFINITIONS);
+            all.addAll(LISTENER_CHOICES);
+        }
+        return all;
     }
 
     private static boolean isOfListener(String key, String part) {

@@ -69,7 +69,8 @@ record SavedAccessSettings(RunContext context, int node) {
     }
 
     /**
-     * Returns the keys that the rollback would restore, and that have neither their saved value nor the run's. Warns of those that cannot
+     * Returns the keys that the rollback would restore or that depend on those, and that have neither their saved value nor the run's.
+     * Warns of those that cannot
      * be compared, unless the node is known to have no authorizer, or no logins. Sends no request if no access key would be restored.
      *
      * @param mayAskBroker whether the node runs and answers, so that it can stand in for a file that cannot be read
@@ -85,7 +86,7 @@ record SavedAccessSettings(RunContext context, int node) {
         Observed<Map<String, SettingDifference>> differences = compareOnHost();
         Comparison comparison = compare(current, differences.value());
         if (!restoresFile) {
-            comparison.edited().retainAll(restoredKeys);
+            comparison.edited().retainAll(AccessKeys.withDependentKeys(restoredKeys));
             // Without the host's comparison, nothing is known of the keys that the journal does not hold.
             restoredKeys.removeIf(key -> !comparison.undecided().contains(key)
                     && (differences.value().isPresent() || AccessKeys.JOURNALED.contains(key)));
