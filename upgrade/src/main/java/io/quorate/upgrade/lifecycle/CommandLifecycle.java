@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * <p>{@code quorate-node} must report {@code script=5} or later. On a host with an older script, only {@code status} is run, and every plan
  * and run is refused. Commands of your own need no version. Do not print a line {@code script=} from them, except that of the script.
  * From {@code script=6} on, the script also {@linkplain #restoreKeys restores single keys}, and takes edited files back to the previous
- * release in a rollback. Both need a configure command that calls the script.
+ * release in a rollback. Both need a configure command with the words {@code quorate-node configure}.
  *
  * <p>A command must exit with 0 on success. Any other exit code is a failure, except as described below.
  *
@@ -231,7 +231,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
     public void install(Fence fence, int nodeId, KafkaVersion version) {
         guard.check(fence, nodeId);
         if (fence.equals(rollbackFences.get(nodeId))
-                && commands.callsScript(CommandKind.INSTALL)
+                && commands.isScriptCommand(CommandKind.INSTALL)
                 && commands.hasSelectiveUndo(nodeId)) {
             commands.configure(fence, nodeId, inputLine(nodeId, "carry " + version), List.of());
         }
@@ -348,7 +348,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
      */
     @Override
     public boolean canRestoreKeys(int nodeId) {
-        return commands.callsScript(CommandKind.KEEP) && commands.hasSelectiveUndo(nodeId);
+        return commands.isScriptCommand(CommandKind.KEEP) && commands.hasSelectiveUndo(nodeId);
     }
 
     @Override

@@ -61,11 +61,21 @@ final class NodeCommands {
     }
 
     /**
+     * Whether the command is known to be this command of the script. A command with a similar name is not, because it could ignore a request
+     * that only the script understands, and report success.
+     */
+    boolean isScriptCommand(CommandKind step) {
+        return settings.command(step)
+                .filter(command -> settings.hasStandardScript() || ScriptVersionCheck.isCallOfScript(command, step))
+                .isPresent();
+    }
+
+    /**
      * Whether the node's configure command can restore single keys and carry edited files. Both requests go to that command, so that a
      * set-up needs neither a new command nor a new rule in sudoers. Asks for the status only if the host has never answered.
      */
     boolean hasSelectiveUndo(int nodeId) {
-        return callsScript(CommandKind.CONFIGURE)
+        return isScriptCommand(CommandKind.CONFIGURE)
                 && versionCheck
                         .hasSelectiveUndo(nodeId)
                         .or(() -> read(nodeId, CommandKind.STATUS, Finished::exitCode)

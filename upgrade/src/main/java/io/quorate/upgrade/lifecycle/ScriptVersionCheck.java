@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle;
 
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,9 +19,6 @@ final class ScriptVersionCheck {
     /** The first script whose configure command reads the lines {@code restore} and {@code carry}. */
     private static final int OLDEST_WITH_SELECTIVE_UNDO = 6;
 
-    /** The script itself, and not a tool, a directory or a file of the user's with a similar name. */
-    private static final Pattern CALL_OF_SCRIPT = Pattern.compile("(^|[\\s/'\"])quorate-node['\"]?\\s+status\\b");
-
     /** Whether the status command is known to call the script. The first scripts print no version, and neither do users' own commands. */
     private final boolean expectsVersion;
 
@@ -30,10 +28,19 @@ final class ScriptVersionCheck {
     ScriptVersionCheck(CommandLifecycleBuilder settings) {
         this.expectsVersion = settings.hasStandardScript()
                 || settings.command(CommandKind.STATUS)
-                        .filter(status -> CALL_OF_SCRIPT
-                                .matcher(String.join(" ", status.arguments()))
-                                .find())
+                        .filter(status -> isCallOfScript(status, CommandKind.STATUS))
                         .isPresent();
+    }
+
+    /**
+     * Whether the command calls the script itself, and not a tool, a directory or a file of the user's with a similar name. It is for the
+     * steps that have the same name in the script.
+     */
+    static boolean isCallOfScript(CommandTemplate command, CommandKind step) {
+        return Pattern.compile("(^|[\\s/'\"])quorate-node['\"]?\\s+"
+                        + step.name().toLowerCase(Locale.ROOT) + "\\b")
+                .matcher(String.join(" ", command.arguments()))
+                .find();
     }
 
     /** Why the host that gave this answer must not be used, with the remedy; empty if nothing shows that its script is too old. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,25 @@ class NodeScriptRestoreKeysTest {
 
         assertThat(Files.readString(file))
                 .isEqualTo("# mine\r\na : x\\\r\n  \\u00e9\r\nb = edited\\\r\n  a=1\r\nremoved=${HOST}\\\r\n\r\n");
+    }
+
+    @Test
+    void aConfigureCommandWithASimilarNameIsNotTakenForTheScript() throws IOException {
+        ScriptHost host = new ScriptHost(root, ScriptHost.CURRENT_SCRIPT);
+        Path own = host.program("quorate-node-tools/configure", "cat >/dev/null");
+        String script = host.launcher().toString();
+        CommandLifecycle lifecycle = CommandLifecycle.builder(Map.of(1, "here"))
+                .status("sh", script, "status")
+                .stop("true")
+                .start("true")
+                .install("true")
+                .configure("sh", own.toString())
+                .keep("sh", script, "keep", "{name}", "{runId}/{token}")
+                .restore("true")
+                .build();
+
+        assertThat(lifecycle.canRestoreKeys(1)).isFalse();
+        assertThat(host.lifecycle().canRestoreKeys(1)).isTrue();
     }
 
     @Test
