@@ -263,6 +263,23 @@ class RestoredKeysTest {
         assertAllRunWith(Map.of("listeners", "A://:9092", key, value));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFailedRevertOfARepeatedRunSaysThatOnlyARollbackGoesFurtherBack(boolean isRepeated) {
+        runWith(Map.of(PLUGIN, "old"));
+        UpgradePlan plan = restart(Map.of(PLUGIN, "new"));
+        if (isRepeated) {
+            simulation.start(plan).requireSuccess();
+        }
+        simulation.cluster().afterStart = nodeId -> node(nodeId).running &= "old".equals(node(nodeId).files.get(PLUGIN));
+
+        String result = simulation.start(plan).describe();
+
+        assertThat(result.contains("Only rollBack(plan) goes further back")).isEqualTo(isRepeated);
+        simulation.rollBack(plan).requireSuccess();
+        assertAllRunWith(Map.of(PLUGIN, "old"));
+    }
+
     /** The next node that is restarted exits at its first two starts, so that it is reverted. */
     private void failNextRestart() {
         AtomicInteger starts = new AtomicInteger();
