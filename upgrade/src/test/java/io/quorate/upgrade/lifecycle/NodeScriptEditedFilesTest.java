@@ -2,12 +2,14 @@
 package io.quorate.upgrade.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.upgrade.version.KafkaVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -74,6 +76,48 @@ class NodeScriptEditedFilesTest {
         rollBack();
 
         assertThat(current("added.jks")).hasContent("added");
+    }
+
+    @Test
+    void aRollbackTakesTheKeytabsAlongThatTheJaasFileNames() throws IOException {
+        upgrade(ScriptHost.CURRENT_SCRIPT, "$CURRENT/jaas.conf");
+        Files.writeString(current("a.keytab"), "a");
+        Files.writeString(current("b.keytab"), "b");
+        Files.writeString(current("jaas.conf"), "keyTab=\"" + current("a.keytab") + "\";\nkeyTab=\"b.keytab\";\n");
+
+        rollBack();
+
+        assertThat(current("a.keytab")).hasContent("a");
+        assertThat(current("b.keytab")).hasContent("b");
+    }
+
+    @Test
+    void aNewModeIsNoEditAndReplacesNothingThatWasPreparedInThePreviousRelease() throws IOException {
+        upgrade(ScriptHost.CURRENT_SCRIPT, "$CURRENT/jaas.conf");
+        for (String name : NAMED) {
+            Files.setPosixFilePermissions(current(name), PosixFilePermissions.fromString("rw-------"));
+        }
+        Files.writeString(previous("jaas.conf"), "prepared");
+
+        rollBack();
+
+        assertThat(current("key.jks")).hasContent("of 4.3.0");
+        assertThat(current("jaas.conf")).hasContent("prepared");
+    }
+
+    @Test
+    void aFileThatWasEditedInBothReleasesBlocksUntilBothAgree() throws IOException {
+        upgrade(ScriptHost.CURRENT_SCRIPT, "$CURRENT/jaas.conf");
+        editFiles();
+        Files.writeString(previous("trust.jks"), "prepared");
+
+        assertThatThrownBy(this::rollBack).hasMessageContaining("were changed since the upgrade");
+        assertThat(previous("jaas.conf")).hasContent("of 4.3.0");
+
+        Files.writeString(current("trust.jks"), "prepared");
+        rollBack();
+        assertThat(current("trust.jks")).hasContent("prepared");
+        assertThat(current("jaas.conf")).hasContent("edited");
     }
 
     @Test
@@ -158,6 +202,10 @@ class NodeScriptEditedFilesTest {
         lifecycle.recordPreviousRelease(LATER_CALL, 1, OLD);
         lifecycle.install(LATER_CALL, 1, OLD);
         assertThat(root.resolve("current").toRealPath()).hasFileName("kafka_2.13-4.3.0");
+    }
+
+    private Path previous(String name) {
+        return root.resolve("kafka_2.13-4.3.0", name);
     }
 
     private Path current(String name) {
