@@ -160,6 +160,19 @@ public interface BrokerLifecycle {
     }
 
     /**
+     * Checks whether a rollback can take the node back to the given release with the files that were edited since. Changes nothing. The
+     * default finds no obstacle. A lifecycle that wraps another one must forward the call.
+     *
+     * @param nodeId the node id
+     * @param previous the release from before the upgrade
+     * @return the reason why the rollback must not stop the node, with its remedy, or empty if there is none. If the result is unavailable,
+     *     the rollback warns and continues
+     */
+    default Observed<Optional<String>> rollbackObstacle(int nodeId, KafkaVersion previous) {
+        return Observed.present(Optional.empty());
+    }
+
+    /**
      * Checks the node's host for restrictions on restarts and config changes. Changes nothing.
      *
      * @param nodeId the node id

@@ -230,9 +230,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
     @Override
     public void install(Fence fence, int nodeId, KafkaVersion version) {
         guard.check(fence, nodeId);
-        if (fence.equals(rollbackFences.get(nodeId))
-                && commands.isScriptCommand(CommandKind.INSTALL)
-                && commands.hasSelectiveUndo(nodeId)) {
+        if (fence.equals(rollbackFences.get(nodeId)) && commands.carriesEditedFiles(nodeId)) {
             commands.configure(fence, nodeId, inputLine(nodeId, "carry " + version), List.of());
         }
         commands.change(fence, nodeId, CommandKind.INSTALL, Map.of("version", version.toString()));
@@ -396,6 +394,24 @@ public final class CommandLifecycle implements BrokerLifecycle {
     @Override
     public Observed<Optional<String>> installObstacle(int nodeId, KafkaVersion version) {
         return fromStatus(nodeId, "releases", answer -> answer.installObstacle(version));
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * <p>The result is unavailable if {@code quorate-node} installs the release, but cannot take edited files along.
+     */
+    @Override
+    public Observed<Optional<String>> rollbackObstacle(int nodeId, KafkaVersion previous) {
+        if (!commands.isScriptCommand(CommandKind.INSTALL)) {
+            return Observed.present(Optional.empty());
+        }
+        return commands.carriesEditedFiles(nodeId)
+                ? fromStatus(nodeId, "edited files", answer -> Optional.of(answer.text("rollbackObstacle." + previous)))
+                : Observed.unavailable(new Gap(
+                        "edited files of node " + nodeId,
+                        Gap.Kind.UNSUPPORTED,
+                        "they stay behind unless the configure command calls a quorate-node with script=6 or later"));
     }
 
     @Override

@@ -84,6 +84,11 @@ final class NodeCommands {
                         .orElse(false);
     }
 
+    /** Whether the script installs the node's releases, and can take edited files back to the previous one. */
+    boolean carriesEditedFiles(int nodeId) {
+        return isScriptCommand(CommandKind.INSTALL) && hasSelectiveUndo(nodeId);
+    }
+
     /** Why the host that gave this answer to the status command must not be used. */
     Optional<String> findRefusal(NodeAnswer status) {
         return versionCheck.findRefusal(status);

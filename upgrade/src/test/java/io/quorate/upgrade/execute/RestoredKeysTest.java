@@ -3,6 +3,8 @@ package io.quorate.upgrade.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.LifecycleException;
@@ -16,6 +18,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -278,6 +281,28 @@ class RestoredKeysTest {
         assertThat(result.contains("Only rollBack(plan) goes further back")).isEqualTo(isRepeated);
         simulation.rollBack(plan).requireSuccess();
         assertAllRunWith(Map.of(PLUGIN, "old"));
+    }
+
+    @Test
+    void aRollbackStopsNoNodeWhoseFilesCannotGoBackAndWarnsIfThatIsUnknown() {
+        KafkaVersion older = KafkaVersion.of("4.3.0");
+        simulation = Simulation.of(Simulation.combined(SimulatedCluster.Weather.CALM, older));
+        UpgradePlan plan = plan(UpgradeRequest.to(Simulation.NEW), Map.of(PLUGIN, "new"));
+        simulation.start(plan).requireSuccess();
+        String process = node(1).startId();
+        crash(2);
+        simulation.lifecycle().rollbackObstacle = Observed.present(Optional.of("both files were changed"));
+
+        assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "was not stopped, because both files");
+        assertThat(simulation.cluster().nodes.values()).allMatch(node -> node.running);
+        assertThat(node(1).startId()).isEqualTo(process);
+
+        simulation.lifecycle().rollbackObstacle =
+                Observed.unavailable(new Gap("edited files", Gap.Kind.UNSUPPORTED, "an old script"));
+        UpgradeResult result = simulation.rollBack(plan);
+
+        result.requireSuccess();
+        assertThat(result.warnings()).anyMatch(warning -> warning.contains("an old script"));
     }
 
     /** The next node that is restarted exits at its first two starts, so that it is reverted. */

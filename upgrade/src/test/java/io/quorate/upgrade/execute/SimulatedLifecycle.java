@@ -60,6 +60,8 @@ final class SimulatedLifecycle implements BrokerLifecycle {
 
     boolean readsFiles = true;
 
+    Observed<Optional<String>> rollbackObstacle = Observed.present(Optional.empty());
+
     /** Whether files are generated at each start, so that every key is unreadable. */
     boolean hasTemplates;
 
@@ -316,6 +318,11 @@ final class SimulatedLifecycle implements BrokerLifecycle {
             share(nodeId);
         }
         return former != null;
+    }
+
+    @Override
+    public Observed<Optional<String>> rollbackObstacle(int nodeId, KafkaVersion previous) {
+        return rollbackObstacle;
     }
 
     @Override

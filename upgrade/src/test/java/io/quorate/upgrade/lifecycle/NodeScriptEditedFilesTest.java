@@ -12,6 +12,7 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -111,10 +112,13 @@ class NodeScriptEditedFilesTest {
         editFiles();
         Files.writeString(previous("trust.jks"), "prepared");
 
+        assertThat(host.lifecycle().rollbackObstacle(1, OLD).value().orElseThrow())
+                .hasValueSatisfying(why -> assertThat(why).contains("trust.jks", "give both the content"));
         assertThatThrownBy(this::rollBack).hasMessageContaining("were changed since the upgrade");
         assertThat(previous("jaas.conf")).hasContent("of 4.3.0");
 
         Files.writeString(current("trust.jks"), "prepared");
+        assertThat(host.lifecycle().rollbackObstacle(1, OLD).value()).contains(Optional.empty());
         rollBack();
         assertThat(current("trust.jks")).hasContent("prepared");
         assertThat(current("jaas.conf")).hasContent("edited");
@@ -135,6 +139,9 @@ class NodeScriptEditedFilesTest {
     @Test
     void theReleasedScriptStillRollsBack() throws IOException {
         upgrade(SCRIPT_5, "$CURRENT/jaas.conf");
+        assertThat(host.lifecycle().rollbackObstacle(1, OLD).gaps())
+                .singleElement()
+                .satisfies(gap -> assertThat(gap.cause()).contains("script=6"));
 
         rollBack();
 
