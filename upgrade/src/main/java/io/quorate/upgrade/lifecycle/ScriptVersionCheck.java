@@ -37,8 +37,8 @@ final class ScriptVersionCheck {
      * steps that have the same name in the script.
      */
     static boolean isCallOfScript(CommandTemplate command, CommandKind step) {
-        return Pattern.compile("(^|[\\s/'\"])quorate-node['\"]?\\s+"
-                        + step.name().toLowerCase(Locale.ROOT) + "\\b")
+        return Pattern.compile(
+                        "(^|[\\s/'\"])quorate-node['\"]?\\s+" + step.name().toLowerCase(Locale.ROOT) + "\\b")
                 .matcher(String.join(" ", command.arguments()))
                 .find();
     }

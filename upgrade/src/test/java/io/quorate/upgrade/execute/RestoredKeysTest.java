@@ -274,7 +274,8 @@ class RestoredKeysTest {
         if (isRepeated) {
             simulation.start(plan).requireSuccess();
         }
-        simulation.cluster().afterStart = nodeId -> node(nodeId).running &= "old".equals(node(nodeId).files.get(PLUGIN));
+        simulation.cluster().afterStart = nodeId ->
+                node(nodeId).running &= "old".equals(node(nodeId).files.get(PLUGIN));
 
         String result = simulation.start(plan).describe();
 

@@ -40,12 +40,14 @@ record RestoredValues(
         Set<String> comparable = new TreeSet<>(keys);
         comparable.removeIf(key -> !ofRun.containsKey(key)
                 || Secrets.isSecret(key, ANY_TEXT)
-                || Secrets.isSecret(key, ofRun.getOrDefault(key, Optional.empty()).orElse(ANY_TEXT)));
+                || Secrets.isSecret(
+                        key, ofRun.getOrDefault(key, Optional.empty()).orElse(ANY_TEXT)));
         Optional<NextStart> file = comparable.isEmpty() ? Optional.empty() : context.readNextStart(nodeId, comparable);
         Map<String, Optional<String>> inFile = new TreeMap<>();
         file.ifPresent(start -> comparable.stream()
                 .filter(key -> !start.unreadable().containsKey(key))
-                .forEach(key -> inFile.put(key, Optional.ofNullable(start.settings().get(key)))));
+                .forEach(key ->
+                        inFile.put(key, Optional.ofNullable(start.settings().get(key)))));
         return new RestoredValues(keys, ofRun, asMap(settings.journaledValues()), inFile);
     }
 

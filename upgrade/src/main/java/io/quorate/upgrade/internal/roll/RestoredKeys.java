@@ -98,13 +98,16 @@ public record RestoredKeys(RunContext context, int node, ConfigChange previousVa
 
     /** Returns the known values of the restored retention keys and, where one is not set, of the weaker synonyms that then take effect. */
     private Map<String, Optional<String>> retentionBeforeRestore(Set<String> keys, Set<String> keptKeys) {
-        Map<String, Optional<String>> known = RecordedSettings.expected(context, node).read();
+        Map<String, Optional<String>> known =
+                RecordedSettings.expected(context, node).read();
         known.keySet().removeAll(keys);
         PendingEdits.writeInto(previousValues, known);
         known.keySet().removeAll(keptKeys);
         Map<String, Optional<String>> values = new TreeMap<>();
         for (String key : keys) {
-            if (InheritedConfigs.topicKeyOf(key).filter(RETENTION_LIMITS::contains).isEmpty()) {
+            if (InheritedConfigs.topicKeyOf(key)
+                    .filter(RETENTION_LIMITS::contains)
+                    .isEmpty()) {
                 continue;
             }
             List<String> synonyms = InheritedConfigs.synonyms(key);
