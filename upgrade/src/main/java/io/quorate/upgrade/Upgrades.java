@@ -280,13 +280,16 @@ public final class Upgrades {
      *   <li>A listener, a login (SASL, JAAS, client certificates, the truststore), the authorizer,
      *       {@code super.users} or {@code allow.everyone.if.no.acl.found} would be restored, and was edited since the run. A setting that
      *       cannot be compared only causes a warning. Brokers do not report the last two, so they need a lifecycle that reads the file.
+     *       If listeners would be restored, an edit of another listener definition or of the inter-broker listener counts too.
      *   <li>Undoing a later edit, or a change of {@code log.cleanup.policy}, would delete records.
      *   <li>A topic uses tiered storage, which cannot be kept: the previous release lacks it, or the run also changed a secret of it, a
      *       listener or an {@code impl.prefix}.
      *   <li>A log dir that goes away holds the only complete copy of a partition, even if its disk has failed.
      * </ul>
      *
-     * <p>An override of {@code NEXT_START} with a new reason accepts the first case, and one of {@code DATA_LOSS} the others.
+     * <p>An override of {@code NEXT_START} with a new reason accepts the first case, and one of {@code DATA_LOSS} the others. A running
+     * node is also left alone while its lifecycle {@linkplain io.quorate.upgrade.lifecycle.BrokerLifecycle#rollbackObstacle reports} that
+     * its edited files cannot go back to the previous release.
      *
      * <p>A node that is down, or whose change has locked the run out or broken the quorum, is restored at once, because that may be its
      * repair. It is held back only in the first case above, or if its restored file, or the values of the running brokers, show that its
