@@ -46,7 +46,8 @@ final class MishapHistory implements GeneratedHistory {
         this.seed = seed;
         this.random = new SplittableRandom(seed);
         // Consecutive seeds take turns, so that even a few histories have every kind.
-        this.kind = Kind.values()[Math.floorMod(seed, Kind.values().length)];
+        List<Kind> kinds = List.of(Kind.values());
+        this.kind = kinds.get(Math.floorMod(seed, kinds.size()));
         HistoryChange chosen = HistoryChange.choose(random);
         this.change = !kind.editsRetention() && !chosen.settings().isEmpty() && random.nextBoolean()
                 ? chosen.withLongerRetention()

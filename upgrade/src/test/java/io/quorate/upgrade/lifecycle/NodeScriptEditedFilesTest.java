@@ -36,7 +36,10 @@ class NodeScriptEditedFilesTest {
     @TempDir
     private Path root;
 
+    @SuppressWarnings("NullAway.Init") // each test sets it through upgrade()
     private ScriptHost host;
+
+    @SuppressWarnings("NullAway.Init") // each test sets it through upgrade()
     private StandInUnit unit;
 
     @AfterEach

@@ -79,7 +79,7 @@ record RestoredValues(
             return false;
         }
         Optional<String> held = values.getOrDefault(key, Optional.empty());
-        return held.isPresent() && value.isPresent()
+        return (held.isPresent() && value.isPresent())
                 ? BrokerSettings.isSameValue(held.get(), value.get())
                 : held.equals(value);
     }
