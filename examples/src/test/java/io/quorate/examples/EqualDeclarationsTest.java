@@ -46,16 +46,12 @@ import org.junit.jupiter.api.Test;
 
 @Tag("sweep")
 class EqualDeclarationsTest {
-    /**
-     * Fields that are computed from other fields, or that only a plan sets. The dropped keys of an {@code UpgradeRequest} only say how it was
-     * built: two requests with the same effect have always been equal, and a stored plan does not have them.
-     */
+    /** Fields that are computed from other fields, or that only a plan sets. */
     private static final Set<String> DERIVED = Set.of(
             "TopicPolicies.byName",
             "TopicPolicies.coPartitioned",
             "TopicPolicies.foldedNames",
             "AccessGrant.all",
-            "UpgradeRequest.droppedKeyLines",
             "ResetRequest.awaitsStop",
             "ResetRequest.origin",
             "ResetRequest.partitionCounts",
