@@ -103,15 +103,15 @@ class ModularApplicationIT {
     private static final String YAML_SOURCE = """
             package shop;
 
-            import io.quorate.topic.yaml.TopicPolicyFile;
+            import io.quorate.topic.yaml.*;
 
             public class Shop {
                 public static void main(String[] args) {
                     var policies = TopicPolicyFile.parse("topics: {orders: {partitions: 12}}", "topics.yaml");
-                    System.out.println(TopicPolicyFile.write(policies));
+                    System.out.println(TopicPolicyFile.format(policies));
                     try {
                         TopicPolicyFile.parse("topics:\\n  orders: ]", "broken.yaml");
-                    } catch (IllegalArgumentException e) {
+                    } catch (TopicPolicyFileException e) {
                         System.out.println(e.getMessage());
                     }
                 }
