@@ -16,6 +16,7 @@ import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.NodeRole;
+import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.RestartPolicy;
 import io.quorate.upgrade.plan.SafetyLevel;
@@ -24,6 +25,7 @@ import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
@@ -83,6 +85,29 @@ class LostQuorumTest {
 
         assertThat(scene.everRejected).hasSize(affected);
         scene.assertRestored();
+    }
+
+    /** The run has only found the voter down, so the other tool may have stopped it on purpose. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theRepairOfAQuorumStartsAStoppedVoterOnlyIfNobodyHasClaimedIt(boolean isClaimed) {
+        Scene scene = new Scene(NodeRole.CONTROLLER, 5);
+        UpgradePlan plan = scene.simulation.restart(KEYSTORE, "same-authority");
+        List<Integer> order =
+                plan.rolls().getFirst().steps().stream().map(NodeStep::nodeId).toList();
+        scene.startAndKillAfter(plan, UpgradeRecord.Kind.RESULT, "TURN");
+        SimulatedNode voter = scene.cluster.node(order.get(1));
+        voter.running = false;
+        scene.cluster.sleep(Duration.ofMinutes(1));
+        scene.startAndKillAfter(plan, UpgradeRecord.Kind.INTENT, "STOP");
+        if (isClaimed) {
+            scene.cluster.claims.nodesOfOtherTool.add(voter.nodeId);
+        }
+        scene.outage = "no quorum";
+
+        UpgradeResult result = scene.run(coordinator -> coordinator.rollBack(plan));
+
+        assertThat(voter.running).as(result.describe()).isEqualTo(!isClaimed);
     }
 
     @ParameterizedTest
@@ -756,9 +781,13 @@ class LostQuorumTest {
                                 || (outage.equals("partitioned") && name.equals("answers") && arguments[0].equals(5))) {
                             return new FaultyCalls(cluster).failure(name, arguments);
                         }
-                        return name.equals("certificate")
-                                ? certificate((Endpoint) arguments[0])
-                                : method.invoke(cluster, arguments);
+                        try {
+                            return name.equals("certificate")
+                                    ? certificate((Endpoint) arguments[0])
+                                    : method.invoke(cluster, arguments);
+                        } catch (InvocationTargetException e) {
+                            throw e.getCause();
+                        }
                     });
             return call.apply(RollingUpgradeCoordinator.builder(gateway, simulation.lifecycle(), simulation.journal())
                             .time(cluster)
