@@ -89,6 +89,29 @@ class ClaimedNodesTest {
     }
 
     @Test
+    void aBrokerThatTheRunLeftDownIsNoLongerExemptOnceARollbackHasStartedIt() {
+        simulation.lifecycle().misfortune = stopped -> {
+            if (stopped == 2) {
+                simulation.lifecycle().unreachable.add(2);
+            }
+        };
+        assertThat(simulation.start(plan).outcome()).isEqualTo(Outcome.BLOCKED);
+        simulation.lifecycle().unreachable.clear();
+        simulation.lifecycle().misfortune = _ -> {};
+        weather = _ -> cluster.partitions.forEach(partition -> partition.lagging.put(2, cluster.nanos() + 1));
+        assertThat(simulation.rollBack(plan).outcome()).isEqualTo(Outcome.BLOCKED);
+        assertThat(cluster.node(2).running).isTrue();
+        weather = SimulatedCluster.Weather.CALM;
+        claimAndStop(2);
+
+        assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "the storage team holds [2]");
+        assertThat(cluster.node(2).running).isFalse();
+
+        cluster.claims.nodesOfOtherTool.clear();
+        simulation.rollBack(plan).requireSuccess();
+    }
+
+    @Test
     void theRepairOfABrokerThatLocksTheRunOutStartsNoClaimedOne() {
         UpgradePlan locking = UpgradePlanner.targeting(Simulation.careless(UpgradeRequest.restart())
                         .change(ConfigChange.setting("num.io.threads", "11"))

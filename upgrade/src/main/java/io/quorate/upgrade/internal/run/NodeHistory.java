@@ -87,9 +87,15 @@ public record NodeHistory(
     public boolean mayBeLeftDown() {
         return !isRestartOfNodeFoundDown()
                 && interruptedRestart()
-                        .filter(restart ->
-                                !(restart.start().isDone() && restart.start().wasBegunAfter(restart.stop())))
+                        .filter(restart -> !wasStartedAfter(restart.stop()))
                         .isPresent();
+    }
+
+    /** Every roll counts, because a rollback starts an interrupted node without a stop of its own. */
+    private boolean wasStartedAfter(Restart.Step stop) {
+        return restarts.values().stream()
+                .map(Restart::start)
+                .anyMatch(start -> start.isDone() && start.wasBegunAfter(stop));
     }
 
     /** Whether the node is interrupted, but was down before the run began to restart it. */
