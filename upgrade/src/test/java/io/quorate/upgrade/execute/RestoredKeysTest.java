@@ -97,6 +97,27 @@ class RestoredKeysTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    void aKeyThatAlwaysHadTheValueOfTheRunDoesNotUndoTheRepairOfAFile(boolean restoresKeys) {
+        simulation.lifecycle().restoresKeys = restoresKeys;
+        runWith(Map.of(PLUGIN, "same"));
+        simulation
+                .cluster()
+                .nodes
+                .values()
+                .forEach(node -> node.files.put("metric.reporters", SimulatedLifecycle.FATAL));
+        UpgradePlan plan = restart(Map.of(PLUGIN, "same", "num.io.threads", "9"));
+        failNextRestart();
+        assertThat(simulation.start(plan).describe()).contains("Restoring the node also failed");
+        simulation.cluster().nodes.values().forEach(node -> node.files.put("metric.reporters", "repaired"));
+
+        simulation.rollBack(plan).requireSuccess();
+
+        assertThat(simulation.cluster().nodes.values())
+                .allSatisfy(node -> assertThat(node.files).containsEntry("metric.reporters", "repaired"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
     void aLostReplyToTheRestoreStartsNoBrokerWithAPendingEdit(boolean hasArrived) {
         runWith(Map.of(HOURS, "168", PLUGIN, "old"));
         simulation.cluster().nodes.values().forEach(node -> node.files.put(HOURS, "1"));

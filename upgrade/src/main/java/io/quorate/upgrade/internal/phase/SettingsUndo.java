@@ -13,6 +13,7 @@ import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.internal.Changes;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -30,6 +31,9 @@ record SettingsUndo(RunContext context, int nodeId) {
     /** The journal entry that says which of the two kinds of {@link PreviousSettings} the node got. */
     private static final String OF_REPEATED_RUN = "ofRepeatedRun";
 
+    /** The journal entry with the keys that had the run's value before the run too, so that this value is no sign of a later edit. */
+    private static final String SAME_AS_RUN = "sameAsRun";
+
     void restore() {
         UpgradeRollback.undoRollOf(UpgradeRollback.rollbackBeforeFinalization(context.plan(), context.journal()))
                 .ifPresent(undoRoll -> new KeptRetention(context, undoRoll).keepValuesThatHoldRecords());
@@ -44,9 +48,20 @@ record SettingsUndo(RunContext context, int nodeId) {
             context.journal()
                     .recordIntent(
                             JournalKey.restoredSettings(nodeId),
-                            Map.of(OF_REPEATED_RUN, String.valueOf(previous().isOfRepeatedRun())));
+                            Map.of(
+                                    OF_REPEATED_RUN,
+                                    String.valueOf(previous().isOfRepeatedRun()),
+                                    SAME_AS_RUN,
+                                    String.join(",", keysWhoseCopyHasValueOfRun())));
         }
         previous().restoreObstacle().ifPresent(context.tracker()::warn);
+    }
+
+    /** Call it right after the restore, which is the only time when the file shows the previous values that the journal lacks. */
+    private Set<String> keysWhoseCopyHasValueOfRun() {
+        return needsCopy() && !previous().unknownKeys().isEmpty()
+                ? RestoredValues.read(context, nodeId).keysWithValueOfRun()
+                : Set.of();
     }
 
     private void restoreAgain() {
@@ -89,7 +104,12 @@ record SettingsUndo(RunContext context, int nodeId) {
     private Set<String> keysToRestoreAgain(RestoredValues present, boolean hasRunSinceRestore) {
         Set<String> keys = present.incomparableKeys();
         keys.retainAll(hasRunSinceRestore ? Changes.keys(literalValuesOfOwnFile()) : Set.of());
-        keys.addAll(present.keysWithValueOfRun());
+        Set<String> writtenAgain = present.keysWithValueOfRun();
+        context.journal()
+                .intent(JournalKey.restoredSettings(nodeId))
+                .map(values -> values.get(SAME_AS_RUN))
+                .ifPresent(names -> List.of(names.split(",", -1)).forEach(writtenAgain::remove));
+        keys.addAll(writtenAgain);
         return keys;
     }
 
