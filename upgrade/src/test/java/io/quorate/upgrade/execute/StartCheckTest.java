@@ -113,6 +113,43 @@ class StartCheckTest {
         assertThat(cluster.node(3).loaded).containsEntry(HOURS, finalHours);
     }
 
+    @ParameterizedTest
+    @CsvSource({"24, false", "280, true"})
+    void aCorrectedChangeIsJudgedForABrokerThatTheRunLeftDown(String correctedHours, boolean isStarted) {
+        letPlansJudgeRetention();
+        UpgradePlan plan = plan(retentionOfBroker3("300"));
+        cluster.afterStart = node -> cluster.node(node).running = false;
+        assertThat(simulation.start(plan).describe()).contains("Restoring the node also failed");
+        cluster.afterStart = _ -> {};
+        cluster.sleep(Duration.ofMinutes(1));
+
+        UpgradeResult result = simulation.start(plan(retentionOfBroker3(correctedHours)));
+
+        assertThat(cluster.node(3).running).as(result.describe()).isEqualTo(isStarted);
+        simulation.start(plan).requireSuccess();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRefusedChangeIsStillJudgedAfterTheOperatorHasStartedTheBroker(boolean isAccepted) {
+        letPlansJudgeRetention();
+        editAndCrash(3, "720");
+        UpgradePlan plan = plan(retentionOfBroker3("24"));
+        assertThat(simulation.start(plan).describe()).contains("Broker 3 was not started");
+        cluster.node(3).files.put(HOURS, "720");
+        cluster.node(3).start(cluster.nanos());
+        cluster.sleep(Duration.ofMinutes(1));
+
+        assertThat(simulation.start(plan).describe()).contains("BLOCKED", "was not stopped", "Topics: t0");
+
+        cluster.losses.areExpected = isAccepted;
+        UpgradeRequest.Builder next = isAccepted
+                ? retentionOfBroker3("24").override(PreflightCheck.DATA_LOSS, "archived")
+                : retentionOfBroker3("300");
+        simulation.start(plan(next)).requireSuccess();
+        assertThat(cluster.node(3).loaded).containsEntry(HOURS, isAccepted ? "24" : "300");
+    }
+
     @Test
     void aHarmlessChangeOfABrokerThatIsDownIsApplied() {
         editAndCrash(3, "720");
@@ -124,11 +161,7 @@ class StartCheckTest {
 
     @Test
     void aLossThatThePlanShowsAndAcceptsAlsoPassesIfTheBrokerHasCrashedSince() {
-        cluster.surroundings = survey -> {
-            Map<Integer, Map<String, List<ConfigValue>>> settings = new TreeMap<>();
-            cluster.brokerSettings().orElse(Map.of()).forEach((node, broker) -> settings.put(node, broker.values()));
-            return survey.brokerSettings(settings).oldestRecords(Observed.present(cluster.oldestRecords));
-        };
+        letPlansJudgeRetention();
         UpgradePlan plan = plan(retentionOfBroker3("24").override(PreflightCheck.DATA_LOSS, "archived"));
         editAndCrash(3, "720");
         cluster.losses.areExpected = true;
@@ -447,6 +480,14 @@ class StartCheckTest {
         result.requireSuccess();
         assertThat(result.warnings()).anyMatch(warning -> warning.contains("whether the brokers keep their retention"));
         assertThat(cluster.node(changedNode).loaded).doesNotContainKey("num.io.threads");
+    }
+
+    private void letPlansJudgeRetention() {
+        cluster.surroundings = survey -> {
+            Map<Integer, Map<String, List<ConfigValue>>> settings = new TreeMap<>();
+            cluster.brokerSettings().orElse(Map.of()).forEach((node, broker) -> settings.put(node, broker.values()));
+            return survey.brokerSettings(settings).oldestRecords(Observed.present(cluster.oldestRecords));
+        };
     }
 
     private UpgradePlan planWithUnreadableEditOfBroker3() {

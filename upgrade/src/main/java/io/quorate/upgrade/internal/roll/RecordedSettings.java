@@ -107,6 +107,11 @@ record RecordedSettings(RunJournal journal, JournalKey journalKey) {
         return startId.equals(journal.intent(journalKey).orElse(Map.of()).get(START_ID));
     }
 
+    /** Whether a plan with corrected settings has taken the run over since the latest {@link #write}. */
+    boolean precedesCorrectedPlan() {
+        return journal.positionOfIntent(journalKey) < journal.positionOfIntent(JournalKey.CORRECTED_PLAN);
+    }
+
     boolean isOpen() {
         return journal.hasIntent(journalKey) && !isClosed();
     }

@@ -233,12 +233,13 @@ public record StartCheck(RunContext context, Roll roll, int node) {
 
     /**
      * Returns the part of the roll's own change that is in these values, if it needs no further verdict. A revert returns to what the
-     * broker ran with a moment ago. A forward change and a rollback have been judged only if the run stopped the broker, because Kafka does
-     * not show a plan the configs of one that is down.
+     * broker ran with a moment ago. A forward change and a rollback have been judged only if the run stopped the broker with its
+     * present plan, because Kafka does not show a plan the configs of one that is down.
      */
     private ConfigChange findJudgedChange(Map<String, Optional<String>> values) {
+        RecordedSettings expected = RecordedSettings.expected(context, node);
         if ((context.isRollingBack() || NodeUpdate.isForward(roll))
-                && (!RecordedSettings.expected(context, node).isOpen() || hasRejectedStart())) {
+                && (!expected.isOpen() || expected.precedesCorrectedPlan() || hasRejectedStart())) {
             return ConfigChange.NONE;
         }
         Map<String, Optional<String>> intended = new TreeMap<>();

@@ -112,6 +112,9 @@
  * <tr><td>A pending edit of the file would delete records</td><td>{@link NextStartCheck}, {@link StartVerdict}</td>
  *     <td>blocks, unless a plan
  *     consents</td><td>{@code PendingEditsTest.anEditDuringTheRunStopsItBeforeThatNodeUntilANewPlanConsents}</td></tr>
+ * <tr><td>The request's own change would delete records on an interrupted broker</td><td>{@link NextStartCheck}</td>
+ *     <td>blocks, unless there is
+ *     consent</td><td>{@code StartCheckTest.aRefusedChangeIsStillJudgedAfterTheOperatorHasStartedTheBroker}</td></tr>
  * <tr><td>A rollback would delete records by undoing a longer retention or tiered storage</td><td>{@code KeptRetention}</td>
  *     <td>keeps the value, and warns</td><td>{@code KeptRetentionTest.theRestIsRestored}</td></tr>
  * <tr><td>A rollback would delete records all the same, or undo an edit of access settings</td><td>{@link RollbackCheck},
