@@ -347,6 +347,25 @@ class StartCheckTest {
         assertThat(cluster.violations).isEmpty();
     }
 
+    /** The copy was saved with the edit, and a lifecycle that restores whole files brings that back. */
+    @Test
+    void aRollbackKeepsTheCorrectionOfAnUnreadableFile() {
+        simulation.lifecycle().restoresKeys = false;
+        simulation.lifecycle().readsFiles = false;
+        cluster.losses.areExpected = true;
+        cluster.node(3).files.put(HOURS, "24");
+        UpgradePlan plan = plan(restartOf(3).change(ConfigChange.setting("plugin.mode", "new")));
+        cluster.node(3).files.put("plugin.mode", "old");
+        cluster.node(3).loaded.put("plugin.mode", "old");
+        assertThat(simulation.start(plan).describe()).contains("the run has stopped it");
+        cluster.node(3).files.put(HOURS, "720");
+        cluster.losses.areExpected = false;
+
+        simulation.rollBack(plan).requireSuccess();
+
+        assertThat(cluster.node(3).loaded).containsEntry(HOURS, "720").containsEntry("plugin.mode", "old");
+    }
+
     @Test
     void itIsStoppedLongBeforeItHasCaughtUp() {
         UpgradePlan plan = planWithUnreadableEditOfBroker3();
