@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import io.quorate.problem.Subject;
+import io.quorate.result.Consent;
 import io.quorate.topic.Risk;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Your consent to a risky change of ACLs or quotas. Each consent accepts one risk for one subject.
  *
- * @param subject the principal, quota or resource that the change affects, for example {@code User:shop} or {@code quota of user shop}.
- *     Spell the subject as the plan spells it
+ * @param subject the principal, quota or resource that the change affects
  * @param risk the accepted risk
  */
-public record AccessConsent(String subject, Risk risk) {
+public record AccessConsent(Subject subject, Risk risk) implements Consent {
     /**
      * Validates that the risk applies to ACL or quota changes.
      *
@@ -18,8 +20,33 @@ public record AccessConsent(String subject, Risk risk) {
      */
     public AccessConsent {
         if (risk != Risk.AVAILABILITY && risk != Risk.UNKNOWN_OWNER) {
-            throw new IllegalArgumentException("Cannot consent to " + risk + " for " + subject
+            throw new IllegalArgumentException("Cannot consent to " + risk + " for " + subject.text()
                     + ": access changes have only the risks AVAILABILITY and UNKNOWN_OWNER.");
         }
+    }
+
+    /**
+     * Creates a consent from the words of a plan.
+     *
+     * @param subject the subject as the plan spells it, for example {@code User:shop} or {@code quota of user shop}
+     * @param risk the accepted risk
+     */
+    public AccessConsent(String subject, Risk risk) {
+        this(Subject.parse(subject), risk);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Consent consent && text().equals(consent.text());
+    }
+
+    @Override
+    public int hashCode() {
+        return text().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return text();
     }
 }

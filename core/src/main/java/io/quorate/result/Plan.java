@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.result;
 
-import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 
 /**
@@ -13,6 +13,9 @@ import java.util.SortedMap;
  * <p>To apply a plan in another process, store {@link #toJson()}. In the other process, plan again with the same input and call
  * {@link #requireSameAs}. Reassignments, durability plans, offset resets and deletions depend on the state of the cluster at the time of
  * planning, so do not plan them again. Instead, pass the JSON to the {@code restorePlan} method of the API that made the plan.
+ *
+ * <p>Only a planner creates a plan, so that each plan has all the assumptions that {@code apply} checks. For the same reason, a plan equals
+ * only itself. Compare plans with {@link #requireSameAs}. Plans are immutable and thread-safe.
  */
 public interface Plan {
     /**
@@ -24,10 +27,25 @@ public interface Plan {
     /** {@return the plan's problems, and warnings for its reviewer} */
     List<Finding> findings();
 
+    /**
+     * Returns the consents that this plan lacks. Giving exactly these is enough: no change then waits for a consent, unless the cluster has
+     * changed. For topics, access, policies and restores, plan again with them and those that you gave before. For the other plans, pass
+     * them to {@code apply}.
+     *
+     * <p>A change that needs another {@code Mode}, an override of a check or {@code allowDataLossOn} is among the {@link #findings()}
+     * instead, because no consent allows it.
+     *
+     * @return the consents, in the order of their texts; empty if the plan needs none
+     */
+    Set<Consent> requiredConsents();
+
     /** {@return a human-readable plan; large plans summarize repeated entries, which {@link #toJson()} lists in full} */
     String describe();
 
-    /** {@return a JSON object with {@code executable}, {@code fingerprint}, {@code facts} and the keys that {@code docs/json.md} lists} */
+    /**
+     * {@return the plan's ticket: a JSON object with {@code executable}, {@code fingerprint}, {@code facts}, {@code requiredConsents} and the
+     * keys that {@code docs/json.md} lists}
+     */
     String toJson();
 
     /**
@@ -58,7 +76,5 @@ public interface Plan {
      *     {@code facts} was edited. The message lists the differences
      * @throws IllegalArgumentException if the text is not the JSON of a plan, or its {@code facts} no longer match its fingerprint
      */
-    default void requireSameAs(String approvedJson) {
-        PlanChangedException.throwIfAny(new Approval().differences(facts(), approvedJson));
-    }
+    void requireSameAs(String approvedJson);
 }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
+import io.quorate.problem.Subject;
+import io.quorate.result.Consent;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Your acceptance of one kind of {@link Risk}, such as data loss, for the changes to one topic. If no planned change has that risk, the
  * consent has no effect.
@@ -8,7 +12,7 @@ package io.quorate.topic;
  * @param topic the topic name
  * @param risk the accepted risk
  */
-public record TopicConsent(String topic, Risk risk) {
+public record TopicConsent(String topic, Risk risk) implements Consent {
     /**
      * Validates the risk.
      *
@@ -21,5 +25,25 @@ public record TopicConsent(String topic, Risk risk) {
             throw new IllegalArgumentException("Cannot consent to " + risk + " for topic " + topic + ": the change "
                     + risk.cost() + (risk == Risk.HEAVY ? "; use mode reassign instead" : "") + ".");
         }
+    }
+
+    @Override
+    public Subject subject() {
+        return new Subject.Topic(topic);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Consent consent && text().equals(consent.text());
+    }
+
+    @Override
+    public int hashCode() {
+        return text().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return text();
     }
 }

@@ -5,6 +5,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.lang.conditions.ArchPredicates.are;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
@@ -35,6 +36,7 @@ public final class Floors {
     /** Packages that decide or model: values in, values out. */
     private static final String[] PURE = {
         "io.quorate.cluster..",
+        "io.quorate.problem",
         "io.quorate.topology..",
         "io.quorate.availability..",
         "io.quorate.health",
@@ -98,6 +100,8 @@ public final class Floors {
             .ignoreDependency(resideInAPackage("io.quorate..plan"), resideInAPackage("io.quorate..plan.internal.."))
             // orElseThrow() throws a released exception that holds gaps.
             .ignoreDependency("io.quorate.cluster.Observed", "io.quorate.error.ClusterReadException")
+            // Every plan lists consents, and the manual imports their Risk from the package of topics.
+            .ignoreDependency(resideInAPackage("io.quorate.result"), name("io.quorate.topic.Risk"))
             .allowEmptyShould(true);
 
     @ArchTest
