@@ -3,12 +3,12 @@ package io.quorate.access;
 
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
+import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
-import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.internal.text.Repeats;
+import io.quorate.result.AbstractPlan;
+import io.quorate.result.Consent;
 import io.quorate.result.Finding;
-import io.quorate.result.Plan;
-import io.quorate.result.PlanChangedException;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
@@ -19,17 +19,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 
 /**
  * A plan to make a cluster's ACLs and quotas match those that a policy declares. A difference between the cluster and the policy is a
  * violation if it requires action. If the plan does not fix a violation, the plan gives the reason.
- *
- * <p>Quorate attaches hidden data to the list object that {@link #steps()} returns: the ACLs that the cluster should end up with, and the
- * risks that you accepted (your {@linkplain AccessConsent consents}). A filtered or copied list lacks this data. If you construct a plan
- * from a list without the data, the safety check before each write ({@link #waiting}) is weaker: it takes the result of your steps as the
- * intended ACLs, and treats every risk as accepted.
  *
  * <p>Quorate orders the steps so that no principal gains, even temporarily, a permission that the policy does not declare. Wildcard
  * principals and hosts, prefixes and implied operations count too. The following rules are checked during planning and before each write:
@@ -51,16 +48,45 @@ import org.apache.kafka.common.acl.AclBinding;
  *       describing an unused topic name, which assumes that all brokers and controllers have the same
  *       {@code allow.everyone.if.no.acl.found}. An ACL on the topic {@code *} makes the test impossible.
  * </ul>
- *
- * @param clusterId the id of the cluster that the plan is for
- * @param steps the changes; steps that grant permissions precede those that revoke them
- * @param leftOut the violations that the plan does not fix, or fixes only in part
  */
-public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftOut> leftOut) implements Plan {
-    /** Copies the lists. */
-    public AccessChanges {
-        steps = PlannedSteps.copyOf(steps);
-        leftOut = List.copyOf(leftOut);
+public final class AccessChanges extends AbstractPlan {
+    private final String clusterId;
+    private final List<AccessStep> steps;
+    private final List<LeftOut> leftOut;
+    private final AccessPlanBasis basis;
+    /** This and the next supplier plan again, so they are called only on demand. */
+    private final Supplier<Approval> approval;
+
+    private final Supplier<Set<Consent>> missingConsents;
+
+    AccessChanges(
+            String clusterId,
+            List<AccessStep> steps,
+            List<LeftOut> leftOut,
+            AccessPlanBasis basis,
+            Supplier<Approval> approval,
+            Supplier<Set<Consent>> missingConsents) {
+        this.clusterId = clusterId;
+        this.steps = List.copyOf(steps);
+        this.leftOut = List.copyOf(leftOut);
+        this.basis = basis;
+        this.approval = approval;
+        this.missingConsents = missingConsents;
+    }
+
+    /** {@return the id of the cluster that the plan is for} */
+    public String clusterId() {
+        return clusterId;
+    }
+
+    /** {@return the changes; steps that grant permissions precede those that revoke them} */
+    public List<AccessStep> steps() {
+        return steps;
+    }
+
+    /** {@return the violations that the plan does not fix, or fixes only in part} */
+    public List<LeftOut> leftOut() {
+        return leftOut;
     }
 
     /**
@@ -73,6 +99,27 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
         private String text() {
             return "will not change " + drift.subject() + ": " + drift.describe() + " (" + reason + ")";
         }
+    }
+
+    /**
+     * Returns a part of this plan, with all its checks: a step that needs one of the others is refused. The part lists no violation as left
+     * out, and its ticket covers none of the other steps.
+     *
+     * @param selection selects the steps to keep
+     * @return the plan with only those steps
+     */
+    public AccessChanges only(Predicate<? super AccessStep> selection) {
+        return new AccessChanges(
+                clusterId,
+                steps.stream().filter(selection).toList(),
+                List.of(),
+                basis,
+                () -> approval().removePending(),
+                Set::of);
+    }
+
+    AccessPlanBasis basis() {
+        return basis;
     }
 
     /**
@@ -98,7 +145,6 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
      */
     public Map<AccessStep, String> waiting(AccessState before, Collection<AccessStep> done) {
         List<AclBinding> acls = before.access().acls().orElse(List.of());
-        AccessPlanBasis basis = AccessPlanBasis.of(steps, acls);
         AclGuard guard = new AclGuard(AclGuard.after(acls, done), steps, basis, before.withoutAcls());
         QuotaEffect effect = new QuotaEffect(before.access().quotas().orElse(List.of()), steps);
         Map<AccessStep, String> reasons = new HashMap<>();
@@ -114,14 +160,14 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
 
     /**
      * Finds the ALLOW ACLs of this plan that have no effect, because a DENY that was created since planning entirely overrides them. A
-     * narrower DENY is taken as a deliberate exception. Finds nothing in a plan that you constructed from a list without the hidden data.
+     * narrower DENY is taken as a deliberate exception.
      *
      * @param now the current access state
      * @return a violation for each such ALLOW
      */
     public List<AccessDrift> cancelledGrants(AccessState now) {
         List<AclBinding> acls = now.access().acls().orElse(List.of());
-        Set<AclBinding> expected = AccessPlanBasis.of(steps, acls).target();
+        Set<AclBinding> expected = basis.target();
         AclIndex unexpected = new AclIndex(AclGuard.after(acls, steps).stream()
                 .filter(acl -> !expected.contains(acl))
                 .toList());
@@ -181,26 +227,21 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
     }
 
     private Optional<String> warning(AccessStep step) {
-        return PlannedSteps.basisOf(steps, AccessPlanBasis.class)
-                .map(basis -> basis.warnings().get(step));
+        return Optional.ofNullable(basis.warnings().get(step));
     }
 
-    /** {@return the plan as a JSON object with {@code clusterId}, {@code steps} and {@code leftOut}; see {@code docs/json.md}} */
     @Override
-    public String toJson() {
-        return PlannedSteps.approvalOf(steps)
-                .writeTicket(PlanFacts.beginJson(isExecutable(), facts())
-                        .put("clusterId", clusterId)
-                        .put("steps", JsonParts.array(steps, step -> JsonObject.of("text", text(step))))
-                        .put(
-                                "leftOut",
-                                JsonParts.array(
-                                        leftOut,
-                                        left -> JsonObject.of(
-                                                        "subject", left.drift().subject())
-                                                .put("risk", left.drift().risk())
-                                                .put("text", left.drift().describe())
-                                                .put("reason", left.reason()))));
+    protected JsonObject addDetails(JsonObject json) {
+        return json.put("clusterId", clusterId)
+                .put("steps", JsonParts.array(steps, step -> JsonObject.of("text", text(step))))
+                .put(
+                        "leftOut",
+                        JsonParts.array(
+                                leftOut,
+                                left -> JsonObject.of("subject", left.drift().subject())
+                                        .put("risk", left.drift().risk())
+                                        .put("text", left.drift().describe())
+                                        .put("reason", left.reason())));
     }
 
     @Override
@@ -217,8 +258,13 @@ public record AccessChanges(String clusterId, List<AccessStep> steps, List<LeftO
     }
 
     @Override
-    public void requireSameAs(String approvedJson) {
-        PlanChangedException.throwIfAny(PlannedSteps.approvalOf(steps).differences(facts(), approvedJson));
+    protected Approval approval() {
+        return approval.get();
+    }
+
+    @Override
+    protected Set<Consent> findMissingConsents() {
+        return missingConsents.get();
     }
 
     @Override

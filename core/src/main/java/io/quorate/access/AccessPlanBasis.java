@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
-import io.quorate.internal.planning.PlannedSteps;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -27,14 +25,5 @@ record AccessPlanBasis(
 
     AccessPlanBasis withWarnings(Map<AccessStep, String> byStep) {
         return new AccessPlanBasis(target, ignored, isGiven, Map.copyOf(byStep));
-    }
-
-    /**
-     * Returns the basis attached to the steps. Steps that the caller assembled have none: their own result is then the target, and every
-     * consent counts as given.
-     */
-    static AccessPlanBasis of(List<AccessStep> steps, List<AclBinding> current) {
-        return PlannedSteps.basisOf(steps, AccessPlanBasis.class)
-                .orElseGet(() -> new AccessPlanBasis(AclGuard.after(current, steps), Set.of(), consent -> true));
     }
 }

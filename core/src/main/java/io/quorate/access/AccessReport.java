@@ -4,6 +4,7 @@ package io.quorate.access;
 import io.quorate.backup.AccessBackup;
 import io.quorate.internal.planning.DriftText;
 import io.quorate.internal.text.Repeats;
+import io.quorate.result.Consent;
 import io.quorate.topic.Mode;
 import java.util.Comparator;
 import java.util.List;
@@ -43,7 +44,7 @@ public record AccessReport(AccessState state, List<AccessDrift> drifts) {
      * @param caller the principal that will apply the changes
      * @return the planned steps. If the steps do not fix a violation, the result lists that violation and explains why
      */
-    public AccessChanges plan(Mode mode, Set<AccessConsent> consents, Caller caller) {
+    public AccessChanges plan(Mode mode, Set<? extends Consent> consents, Caller caller) {
         return AccessPlanning.plan(this, mode, consents, caller);
     }
 

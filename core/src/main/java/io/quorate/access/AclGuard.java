@@ -120,17 +120,18 @@ final class AclGuard {
 
     private static Optional<String> objectionToFirstAcl(AclBinding acl, OpenByDefault brokers) {
         AccessConsent consent = new AccessConsent(acl.entry().principal(), Risk.AVAILABILITY);
-        if (brokers.isGiven().test(consent)
-                || brokers.current()
+        if (brokers.current()
                         .covering(AclIndex.ANYBODY, acl.pattern())
                         .findAny()
-                        .isPresent()) {
+                        .isPresent()
+                || brokers.isGiven().test(consent)) {
             return Optional.empty();
         }
         return Optional.of(Reasons.typed(
                 "it would now be the first ACL on " + AclText.describe(acl.pattern())
                         + ", which " + FirstAcls.describeLockoutRisk(List.of(acl.pattern())) + "; consent to "
-                        + consent.risk() + " is required for " + consent.subject(),
+                        + consent.risk() + " is required for "
+                        + consent.subject().text(),
                 ConsentRequiredException::new));
     }
 
@@ -147,8 +148,8 @@ final class AclGuard {
         return brokers.isGiven().test(consent)
                 ? Optional.empty()
                 : Optional.of(Reasons.typed(
-                        risk + "declare an ACL for it, or consent to " + consent.risk() + " for '" + consent.subject()
-                                + "'",
+                        risk + "declare an ACL for it, or consent to " + consent.risk() + " for '"
+                                + consent.subject().text() + "'",
                         ConsentRequiredException::new));
     }
 }

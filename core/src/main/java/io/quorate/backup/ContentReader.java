@@ -7,7 +7,6 @@ import io.quorate.internal.document.JsonTree;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +29,7 @@ final class ContentReader {
     record Replicas(List<Integer> nodes) {}
 
     /** An element of a group's offsets. */
-    record Offset(TopicPartition partition, OffsetBackup offset, boolean isTimeUnchecked) {}
+    record Offset(TopicPartition partition, OffsetBackup offset) {}
 
     /** The credentials of a SCRAM user. */
     record Iterations(Map<String, Integer> byMechanism) {}
@@ -79,23 +78,18 @@ final class ContentReader {
     }
 
     static GroupBackup group(JsonTree group) {
-        Set<TopicPartition> unchecked = new HashSet<>();
-        var offsets = BackupReader.section(group.get("offsets"), content -> offsets(content, unchecked));
+
+        var offsets = BackupReader.section(group.get("offsets"), ContentReader::offsets);
         return new GroupBackup(
-                        group.get("type").text(), group.get("state").parse(GroupPhase::parse, "a group state"), offsets)
-                .withUncheckedRecordTimes(unchecked);
+                group.get("type").text(), group.get("state").parse(GroupPhase::parse, "a group state"), offsets);
     }
 
-    /** Also adds the partitions whose record time was not checked to {@code unchecked}. */
-    private static Map<TopicPartition, OffsetBackup> offsets(JsonTree offsets, Set<TopicPartition> unchecked) {
+    private static Map<TopicPartition, OffsetBackup> offsets(JsonTree offsets) {
         Map<TopicPartition, OffsetBackup> all = new HashMap<>();
         for (Offset one : offsets.list(element -> element.valueAs(Offset.class))) {
             if (all.put(one.partition(), one.offset()) != null) {
                 throw new IllegalArgumentException(
                         offsets.path() + ".[" + all.size() + "] is a duplicate entry for " + one.partition());
-            }
-            if (one.isTimeUnchecked()) {
-                unchecked.add(one.partition());
             }
         }
         return all;
@@ -113,8 +107,11 @@ final class ContentReader {
         Optional<Instant> time = one.optional("recordTime", at -> at.parse(Instant::parse, "a timestamp"));
         return new Offset(
                 partition,
-                new OffsetBackup(commit, time, log),
-                one.optional(ContentWriter.MARKER_CHECK, JsonTree::text).isPresent());
+                new OffsetBackup(
+                        commit,
+                        time,
+                        log,
+                        one.optional(ContentWriter.MARKER_CHECK, JsonTree::text).isPresent()));
     }
 
     static AclBinding acl(JsonTree acl) {

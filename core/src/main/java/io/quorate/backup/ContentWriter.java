@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBinding;
 
@@ -69,12 +68,11 @@ final class ContentWriter {
         json.writeStringField("state", group.phase().toString());
         Observed<List<Map.Entry<TopicPartition, OffsetBackup>>> offsets =
                 Observations.map(group.offsets(), all -> List.copyOf(all.entrySet()));
-        sections.writeListSection("offsets", offsets, entry -> offset(entry, group.uncheckedRecordTimes()));
+        sections.writeListSection("offsets", offsets, this::offset);
         json.writeEndObject();
     }
 
-    private void offset(Map.Entry<TopicPartition, OffsetBackup> entry, Set<TopicPartition> unchecked)
-            throws IOException {
+    private void offset(Map.Entry<TopicPartition, OffsetBackup> entry) throws IOException {
         OffsetBackup offset = entry.getValue();
         json.writeStartObject();
         json.writeStringField("topic", entry.getKey().topic());
@@ -87,7 +85,7 @@ final class ContentWriter {
         if (offset.recordTime().isPresent()) {
             json.writeStringField("recordTime", offset.recordTime().get().toString());
         }
-        if (unchecked.contains(entry.getKey())) {
+        if (offset.isRecordTimeUnchecked()) {
             json.writeStringField(MARKER_CHECK, NOT_CHECKED);
         }
         if (offset.log().isPresent()) {

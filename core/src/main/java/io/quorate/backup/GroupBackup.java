@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup;
 
-import com.google.errorprone.annotations.CheckReturnValue;
 import io.quorate.cluster.Observed;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.GroupPhase;
@@ -27,7 +26,7 @@ import org.apache.kafka.common.TopicPartition;
 public record GroupBackup(String typeName, GroupPhase phase, Observed<Map<TopicPartition, OffsetBackup>> offsets) {
     /** Copies the offsets and sorts them by topic and partition. */
     public GroupBackup {
-        offsets = offsets.map(all -> all instanceof MarkedOffsets ? all : Sections.sorted(all, ByPartition.ORDER));
+        offsets = offsets.map(all -> Sections.sorted(all, ByPartition.ORDER));
     }
 
     /**
@@ -56,35 +55,12 @@ public record GroupBackup(String typeName, GroupPhase phase, Observed<Map<TopicP
                 all -> Sections.mapValues(all, ByPartition.ORDER, OffsetBackup::commit));
     }
 
-    /**
-     * {@return the partitions whose {@linkplain OffsetBackup#recordTime() record time} may be that of a transaction marker, because the
-     * export had no record reader, or no READ on the topic} They do not make a backup incomplete, and take no part in {@code equals}. The
-     * set is empty if the cluster has never had a transaction, and in the backups of earlier releases. A check that was tried and failed is
-     * a gap instead.
-     */
+    /** {@return the partitions whose {@linkplain OffsetBackup#isRecordTimeUnchecked() record time is unchecked}} */
     public Set<TopicPartition> uncheckedRecordTimes() {
-        return offsets.orElse(Map.of()) instanceof MarkedOffsets marked ? marked.unchecked() : Set.of();
-    }
-
-    /**
-     * {@return a copy with these {@link #uncheckedRecordTimes()}} Use it to pass them on to a group that you build from changed offsets.
-     *
-     * @param partitions the partitions; those without a record time in this group are ignored
-     */
-    @CheckReturnValue
-    public GroupBackup withUncheckedRecordTimes(Set<TopicPartition> partitions) {
-        if (partitions.isEmpty() && uncheckedRecordTimes().isEmpty()) {
-            return this;
-        }
-        return new GroupBackup(
-                typeName,
-                phase,
-                offsets.map(all -> new MarkedOffsets(
-                        all,
-                        partitions.stream()
-                                .filter(partition -> all.containsKey(partition)
-                                        && all.get(partition).recordTime().isPresent())
-                                .collect(Collectors.toUnmodifiableSet()))));
+        return offsets.orElse(Map.of()).entrySet().stream()
+                .filter(offset -> offset.getValue().isRecordTimeUnchecked())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /**

@@ -17,8 +17,16 @@ import java.util.Optional;
  *     timestamp may belong to a transaction marker or an aborted record, which mirrors do not copy, and the export could read the topic, the
  *     value is that of the next committed record or of one shortly before it
  * @param log the log's offset range when the committed offset was read; empty if not requested
+ * @param isRecordTimeUnchecked whether the record time may be that of a transaction marker, because the export had no record reader, or no
+ *     READ on the topic. That does not make a backup incomplete. It is false if the cluster has never had a transaction, and in a backup
+ *     without the key {@code markerCheck}. A check that was tried and failed is a gap instead
  */
-public record OffsetBackup(CommittedOffset commit, Optional<Instant> recordTime, Optional<LogRange> log) {
+public record OffsetBackup(
+        CommittedOffset commit, Optional<Instant> recordTime, Optional<LogRange> log, boolean isRecordTimeUnchecked) {
+    /** Only a record time that is present can be unchecked. */
+    public OffsetBackup {
+        isRecordTimeUnchecked &= recordTime.isPresent();
+    }
     /**
      * Creates an instance without a record timestamp or log range.
      *
@@ -26,6 +34,6 @@ public record OffsetBackup(CommittedOffset commit, Optional<Instant> recordTime,
      * @return the new instance
      */
     public static OffsetBackup of(CommittedOffset commit) {
-        return new OffsetBackup(commit, Optional.empty(), Optional.empty());
+        return new OffsetBackup(commit, Optional.empty(), Optional.empty(), false);
     }
 }

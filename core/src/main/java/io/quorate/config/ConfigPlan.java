@@ -13,9 +13,10 @@ import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.text.ReadableTimes;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Subject;
+import io.quorate.result.AbstractPlan;
+import io.quorate.result.Consent;
 import io.quorate.result.Finding;
-import io.quorate.result.Plan;
-import io.quorate.result.PlanChangedException;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
@@ -39,7 +40,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
 /** The planned changes to one resource's configs, with risks such as data loss. No method shows a sensitive value. Immutable. */
-public final class ConfigPlan implements Plan {
+public final class ConfigPlan extends AbstractPlan {
     private static final int SHOWN = 10;
     private static final String UNREAD_BROKERS_FIELD = "unreadBrokers";
     private static final Pattern FACT_OF_BROKER = Pattern.compile("effective \\S+ of broker (\\d+)");
@@ -180,6 +181,21 @@ public final class ConfigPlan implements Plan {
         return Collections.unmodifiableSet(all);
     }
 
+    @Override
+    protected List<Consent> findMissingConsents() {
+        return risks().stream()
+                .filter(Risk::canBeConsentedTo)
+                .map(risk -> Consent.of(subject(), risk))
+                .toList();
+    }
+
+    /** The subject of this plan's consents. Consent for a default also covers the topics that inherit it. */
+    Subject subject() {
+        return resource().type().name().equals("GROUP")
+                ? new Subject.Group(resource().name())
+                : Subject.parse(Resources.subject(resource()));
+    }
+
     /** {@return why the plan cannot be applied, even if you accept its risks; empty if the plan can be applied} */
     public List<String> refusals() {
         return refusals;
@@ -239,32 +255,17 @@ public final class ConfigPlan implements Plan {
         return lines;
     }
 
-    /**
-     * Returns the plan as a JSON object. Its fields are {@code clusterId}, {@code type}, {@code name}, {@code keys}, {@code risks},
-     * {@code refusals}, {@code notes} and {@code effects}. The field {@code keys} lists the configs that would be written. Each effect has
-     * {@code subject}, {@code key}, {@code before}, {@code after} and {@code risks}. An effect's {@code risks} field maps each risk to its
-     * reason. The fields {@code before} and {@code after} each contain a {@code value} and a {@code source}. They are omitted if the value
-     * is absent or unknown. The effect on eligible leader replicas also has {@code offlineTopics}, the affected topics that have a
-     * partition without a leader. A change of the cluster's defaults has {@code unreadBrokers} if brokers were down or did not respond.
-     * Later releases may add fields. A plan cannot be restored from this JSON.
-     *
-     * @return one JSON object
-     */
     @Override
-    public String toJson() {
-        return new Approval()
-                .writeTicket(PlanFacts.beginJson(isExecutable(), facts())
-                        .put("clusterId", clusterId())
-                        .put("type", resource().type())
-                        .put("name", resource().name())
-                        .put("keys", basis.writes().keySet())
-                        .put("risks", risks())
-                        .put("refusals", refusals)
-                        .put("notes", notes)
-                        .put(
-                                UNREAD_BROKERS_FIELD,
-                                Optional.of(basis.unreadBrokers()).filter(all -> !all.isEmpty()))
-                        .put("effects", effects.stream().map(ConfigPlan::json).toList()));
+    protected JsonObject addDetails(JsonObject json) {
+        return json.put("clusterId", clusterId())
+                .put("type", resource().type())
+                .put("name", resource().name())
+                .put("keys", basis.writes().keySet())
+                .put("risks", risks())
+                .put("refusals", refusals)
+                .put("notes", notes)
+                .put(UNREAD_BROKERS_FIELD, Optional.of(basis.unreadBrokers()).filter(all -> !all.isEmpty()))
+                .put("effects", effects.stream().map(ConfigPlan::json).toList());
     }
 
     @Override
@@ -297,8 +298,7 @@ public final class ConfigPlan implements Plan {
     }
 
     @Override
-    public void requireSameAs(String approvedJson) {
-        PlanChangedException.throwIfAny(differencesOfFacts(approvedJson));
+    protected List<String> differencesInDetails(String approvedJson) {
         // Read the approved risks from the effects, because the tickets of every release contain those.
         Map<String, Set<String>> shown = new HashMap<>();
         List<String> added = new ArrayList<>();
@@ -336,14 +336,15 @@ public final class ConfigPlan implements Plan {
                     .filter(risk -> !approved.contains(risk.name()))
                     .forEach(risk -> added.add("risk " + risk + " of " + scope + ": not in the approved plan"));
         }
-        PlanChangedException.throwIfAny(added);
+        return added;
     }
 
     /**
      * Compares the facts, except those of a broker that either plan did not read. Such a fact only repeats the change of the cluster's
      * default, which has a fact of its own. The risks that come with the broker's absence are still compared.
      */
-    private List<String> differencesOfFacts(String approvedJson) {
+    @Override
+    protected List<String> differencesFrom(String approvedJson) {
         SortedMap<String, String> facts = facts();
         Approval approval = new Approval();
         if (resource().equals(Resources.CLUSTER)) {
@@ -385,10 +386,5 @@ public final class ConfigPlan implements Plan {
 
     private static JsonObject json(ConfigValue value) {
         return JsonObject.of("value", value.value()).put("source", value.source());
-    }
-
-    @Override
-    public String toString() {
-        return describe();
     }
 }

@@ -7,6 +7,7 @@ import io.quorate.internal.bugs.RetentionPins;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.config.Redaction;
+import io.quorate.internal.planning.ClusterMismatch;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.text.Reasons;
 import java.util.ArrayList;
@@ -186,13 +187,10 @@ final class ConfigPlanBasis {
 
     /** Why the resource is not the one that was planned for. */
     Optional<String> resourceMismatch(ObservedConfigs now) {
-        if (!clusterId.equals(now.state().clusterId())) {
-            return Optional.of("the plan is for cluster " + clusterId + ", but this is cluster "
-                    + now.state().clusterId() + "; check bootstrap.servers");
-        }
-        return topicId.equals(now.topic().map(Topic::id))
-                ? Optional.empty()
-                : Optional.of("the topic has been deleted or recreated since the plan was made");
+        return ClusterMismatch.find(clusterId, now.state().clusterId())
+                .or(() -> topicId.equals(now.topic().map(Topic::id))
+                        ? Optional.empty()
+                        : Optional.of("the topic has been deleted or recreated since the plan was made"));
     }
 
     /** The keys that have neither the value that they had, nor the one that the plan sets. */

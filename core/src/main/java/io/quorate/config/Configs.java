@@ -7,11 +7,13 @@ import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.RequiredReads;
 import io.quorate.internal.client.ClientFeature;
 import io.quorate.internal.unit.Durations;
+import io.quorate.result.Consent;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import io.quorate.topic.Risk;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -257,5 +259,22 @@ public final class Configs {
      */
     public OperationResult apply(ConfigPlan plan, Risk... accepted) {
         return new ConfigRun(calls, reads, time).apply(plan, Set.copyOf(Arrays.asList(accepted)));
+    }
+
+    /**
+     * Like {@link #apply(ConfigPlan, Risk...)}, with consents such as the plan's {@link ConfigPlan#requiredConsents()}.
+     *
+     * @param plan the plan
+     * @param consents the risks that you accept; only those for the plan's resource count
+     * @return a success only if brokers report the new values
+     */
+    public OperationResult apply(ConfigPlan plan, Collection<? extends Consent> consents) {
+        return apply(
+                plan,
+                consents.stream()
+                        .filter(consent ->
+                                consent.subject().text().equals(plan.subject().text()))
+                        .map(Consent::risk)
+                        .toArray(Risk[]::new));
     }
 }

@@ -6,15 +6,16 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.error.ConsentRequiredException;
+import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
-import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
+import io.quorate.result.AbstractPlan;
+import io.quorate.result.Consent;
 import io.quorate.result.Finding;
-import io.quorate.result.Plan;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @see Elections#apply
  */
-public final class ElectionPlan implements Plan {
+public final class ElectionPlan extends AbstractPlan {
     private final Basis basis;
     private final List<Choice> choices;
     private final List<Gap> leftOut;
@@ -118,29 +119,23 @@ public final class ElectionPlan implements Plan {
         return lines.isEmpty() ? "No election is needed." : String.join("\n", lines);
     }
 
-    /**
-     * {@return the plan as a JSON object with {@code clusterId}, {@code risk}, {@code choices}, {@code notNeeded}, {@code leftOut},
-     * {@code problems}, {@code commits} and {@code text}; see {@code docs/json.md}}
-     */
     @Override
-    public String toJson() {
-        return new Approval()
-                .writeTicket(PlanFacts.beginJson(isExecutable(), facts())
-                        .put("clusterId", clusterId())
-                        .put("risk", risk())
-                        .put(
-                                "choices",
-                                JsonParts.array(
-                                        choices,
-                                        choice -> JsonParts.partition(choice.partition())
-                                                .put("leader", choice.leader())
-                                                .put("sizes", choice.sizes())
-                                                .put("startFirst", choice.startFirst())))
-                        .put("notNeeded", JsonParts.partitions(basis.notNeeded()))
-                        .put("leftOut", JsonParts.gaps(leftOut))
-                        .put("problems", JsonParts.gaps(problems))
-                        .put("commits", ElectionResult.json(basis.commits()))
-                        .put("text", describe()));
+    protected JsonObject addDetails(JsonObject json) {
+        return json.put("clusterId", clusterId())
+                .put("risk", risk())
+                .put(
+                        "choices",
+                        JsonParts.array(
+                                choices,
+                                choice -> JsonParts.partition(choice.partition())
+                                        .put("leader", choice.leader())
+                                        .put("sizes", choice.sizes())
+                                        .put("startFirst", choice.startFirst())))
+                .put("notNeeded", JsonParts.partitions(basis.notNeeded()))
+                .put("leftOut", JsonParts.gaps(leftOut))
+                .put("problems", JsonParts.gaps(problems))
+                .put("commits", ElectionResult.json(basis.commits()))
+                .put("text", describe());
     }
 
     @Override
@@ -174,23 +169,25 @@ public final class ElectionPlan implements Plan {
         return facts.toMap();
     }
 
-    @Override
-    public String toString() {
-        return describe();
-    }
-
     Basis basis() {
         return basis;
     }
 
     /** The reasons to refuse the whole plan: its problems, and the topics that lack a consent to data loss. */
-    List<Gap> refusals(Set<TopicConsent> consents) {
-        Stream<Gap> missing = choices.stream()
-                .map(choice -> choice.partition().topic())
-                .distinct()
-                .filter(topic -> !consents.contains(new TopicConsent(topic, Risk.DATA_LOSS)))
-                .map(topic -> new Gap(Gap.topicSubject(topic), Gap.Kind.FAILED, missingConsent(topic)));
+    List<Gap> refusals(Set<? extends Consent> consents) {
+        Stream<Gap> missing = findMissingConsents().stream()
+                .filter(consent -> !consents.contains(consent))
+                .map(consent ->
+                        new Gap(Gap.topicSubject(consent.topic()), Gap.Kind.FAILED, missingConsent(consent.topic())));
         return Stream.concat(problems.stream(), missing).toList();
+    }
+
+    @Override
+    protected List<TopicConsent> findMissingConsents() {
+        return choices.stream()
+                .map(choice -> new TopicConsent(choice.partition().topic(), Risk.DATA_LOSS))
+                .distinct()
+                .toList();
     }
 
     private String missingConsent(String topic) {

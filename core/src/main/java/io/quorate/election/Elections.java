@@ -11,8 +11,8 @@ import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.topic.Partitions;
 import io.quorate.internal.unit.Durations;
 import io.quorate.observe.Section;
+import io.quorate.result.Consent;
 import io.quorate.time.Time;
-import io.quorate.topic.TopicConsent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -186,7 +186,7 @@ public final class Elections {
      * @param consents your acceptance of {@link io.quorate.topic.Risk#DATA_LOSS} for each topic of {@link ElectionPlan#choices()}
      * @return the elected leaders, the failures, and the groups with committed offsets beyond the new log end offsets
      */
-    public ElectionResult apply(ElectionPlan plan, Set<TopicConsent> consents) {
+    public ElectionResult apply(ElectionPlan plan, Set<? extends Consent> consents) {
         List<Gap> refusals = plan.refusals(consents);
         return refusals.isEmpty()
                 ? new UncleanElection(reader, plan).run()

@@ -13,6 +13,7 @@ import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.planning.ClusterMismatch;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.topic.ByPartition;
 import io.quorate.internal.topic.Partitions;
@@ -52,17 +53,9 @@ final class UncleanElection {
         ClusterState state =
                 reader.forUnclean(Stream.concat(pending.keySet().stream(), plan.basis().notNeeded().stream())
                         .toList());
-        if (!state.clusterId().equals(plan.clusterId())) {
-            return ElectionResult.of(
-                    Map.of(),
-                    Set.of(),
-                    List.of(new Gap(
-                            "plan",
-                            Gap.Kind.FAILED,
-                            Reasons.typed(
-                                    "it is for cluster " + plan.clusterId() + ", but this is " + state.clusterId()
-                                            + "; check bootstrap.servers",
-                                    OutdatedPlanException::new))));
+        Optional<String> mismatch = ClusterMismatch.find(plan.clusterId(), state.clusterId());
+        if (mismatch.isPresent()) {
+            return ElectionResult.of(Map.of(), Set.of(), List.of(new Gap("plan", Gap.Kind.FAILED, mismatch.get())));
         }
         UncleanPlanning now =
                 reader.planning(state, pending.keySet(), plan.basis().planning().wanted());

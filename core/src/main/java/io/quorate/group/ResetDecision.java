@@ -69,8 +69,8 @@ final class ResetDecision {
             observed.logs().keySet().stream().sorted(ByPartition.ORDER).forEach(decision::planPartition);
         }
         return new ResetPlan(
-                request.withAcknowledged(decision.acknowledged)
-                        .withPartitionCounts(decision.countPartitionsOfWholeTopics()),
+                request,
+                ResetBasis.of(decision.acknowledged, decision.countPartitionsOfWholeTopics()),
                 decision.changes,
                 decision.problems,
                 ResetNotes.of(request, observed, decision.acknowledged, decision.changes));
@@ -114,7 +114,7 @@ final class ResetDecision {
         }
         for (OffsetChange change : plan.changes()) {
             OptionalLong now = optionalOffset(commits.get(change.partition()));
-            OptionalLong planned = plan.request().commitAtPlanning(change);
+            OptionalLong planned = plan.basis().commitAtPlanning(change);
             if (!now.equals(planned)) {
                 decision.addProblem(
                         ResetProblem.Kind.MOVED_SINCE,
@@ -127,7 +127,7 @@ final class ResetDecision {
             }
             Optional<ResetObservation.Range> log = decision.rangeOrAddProblem(change.partition());
             if (now.equals(planned)
-                    && log.filter(range -> range.acknowledged() > plan.request().acknowledged(change.partition()))
+                    && log.filter(range -> range.acknowledged() > plan.basis().acknowledged(change.partition()))
                             .isPresent()) {
                 decision.addProblem(
                         ResetProblem.Kind.MOVED_SINCE,
@@ -140,7 +140,7 @@ final class ResetDecision {
         }
         boolean rewinds = plan.changes().stream().anyMatch(change -> change.readAgain() > 0);
         observed.leftOut().stream()
-                .filter(plan.request()::isAddedSincePlanning)
+                .filter(plan.basis()::isAddedSincePlanning)
                 .sorted(ByPartition.ORDER)
                 .forEach(partition -> decision.addProblemIfRecordsAreMissed(
                         partition, optionalOffset(commits.get(partition)), rewinds));

@@ -41,14 +41,15 @@ final class ResetNotes {
                 .value()
                 .ifPresent(commits -> joinMatching(
                                 observed.leftOut(),
-                                partition -> (request.partitions().isEmpty() || request.isAddedSincePlanning(partition))
+                                partition -> (request.partitions().isEmpty()
+                                                || plan.basis().isAddedSincePlanning(partition))
                                         && !commits.containsKey(partition)
                                         && !mentioned.contains(partition.toString()))
                         .ifPresent(names -> notes.add("not reset, because the plan does not include them: " + names
                                 + ". The group has no committed offset there, so its consumers start according to"
                                 + " auto.offset.reset, and latest skips the existing records. To include them, plan again and"
                                 + " name the topics in the request")));
-        return new ResetPlan(request, plan.changes(), plan.problems(), notes);
+        return new ResetPlan(request, plan.basis(), plan.changes(), plan.problems(), notes);
     }
 
     static List<String> of(

@@ -4,8 +4,9 @@ package io.quorate.group;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.PlanOrigin;
+import io.quorate.internal.planning.ClusterMismatch;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -34,12 +35,9 @@ final class ResetOrigin {
             return unreadable(observed);
         }
         PlanOrigin now = observed.value().get();
-        if (!Objects.equals(planned.clusterId(), now.clusterId())) {
-            return List.of(new ResetProblem(
-                    ResetProblem.Kind.MOVED_SINCE,
-                    "cluster",
-                    "the plan is for cluster " + planned.clusterId() + ", but this is cluster " + now.clusterId()
-                            + "; check bootstrap.servers, or plan again"));
+        Optional<String> mismatch = ClusterMismatch.find(planned.clusterId(), now.clusterId());
+        if (mismatch.isPresent()) {
+            return List.of(new ResetProblem(ResetProblem.Kind.MOVED_SINCE, "cluster", mismatch.get()));
         }
         return planned.topicIds().entrySet().stream()
                 .filter(topic -> !topic.getValue().equals(now.topicIds().get(topic.getKey())))

@@ -2,32 +2,72 @@
 package io.quorate.group;
 
 import io.quorate.internal.admin.PlanOrigin;
+import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.text.Repeats;
+import io.quorate.result.AbstractPlan;
 import io.quorate.result.Finding;
-import io.quorate.result.Plan;
-import io.quorate.result.PlanChangedException;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * The changes that an offset reset would make, or the reasons why the reset is refused. Nothing has been changed yet.
- *
- * @param request the reset request
- * @param changes the change to each partition, in order
- * @param problems the reasons why the reset is refused; empty if it can be applied
- * @param notes human-readable caveats, which do not prevent the reset
  */
-public record ResetPlan(
-        ResetRequest request, List<OffsetChange> changes, List<ResetProblem> problems, List<String> notes)
-        implements Plan {
-    /** Copies the lists. */
-    public ResetPlan {
-        changes = List.copyOf(changes);
-        problems = List.copyOf(problems);
-        notes = List.copyOf(notes);
+public final class ResetPlan extends AbstractPlan {
+    private final ResetRequest request;
+    private final ResetBasis basis;
+    private final List<OffsetChange> changes;
+    private final List<ResetProblem> problems;
+    private final List<String> notes;
+
+    ResetPlan(
+            ResetRequest request,
+            ResetBasis basis,
+            List<OffsetChange> changes,
+            List<ResetProblem> problems,
+            List<String> notes) {
+        this.request = request;
+        this.basis = basis;
+        this.changes = List.copyOf(changes);
+        this.problems = List.copyOf(problems);
+        this.notes = List.copyOf(notes);
+    }
+
+    /** {@return the reset request} */
+    public ResetRequest request() {
+        return request;
+    }
+
+    /** {@return the change to each partition, in order} */
+    public List<OffsetChange> changes() {
+        return changes;
+    }
+
+    /** {@return the reasons why the reset is refused; empty if it can be applied} */
+    public List<ResetProblem> problems() {
+        return problems;
+    }
+
+    /** {@return human-readable caveats, which do not prevent the reset} */
+    public List<String> notes() {
+        return notes;
+    }
+
+    /**
+     * Returns a part of this plan, with all its checks, problems and notes.
+     *
+     * @param selection selects the changes to keep
+     * @return the plan with only those changes
+     */
+    public ResetPlan only(Predicate<? super OffsetChange> selection) {
+        return new ResetPlan(request, basis, changes.stream().filter(selection).toList(), problems, notes);
+    }
+
+    ResetBasis basis() {
+        return basis;
     }
 
     /** {@return human-readable text with a line for each problem, partition and note, and the totals} */
@@ -54,13 +94,9 @@ public record ResetPlan(
                 .toString();
     }
 
-    /**
-     * {@return the plan as a JSON object with {@code groupId}, {@code changes}, {@code problems}, {@code notes} and {@code text}}
-     * See {@code docs/json.md}. {@link GroupChanges#restorePlan} reads it back.
-     */
     @Override
-    public String toJson() {
-        return StoredReset.write(this);
+    protected JsonObject addDetails(JsonObject json) {
+        return StoredReset.addDetails(this, json);
     }
 
     @Override
@@ -75,11 +111,7 @@ public record ResetPlan(
     }
 
     @Override
-    public void requireSameAs(String approvedJson) {
-        PlanChangedException.throwIfAny(approval().differences(facts(), approvedJson));
-    }
-
-    Approval approval() {
+    protected Approval approval() {
         return new Approval()
                 .addTerms(request.mayCreate() ? List.of("createGroup") : List.of())
                 .addTerms(request.allowsUnchecked() ? List.of("allowUncheckedOffsets") : List.of());
@@ -92,7 +124,7 @@ public record ResetPlan(
 
     @Override
     public SortedMap<String, String> facts() {
-        PlanFacts facts = request.origin()
+        PlanFacts facts = basis.origin()
                 .orElse(PlanOrigin.UNKNOWN)
                 .newPlanFacts(StoredReset.KIND)
                 .put("group", request.groupId());

@@ -338,7 +338,7 @@ final class ResetReader {
     private static Set<TopicPartition> partitionsToCheck(List<ResetPlan> plans, PartitionCounts counts) {
         Set<TopicPartition> toCheck = new HashSet<>(partitions(plans));
         plans.forEach(plan -> counts.otherPartitionsOfSameTopics(partitions(List.of(plan))).stream()
-                .filter(plan.request()::isAddedSincePlanning)
+                .filter(plan.basis()::isAddedSincePlanning)
                 .forEach(toCheck::add));
         return toCheck;
     }

@@ -2,14 +2,11 @@
 package io.quorate.group;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.quorate.internal.admin.PlanOrigin;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -24,28 +21,8 @@ public final class ResetRequest {
     private final boolean unchecked;
     private final boolean selects;
 
-    /** Whether its plan was stored while the group had members, whose commits have moved on since. */
-    private final boolean awaitsStop;
-
-    /** The cluster and topics that the plan was made for. It is kept here because ResetPlan's record components cannot change. */
-    private final Optional<PlanOrigin> origin;
-
-    /** How many offsets after its start offset a share group had acknowledged at planning. It is kept here for the same reason. */
-    private final Map<TopicPartition, Long> acknowledged;
-
-    /** The partition count, when the plan was made, of each topic that is reset as a whole. */
-    private final Map<String, Integer> partitionCounts;
-
-    /** The leader epochs, when the plan was made, of the partitions in which {@link ResetTruncation} looks for newer records. */
-    private final Map<TopicPartition, Integer> leaderEpochs;
-
-    private ResetRequest(Builder builder, Optional<PlanOrigin> origin, Map<TopicPartition, Long> acknowledged) {
-        this.origin = origin;
-        this.acknowledged = Map.copyOf(acknowledged);
-        this.partitionCounts = builder.partitionCounts;
-        this.leaderEpochs = builder.leaderEpochs;
+    private ResetRequest(Builder builder) {
         this.selects = builder.selects;
-        this.awaitsStop = builder.awaitsStop;
         this.groupId = builder.groupId;
         this.target = builder.target;
         this.topics = builder.topics;
@@ -107,79 +84,9 @@ public final class ResetRequest {
         return unchecked;
     }
 
-    Optional<PlanOrigin> origin() {
-        return origin;
-    }
-
     /** Whether topics or partitions were set, even to none. */
     boolean hasExplicitSelection() {
         return selects;
-    }
-
-    long acknowledged(TopicPartition partition) {
-        return acknowledged.getOrDefault(partition, 0L);
-    }
-
-    /** The commit that the brokers had stored when a change was planned. */
-    OptionalLong commitAtPlanning(OffsetChange change) {
-        return change.from().isPresent()
-                ? OptionalLong.of(change.from().getAsLong() - acknowledged(change.partition()))
-                : change.from();
-    }
-
-    ResetRequest withOrigin(Optional<PlanOrigin> plannedFor) {
-        return new ResetRequest(copy(), plannedFor, acknowledged);
-    }
-
-    ResetRequest withAcknowledged(Map<TopicPartition, Long> offsets) {
-        return new ResetRequest(copy(), origin, offsets);
-    }
-
-    boolean awaitsStop() {
-        return awaitsStop;
-    }
-
-    ResetRequest awaitingStop() {
-        Builder copy = copy();
-        copy.awaitsStop = true;
-        return new ResetRequest(copy, origin, acknowledged);
-    }
-
-    Map<String, Integer> partitionCounts() {
-        return partitionCounts;
-    }
-
-    ResetRequest withPartitionCounts(Map<String, Integer> counts) {
-        Builder copy = copy();
-        copy.partitionCounts = Map.copyOf(counts);
-        return new ResetRequest(copy, origin, acknowledged);
-    }
-
-    /** Whether the partition was added, after the plan was made, to a topic that is reset as a whole. */
-    boolean isAddedSincePlanning(TopicPartition partition) {
-        return partition.partition() >= partitionCounts.getOrDefault(partition.topic(), Integer.MAX_VALUE);
-    }
-
-    Map<TopicPartition, Integer> leaderEpochs() {
-        return leaderEpochs;
-    }
-
-    ResetRequest withLeaderEpochs(Map<TopicPartition, Integer> epochs) {
-        Builder copy = copy();
-        copy.leaderEpochs = Map.copyOf(epochs);
-        return new ResetRequest(copy, origin, acknowledged);
-    }
-
-    private Builder copy() {
-        Builder copy =
-                builder(groupId, target).topics(topics).partitions(partitions).outOfRange(outOfRange);
-        copy.create = create;
-        copy.unchecked = unchecked;
-        copy.selects = selects;
-        copy.partitionCounts = partitionCounts;
-        copy.leaderEpochs = leaderEpochs;
-        copy.awaitsStop = awaitsStop;
-        return copy;
     }
 
     @Override
@@ -190,6 +97,13 @@ public final class ResetRequest {
     @Override
     public int hashCode() {
         return values().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "reset of group " + groupId + " to " + target
+                + (topics.isEmpty() ? "" : " in topics " + new TreeSet<>(topics))
+                + (partitions.isEmpty() ? "" : " in partitions " + partitions);
     }
 
     private List<Object> values() {
@@ -203,13 +117,10 @@ public final class ResetRequest {
         private final ResetTarget target;
         private final Set<TopicPartition> partitions = new HashSet<>();
         private Set<String> topics = Set.of();
-        private Map<String, Integer> partitionCounts = Map.of();
-        private Map<TopicPartition, Integer> leaderEpochs = Map.of();
         private OutOfRange outOfRange = OutOfRange.REFUSE;
         private boolean create;
         private boolean unchecked;
         private boolean selects;
-        private boolean awaitsStop;
 
         private Builder(String groupId, ResetTarget target) {
             this.groupId = Objects.requireNonNull(groupId, "groupId");
@@ -289,7 +200,7 @@ public final class ResetRequest {
 
         /** {@return the request} */
         public ResetRequest build() {
-            return new ResetRequest(this, Optional.empty(), Map.of());
+            return new ResetRequest(this);
         }
     }
 }

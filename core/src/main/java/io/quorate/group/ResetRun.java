@@ -69,7 +69,8 @@ final class ResetRun {
 
     private static ResetPlan withOrigin(ResetPlan plan, Observed<PlanOrigin> origin) {
         return new ResetPlan(
-                plan.request().withOrigin(origin.value()),
+                plan.request(),
+                plan.basis().withOrigin(origin.value()),
                 plan.changes(),
                 plan.isExecutable() ? ResetOrigin.unreadable(origin) : plan.problems(),
                 plan.notes());
@@ -84,7 +85,11 @@ final class ResetRun {
         plans.removeIf(ResetRun::hasNoCommits);
         if (!listed.isComplete()) {
             plans.add(new ResetPlan(
-                    ResetRequest.builder("*", target).build(), List.of(), ResetOrigin.unreadable(listed), List.of()));
+                    ResetRequest.builder("*", target).build(),
+                    ResetBasis.of(Map.of(), Map.of()),
+                    List.of(),
+                    ResetOrigin.unreadable(listed),
+                    List.of()));
         }
         return List.copyOf(plans);
     }
@@ -114,10 +119,10 @@ final class ResetRun {
     /** Reads the topics and logs once for these plans, and applies the plans in order until that read is too old; at least the first. */
     private List<ResetResult> applyWithSharedRead(List<ResetPlan> plans, ResetTruncation truncation) {
         Predicate<ResetPlan> hasOrigin =
-                plan -> plan.problems().isEmpty() && plan.request().origin().isPresent();
+                plan -> plan.problems().isEmpty() && plan.basis().origin().isPresent();
         var origins = ResetOrigin.read(calls, plans.stream().filter(hasOrigin).toList());
         Function<ResetPlan, List<ResetProblem>> refusals = plan -> hasOrigin.test(plan)
-                ? ResetOrigin.differences(plan.request().origin().orElseThrow(), origins.apply(plan))
+                ? ResetOrigin.differences(plan.basis().origin().orElseThrow(), origins.apply(plan))
                 : plan.problems();
         List<ResetPlan> applicable =
                 plans.stream().filter(plan -> refusals.apply(plan).isEmpty()).toList();
@@ -143,7 +148,7 @@ final class ResetRun {
     private ResetResult apply(ResetPlan plan, ResetObservation now, List<ResetProblem> truncations) {
         // A plan awaits a stop if it was stored while its group had members, so the group's commits may have moved.
         ResetPlan current =
-                StoredReset.afterRetention(plan.request().awaitsStop() ? StoredReset.afterStop(plan, now) : plan, now);
+                StoredReset.afterRetention(plan.basis().awaitsStop() ? StoredReset.afterStop(plan, now) : plan, now);
         List<ResetProblem> problems = ResetDecision.problemsSincePlanning(current, now);
         if (problems.isEmpty()) {
             problems = truncations;
@@ -185,9 +190,9 @@ final class ResetRun {
                 changes -> GroupChanges.recheck(resets.readCommits(group), (commits, change) -> {
                     long now = commits.getOrDefault(change.partition(), -1L);
                     boolean unchanged =
-                            now == plan.request().commitAtPlanning(change).orElse(-1);
+                            now == plan.basis().commitAtPlanning(change).orElse(-1);
                     // The start offset does not show whether a share group has forgotten its acknowledgements.
-                    boolean unproven = unchanged && plan.request().acknowledged(change.partition()) > 0;
+                    boolean unproven = unchanged && plan.basis().acknowledged(change.partition()) > 0;
                     return Recheck.fromAppliedOrUnchanged(now == change.to() && !unproven, unchanged);
                 }));
         List<ResetProblem> problems = new ArrayList<>();

@@ -56,7 +56,8 @@ final class ResetTruncation {
                 epochs.put(change.partition(), all.get(change.partition()));
             }
         }
-        return new ResetPlan(plan.request().withLeaderEpochs(epochs), plan.changes(), plan.problems(), plan.notes());
+        return new ResetPlan(
+                plan.request(), plan.basis().withLeaderEpochs(epochs), plan.changes(), plan.problems(), plan.notes());
     }
 
     /**
@@ -143,7 +144,7 @@ final class ResetTruncation {
     private static Map<PlannedLog, Long> targetsToCheck(ResetPlan plan) {
         Map<PlannedLog, Long> targets = new LinkedHashMap<>();
         for (OffsetChange change : plan.changes()) {
-            Integer epoch = plan.request().leaderEpochs().get(change.partition());
+            Integer epoch = plan.basis().leaderEpochs().get(change.partition());
             if (epoch != null) {
                 targets.merge(new PlannedLog(change.partition(), epoch), change.to(), Math::max);
             }

@@ -3,9 +3,9 @@ package io.quorate.group;
 
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.PlanOrigin;
+import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.document.JsonTree;
-import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.planning.StoredPlanJson;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,40 +27,39 @@ final class StoredReset {
 
     private StoredReset() {}
 
-    static String write(ResetPlan plan) {
+    static JsonObject addDetails(ResetPlan plan, JsonObject json) {
         ResetRequest request = plan.request();
-        PlanOrigin origin = request.origin().orElse(PlanOrigin.UNKNOWN);
+        ResetBasis basis = plan.basis();
+        PlanOrigin origin = basis.origin().orElse(PlanOrigin.UNKNOWN);
         boolean awaitsStop = plan.isExecutable()
-                ? request.awaitsStop()
-                : plan.needsOnlyAStop() && request.origin().isPresent();
-        return plan.approval()
-                .writeTicket(PlanFacts.beginJson(plan.isExecutable(), plan.facts())
-                        .put("format", StoredPlanJson.FORMAT)
-                        .put("clusterId", origin.clusterId())
-                        .put("topicIds", origin.topicIds())
-                        .put("groupId", request.groupId())
-                        .put("awaitsStop", awaitsStop)
-                        .put("followsLogStart", followsLogStart(request))
-                        .put("namesPartitions", !request.partitions().isEmpty())
-                        .put("partitionCounts", new TreeMap<>(request.partitionCounts()))
-                        .put("createGroup", request.mayCreate())
-                        .put("allowUncheckedOffsets", request.allowsUnchecked())
-                        .put(
-                                "changes",
-                                JsonParts.array(
-                                        plan.changes(),
-                                        change -> GroupJson.change(change)
-                                                .put(
-                                                        "leaderEpoch",
-                                                        Optional.ofNullable(request.leaderEpochs()
-                                                                .get(change.partition())))
-                                                .put(
-                                                        "acknowledged",
-                                                        Optional.of(request.acknowledged(change.partition()))
-                                                                .filter(count -> count > 0))))
-                        .put("problems", JsonParts.array(plan.problems(), GroupJson::problem))
-                        .put("notes", plan.notes())
-                        .put("text", plan.describe()));
+                ? basis.awaitsStop()
+                : plan.needsOnlyAStop() && basis.origin().isPresent();
+        return json.put("format", StoredPlanJson.FORMAT)
+                .put("clusterId", origin.clusterId())
+                .put("topicIds", origin.topicIds())
+                .put("groupId", request.groupId())
+                .put("awaitsStop", awaitsStop)
+                .put("followsLogStart", followsLogStart(request))
+                .put("namesPartitions", !request.partitions().isEmpty())
+                .put("partitionCounts", new TreeMap<>(basis.partitionCounts()))
+                .put("createGroup", request.mayCreate())
+                .put("allowUncheckedOffsets", request.allowsUnchecked())
+                .put(
+                        "changes",
+                        JsonParts.array(
+                                plan.changes(),
+                                change -> GroupJson.change(change)
+                                        .put(
+                                                "leaderEpoch",
+                                                Optional.ofNullable(
+                                                        basis.leaderEpochs().get(change.partition())))
+                                        .put(
+                                                "acknowledged",
+                                                Optional.of(basis.acknowledged(change.partition()))
+                                                        .filter(count -> count > 0))))
+                .put("problems", JsonParts.array(plan.problems(), GroupJson::problem))
+                .put("notes", plan.notes())
+                .put("text", plan.describe());
     }
 
     static ResetPlan read(StoredPlanJson json) {
@@ -96,14 +95,12 @@ final class StoredReset {
             request.allowUncheckedOffsets();
         }
         PlanOrigin origin = new PlanOrigin(json.get("clusterId").text(), json.topicIds());
+        Map<String, Integer> partitionCounts = json.get("partitionCounts")
+                .mapIfPresent(counts -> counts.fields(JsonTree::integer))
+                .orElse(Map.of());
         return new ResetPlan(
-                (json.awaitsStop() ? request.build().awaitingStop() : request.build())
-                        .withOrigin(Optional.of(origin))
-                        .withPartitionCounts(json.get("partitionCounts")
-                                .mapIfPresent(counts -> counts.fields(JsonTree::integer))
-                                .orElse(Map.of()))
-                        .withLeaderEpochs(leaderEpochs)
-                        .withAcknowledged(acknowledged),
+                request.build(),
+                new ResetBasis(Optional.of(origin), acknowledged, partitionCounts, leaderEpochs, json.awaitsStop()),
                 changes,
                 List.of(),
                 json.get("notes").list(JsonTree::text));
@@ -127,7 +124,7 @@ final class StoredReset {
                                 change.partition(), change.from(), log.start(), log.start(), log.end()))
                         .orElse(change))
                 .toList();
-        return new ResetPlan(plan.request(), changes, plan.problems(), plan.notes());
+        return new ResetPlan(plan.request(), plan.basis(), changes, plan.problems(), plan.notes());
     }
 
     /** Adjusts a plan that was stored while its group had members, so that each change starts at the offset where the group has stopped. */
@@ -145,11 +142,11 @@ final class StoredReset {
             long acknowledgedNow = log.map(ResetObservation.Range::acknowledged).orElse(0L);
             // The commit is -1 if there is none. Being past the target is expected if the plan rewinds any partition.
             boolean isPastTarget = !rewinds && commit + acknowledgedNow > change.to();
-            if (commit < plan.request().commitAtPlanning(change).orElse(0) || (isPastTarget && !skips)) {
+            if (commit < plan.basis().commitAtPlanning(change).orElse(0) || (isPastTarget && !skips)) {
                 // Keep the change as planned, so that the check before the write refuses it if the commit has moved:
                 // either the commit went back, or a plan that showed no effect would now rewind the group.
                 changes.add(change);
-                acknowledged.put(partition, plan.request().acknowledged(partition));
+                acknowledged.put(partition, plan.basis().acknowledged(partition));
             } else if (isPastTarget) {
                 // The plan only skips records, and the group is already past the target: do not rewind it.
                 notes.add(partition + " stays at " + commit + ": the group has read past " + change.to());
@@ -173,6 +170,6 @@ final class StoredReset {
                 }
             });
         }
-        return new ResetPlan(plan.request().withAcknowledged(acknowledged), changes, List.of(), notes);
+        return new ResetPlan(plan.request(), plan.basis().withAcknowledged(acknowledged), changes, List.of(), notes);
     }
 }

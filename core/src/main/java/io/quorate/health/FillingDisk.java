@@ -2,6 +2,7 @@
 package io.quorate.health;
 
 import io.quorate.cluster.LogDir;
+import io.quorate.health.LogDirFinding.Filling.Explanation;
 import io.quorate.internal.text.Text;
 import java.util.HashMap;
 import java.util.List;
@@ -24,9 +25,6 @@ final class FillingDisk {
 
     /** The bytes that must go to end the warning. */
     private final long excess;
-
-    /** The sentences that the finding adds to its message and to its remedy. */
-    record Explanation(String contents, String goal, Optional<String> tiered) {}
 
     /** {@code usableWarning} is the usable fraction of a volume below which the health check warns. */
     FillingDisk(int nodeId, LogDir dir, Map<Integer, List<LogDir>> logDirsByBroker, double usableWarning) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
-import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.internal.remedy.DiskRemedies;
 import io.quorate.internal.text.Text;
 import java.util.List;
@@ -87,17 +86,25 @@ public sealed interface LogDirFinding extends HealthFinding {
      * in that log dir. This other data includes indexes, the metadata log, and other log dirs on the same volume. It also includes replicas
      * that are being deleted, and replicas that are being copied from another log dir.
      *
-     * <p>Only a health check supplies these details. If you call the constructor with a list that you built yourself, {@code message()}
-     * reports only the free space, and {@code remedy()} gives general advice. {@code equals} ignores the details.
-     *
      * @param logDirs the affected log dirs, the fullest first
      * @param severity critical if one of them is almost full
+     * @param fullest those details; without them, {@code message()} reports only the free space, and {@code remedy()} gives general advice
      */
-    record Filling(List<Fill> logDirs, HealthSeverity severity) implements LogDirFinding {
+    record Filling(List<Fill> logDirs, HealthSeverity severity, Optional<Explanation> fullest)
+            implements LogDirFinding {
         /** Copies the log dirs. */
         public Filling {
-            logDirs = PlannedSteps.copyOf(logDirs);
+            logDirs = List.copyOf(logDirs);
         }
+
+        /**
+         * What a health check has found out about the fullest log dir.
+         *
+         * @param contents a sentence on what takes up its volume
+         * @param goal a sentence on the reassignment that would free space
+         * @param tiered advice for its topics with tiered storage, if it has any
+         */
+        public record Explanation(String contents, String goal, Optional<String> tiered) {}
 
         @Override
         public String id() {
@@ -108,7 +115,7 @@ public sealed interface LogDirFinding extends HealthFinding {
         public String message() {
             return Text.count(logDirs.size(), "log dir is", "log dirs are") + " low on disk space: "
                     + Text.list(logDirs) + "."
-                    + fullest().map(disk -> " " + disk.contents()).orElse("");
+                    + fullest.map(disk -> " " + disk.contents()).orElse("");
         }
 
         @Override
@@ -123,16 +130,11 @@ public sealed interface LogDirFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            return fullest().map(FillingDisk.Explanation::goal).orElse("Plan ReassignmentGoal.relieveDisks.") + " "
+            return fullest.map(Explanation::goal).orElse("Plan ReassignmentGoal.relieveDisks.") + " "
                     + DiskRemedies.FREE_SPACE
-                    + fullest()
-                            .flatMap(FillingDisk.Explanation::tiered)
+                    + fullest.flatMap(Explanation::tiered)
                             .map(text -> " " + text)
                             .orElse("");
-        }
-
-        private Optional<FillingDisk.Explanation> fullest() {
-            return PlannedSteps.basisOf(logDirs, FillingDisk.Explanation.class);
         }
     }
 

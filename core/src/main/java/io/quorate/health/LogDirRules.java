@@ -3,7 +3,6 @@ package io.quorate.health;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.LogDir;
-import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.internal.remedy.DiskRemedies;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -78,8 +78,9 @@ final class LogDirRules {
                     new FillingDisk(fills.getFirst().place().nodeId(), dir, logDirsByBroker, policy.usableWarning());
             var topics = filling.values().stream().flatMap(one -> one.topics().stream());
             findings.add(new LogDirFinding.Filling(
-                    PlannedSteps.withBasis(fills, fullest.explain(DiskRemedies.adviceForTieredTopics(state, topics))),
-                    brokersWithFullDir.isEmpty() ? HealthSeverity.WARNING : HealthSeverity.CRITICAL));
+                    fills,
+                    brokersWithFullDir.isEmpty() ? HealthSeverity.WARNING : HealthSeverity.CRITICAL,
+                    Optional.of(fullest.explain(DiskRemedies.adviceForTieredTopics(state, topics)))));
         }
         if (!cordoned.isEmpty()) {
             findings.add(new LogDirFinding.Cordoned(cordoned));

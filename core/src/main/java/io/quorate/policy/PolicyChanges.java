@@ -2,13 +2,13 @@
 package io.quorate.policy;
 
 import io.quorate.access.AccessChanges;
+import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
-import io.quorate.internal.planning.PlannedSteps;
+import io.quorate.result.AbstractPlan;
+import io.quorate.result.Consent;
 import io.quorate.result.Finding;
-import io.quorate.result.Plan;
-import io.quorate.result.PlanChangedException;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.TopicChanges;
 import java.util.List;
@@ -19,11 +19,42 @@ import java.util.stream.Stream;
 /**
  * A plan to make a cluster match its policy, which declares topics, ACLs and quotas. A difference between the cluster and the policy is a
  * violation if it requires action. If the plan does not fix a violation, the plan gives the reason.
- *
- * @param topics the topic changes, which are applied first
- * @param access the ACL and quota changes
  */
-public record PolicyChanges(TopicChanges topics, AccessChanges access) implements Plan {
+public final class PolicyChanges extends AbstractPlan {
+    private final TopicChanges topics;
+    private final AccessChanges access;
+
+    private PolicyChanges(TopicChanges topics, AccessChanges access) {
+        this.topics = topics;
+        this.access = access;
+    }
+
+    /**
+     * Combines two plans, each of which keeps all its checks.
+     *
+     * @param topics the topic changes
+     * @param access the ACL and quota changes
+     * @return the plan
+     * @throws IllegalArgumentException if the plans are for different clusters
+     */
+    public static PolicyChanges of(TopicChanges topics, AccessChanges access) {
+        if (!topics.clusterId().equals(access.clusterId())) {
+            throw new IllegalArgumentException("Did not combine plans for the clusters " + topics.clusterId() + " and "
+                    + access.clusterId() + ".");
+        }
+        return new PolicyChanges(topics, access);
+    }
+
+    /** {@return the topic changes, which are applied first} */
+    public TopicChanges topics() {
+        return topics;
+    }
+
+    /** {@return the ACL and quota changes} */
+    public AccessChanges access() {
+        return access;
+    }
+
     /** {@return whether nothing will be changed} */
     public boolean isEmpty() {
         return topics.steps().isEmpty() && access.steps().isEmpty();
@@ -49,13 +80,10 @@ public record PolicyChanges(TopicChanges topics, AccessChanges access) implement
                 : topics.describe() + "\n" + access.describe();
     }
 
-    /** {@return the plan as a JSON object with {@code topics} and {@code access}; see {@code docs/json.md}} */
     @Override
-    public String toJson() {
-        return approval()
-                .writeTicket(PlanFacts.beginJson(isExecutable(), facts())
-                        .put("topics", JsonWriter.embedded(topics.toJson()))
-                        .put("access", JsonWriter.embedded(access.toJson())));
+    protected JsonObject addDetails(JsonObject json) {
+        return json.put("topics", JsonWriter.embedded(topics.toJson()))
+                .put("access", JsonWriter.embedded(access.toJson()));
     }
 
     @Override
@@ -70,12 +98,14 @@ public record PolicyChanges(TopicChanges topics, AccessChanges access) implement
     }
 
     @Override
-    public void requireSameAs(String approvedJson) {
-        PlanChangedException.throwIfAny(approval().differences(facts(), approvedJson));
+    protected Approval approval() {
+        return approvalOf(topics).addPart(approvalOf(access));
     }
 
-    private Approval approval() {
-        return PlannedSteps.approvalOf(topics.steps()).addPart(PlannedSteps.approvalOf(access.steps()));
+    @Override
+    protected List<Consent> findMissingConsents() {
+        return Stream.concat(topics.requiredConsents().stream(), access.requiredConsents().stream())
+                .toList();
     }
 
     @Override

@@ -5,11 +5,13 @@ import io.quorate.cluster.Topic;
 import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.DriftText;
-import io.quorate.internal.planning.PlannedSteps;
-import io.quorate.internal.planning.PlannedSteps.GrowthWarning;
+import io.quorate.internal.planning.MissingConsents;
 import io.quorate.internal.planning.Rejections;
 import io.quorate.internal.text.Reasons;
+import io.quorate.result.Consent;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +30,7 @@ import org.apache.kafka.common.errors.InvalidTopicException;
 final class ChangePlanning {
     private final TopicReport report;
     private final Mode mode;
-    private final Set<TopicConsent> consents;
+    private final Set<Consent> consents;
     private final List<TopicStep> steps = new ArrayList<>();
     private final List<TopicChanges.LeftOut> leftOut = new ArrayList<>();
     private final DriftRisks risks;
@@ -36,19 +38,22 @@ final class ChangePlanning {
     private final Map<String, TopicStep.ChangeReplicationFactor> reassigned = new TreeMap<>();
     private final Set<String> assumedUncompacted = new TreeSet<>();
     private final Map<String, List<ConfigEdit>> plannedEdits = new TreeMap<>();
-    private final Map<String, String> elrRisks = new TreeMap<>();
+    private final Map<String, Risk> elrRisks = new TreeMap<>();
     private final Map<String, GrowthWarning> warnings = new TreeMap<>();
     private final Set<String> approvalTerms = new TreeSet<>();
+    /** For each drift whose fix waits for consents, the risks that are not accepted. */
+    private final Map<TopicDrift, List<Risk>> unacceptedRisks = new HashMap<>();
+
     private final Contradictions contradictions;
     private final Set<String> recreated;
     private final Set<String> colliding;
     private final Set<String> breakingRules;
 
-    private ChangePlanning(TopicReport report, Mode mode, Set<TopicConsent> consents) {
+    private ChangePlanning(TopicReport report, Mode mode, Set<Consent> consents) {
         this.report = report;
         this.mode = mode;
         this.consents = Set.copyOf(consents);
-        this.risks = new DriftRisks(report.state(), report.drifts());
+        this.risks = new DriftRisks(report);
         this.contradictions = new Contradictions(report.drifts());
         this.recreated = topicsWith(TopicDrift.Recreated.class);
         this.colliding = topicsWith(TopicDrift.NameCollision.class);
@@ -62,11 +67,22 @@ final class ChangePlanning {
                 .collect(Collectors.toSet());
     }
 
-    static TopicChanges plan(TopicReport report, Mode mode, Set<TopicConsent> consents) {
-        ChangePlanning planning = new ChangePlanning(report, mode, consents);
-        TopicChanges changes = planning.buildChanges();
-        return new TopicChanges(
-                changes.clusterId(), PlannedSteps.withApproval(changes.steps(), planning::approval), changes.leftOut());
+    static TopicChanges plan(TopicReport report, Mode mode, Collection<? extends Consent> consents) {
+        return new ChangePlanning(report, mode, Set.copyOf(consents)).buildChanges();
+    }
+
+    private Set<Consent> findAllMissingConsents() {
+        return unacceptedRisks.isEmpty()
+                ? Set.of()
+                : MissingConsents.findAll(consents, given -> {
+                    ChangePlanning planning = new ChangePlanning(report, mode, given);
+                    return planning.buildChanges().leftOut().stream()
+                            .map(TopicChanges.LeftOut::drift)
+                            .filter(drift -> segmentConfigRejection(drift).isEmpty())
+                            .flatMap(drift -> planning.unacceptedRisks.getOrDefault(drift, List.of()).stream()
+                                    .<Consent>map(risk -> new TopicConsent(drift.topic(), risk)))
+                            .toList();
+                });
     }
 
     /**
@@ -74,7 +90,7 @@ final class ChangePlanning {
      * has those consents.
      */
     private Approval approval() {
-        Set<TopicConsent> all = new HashSet<>(consents);
+        Set<Consent> all = new HashSet<>(consents);
         leftOut.forEach(left -> Stream.of(Risk.values())
                 .filter(Risk::canBeConsentedTo)
                 .forEach(risk -> all.add(new TopicConsent(left.drift().topic(), risk))));
@@ -116,10 +132,15 @@ final class ChangePlanning {
         steps.addAll(reassigned.values());
         dropRepairedRules();
         StepReview review = new StepReview(report.state(), consents, plannedEdits);
+        Map<TopicStep, StepReview> reviews = new HashMap<>();
+        steps.forEach(step -> reviews.put(step, review));
         return new TopicChanges(
                 report.state().clusterId(),
-                PlannedSteps.withTopicBasis(steps, assumedUncompacted, elrRisks, review::objectionsIn, warnings),
-                leftOut);
+                steps,
+                leftOut,
+                new TopicPlanBasis(assumedUncompacted, elrRisks, warnings, reviews),
+                this::approval,
+                this::findAllMissingConsents);
     }
 
     /** Runs before the other steps are chosen, because other changes of the same topics may have to wait for the reassignment. */
@@ -152,6 +173,11 @@ final class ChangePlanning {
             return contradiction;
         }
         if (drift instanceof TopicDrift.ReplicationFactor replicas) {
+            if (replicas.dropsReplicas()
+                    && report.tooFewBrokers(replicas).isEmpty()
+                    && !isAccepted(drift.topic(), Risk.DURABILITY)) {
+                unacceptedRisks.put(drift, List.of(Risk.DURABILITY));
+            }
             return ReplicaPlanning.refusal(replicas, report, consents);
         }
         Optional<String> waits = ReplicaPlanning.waitsForReplicas(drift, reassigned);
@@ -192,6 +218,9 @@ final class ChangePlanning {
         List<Risk> missing = all.stream()
                 .filter(risk -> risk != Risk.SAFE && !isAccepted(drift.topic(), risk))
                 .toList();
+        if (!missing.isEmpty() && missing.stream().allMatch(Risk::canBeConsentedTo)) {
+            unacceptedRisks.put(drift, missing);
+        }
         return missing.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Reasons.typed(
@@ -278,7 +307,7 @@ final class ChangePlanning {
         made.forEach(edit ->
                 edit.value().ifPresentOrElse(value -> set.put(edit.key(), value), () -> removed.add(edit.key())));
         made.forEach(edit -> ConfigEffects.eligibleLeadersRisk(report.state(), topic, edit.key())
-                .ifPresent(accepted -> elrRisks.put(topic, accepted.risk().name())));
+                .ifPresent(accepted -> elrRisks.put(topic, accepted.risk())));
         if (!made.isEmpty()) {
             plannedEdits.put(topic, made);
             steps.add(

@@ -6,8 +6,6 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.planning.DriftText;
-import io.quorate.internal.planning.PlannedSteps;
-import io.quorate.internal.planning.PlannedSteps.GrowthWarning;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,12 +27,14 @@ final class DriftRisks {
     private final Map<String, GrowthWarning> growthWarnings;
     private final Map<TopicDrift, List<ConfigRisk>> configRisks = new HashMap<>();
 
-    DriftRisks(ClusterState state, List<TopicDrift> drifts) {
+    DriftRisks(TopicReport report) {
+        this(report.state(), report.drifts(), report.growthWarnings());
+    }
+
+    DriftRisks(ClusterState state, List<TopicDrift> drifts, Map<String, GrowthWarning> growthWarnings) {
         this.state = state;
         this.inherited = new InheritedConfigs(state);
-        this.growthWarnings = PlannedSteps.basisOf(drifts, PlannedSteps.ReaderWarnings.class)
-                .map(PlannedSteps.ReaderWarnings::byTopic)
-                .orElse(Map.of());
+        this.growthWarnings = growthWarnings;
         // Judge without any consent, so that no edit counts as safe only because a risky one accompanies it.
         editsByTopic(drifts)
                 .forEach((topic, edits) -> configRisks.putAll(effects(topic).judge(edits, risk -> false)));

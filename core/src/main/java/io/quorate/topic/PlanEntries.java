@@ -24,7 +24,7 @@ final class PlanEntries {
         changes.steps()
                 .forEach(step -> steps.computeIfAbsent(step.topic(), name -> new ArrayList<>())
                         .add(step));
-        DriftRisks risks = new DriftRisks(report.state(), report.drifts());
+        DriftRisks risks = new DriftRisks(report);
         Set<TopicDrift> leftOut = new HashSet<>();
         List<Entry> entries = new ArrayList<>();
         for (TopicChanges.LeftOut left : changes.leftOut()) {

@@ -3,6 +3,7 @@ package io.quorate.topic;
 
 import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.text.Reasons;
+import io.quorate.result.Consent;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -15,8 +16,7 @@ final class ReplicaPlanning {
     private ReplicaPlanning() {}
 
     /** Returns why the replication factor may not be changed; empty if it may. */
-    static Optional<String> refusal(
-            TopicDrift.ReplicationFactor drift, TopicReport report, Set<TopicConsent> consents) {
+    static Optional<String> refusal(TopicDrift.ReplicationFactor drift, TopicReport report, Set<Consent> consents) {
         Optional<String> tooFew = report.tooFewBrokers(drift);
         if (tooFew.isPresent()) {
             return tooFew;

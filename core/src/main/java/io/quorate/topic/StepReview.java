@@ -9,6 +9,7 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.ControllerElections;
 import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.result.Consent;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,17 +28,17 @@ final class StepReview {
     private static final Set<String> HARMFUL_WITHOUT_LEADER = Set.of(ControllerElections.CONFIG, ElrImpact.CONFIG);
 
     private final ClusterState planned;
-    private final Set<TopicConsent> consents;
+    private final Set<Consent> consents;
     private final Map<String, List<ConfigEdit>> editsByTopic;
 
-    StepReview(ClusterState planned, Set<TopicConsent> consents, Map<String, List<ConfigEdit>> editsByTopic) {
+    StepReview(ClusterState planned, Set<Consent> consents, Map<String, List<ConfigEdit>> editsByTopic) {
         this.planned = planned;
         this.consents = Set.copyOf(consents);
         this.editsByTopic = Map.copyOf(editsByTopic);
     }
 
     /** Returns a function that says why a step is stale in this state, which must have the step's topic. */
-    Function<Object, Optional<String>> objectionsIn(ClusterState now) {
+    Function<TopicStep, Optional<String>> objectionsIn(ClusterState now) {
         ClusterState completed = withPlannedSettings(now);
         InheritedConfigs inheritedThen = new InheritedConfigs(planned);
         InheritedConfigs inheritedNow = new InheritedConfigs(completed);

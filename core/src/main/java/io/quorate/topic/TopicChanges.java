@@ -4,38 +4,69 @@ package io.quorate.topic;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
+import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
-import io.quorate.internal.planning.PlannedSteps;
-import io.quorate.internal.planning.PlannedSteps.GrowthWarning;
 import io.quorate.internal.text.ReadableTimes;
 import io.quorate.internal.text.Repeats;
+import io.quorate.result.AbstractPlan;
+import io.quorate.result.Consent;
 import io.quorate.result.Finding;
-import io.quorate.result.Plan;
-import io.quorate.result.PlanChangedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * A plan that changes topics to match their declared settings. A difference that requires action is called a violation. If the plan does
  * not fix a violation, the plan gives the reason.
- *
- * @param clusterId the id of the cluster that the plan is for
- * @param steps the changes; creations first
- * @param leftOut the violations that the plan does not fix
  */
-public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut> leftOut) implements Plan {
-    /**
-     * Copies the lists. A plan's preconditions and warnings are attached to the list instance that {@link #steps()} returns. If you build a
-     * plan from a copy or a part of that list, the new plan loses the preconditions and warnings, even if it equals the original plan. For
-     * example, suppose that a topic has become compacted since planning. The original plan refuses to add partitions to that topic, but the
-     * new plan adds them.
-     */
-    public TopicChanges {
-        steps = PlannedSteps.copyOf(steps);
-        leftOut = List.copyOf(leftOut);
+public final class TopicChanges extends AbstractPlan {
+    private final String clusterId;
+    private final List<TopicStep> steps;
+    private final List<LeftOut> leftOut;
+    private final TopicPlanBasis basis;
+    /** This and the next supplier plan again, so they are called only on demand. */
+    private final Supplier<Approval> approval;
+
+    private final Supplier<Set<Consent>> missingConsents;
+
+    TopicChanges(
+            String clusterId,
+            List<TopicStep> steps,
+            List<LeftOut> leftOut,
+            TopicPlanBasis basis,
+            Supplier<Approval> approval,
+            Supplier<Set<Consent>> missingConsents) {
+        this.clusterId = clusterId;
+        this.steps = List.copyOf(steps);
+        this.leftOut = List.copyOf(leftOut);
+        this.basis = basis;
+        this.approval = approval;
+        this.missingConsents = missingConsents;
+    }
+
+    /** {@return the id of the cluster that the plan is for} */
+    public String clusterId() {
+        return clusterId;
+    }
+
+    /** {@return the changes; creations first} */
+    public List<TopicStep> steps() {
+        return steps;
+    }
+
+    /** {@return the violations that the plan does not fix} */
+    public List<LeftOut> leftOut() {
+        return leftOut;
+    }
+
+    /** {@return what the planner assumed, which is checked again before each write} */
+    public TopicPlanBasis basis() {
+        return basis;
     }
 
     /**
@@ -48,6 +79,62 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
         private String text() {
             return "will not change " + drift.topic() + ": " + drift.describe() + " (" + reason + ")";
         }
+    }
+
+    /**
+     * Returns a part of this plan, with all its checks. The part lists no violation as left out, and its ticket covers none of the other
+     * steps.
+     *
+     * @param selection selects the steps to keep
+     * @return the plan with only those steps
+     */
+    public TopicChanges only(Predicate<? super TopicStep> selection) {
+        return new TopicChanges(
+                clusterId,
+                steps.stream().filter(selection).toList(),
+                List.of(),
+                basis,
+                () -> approval().removePending(),
+                Set::of);
+    }
+
+    /**
+     * Returns this plan without steps that cannot be applied, such as those that the brokers reject. Unlike {@link #only}, the new plan
+     * still reports every violation, so applying it is no success.
+     *
+     * @param dropped the steps to leave out
+     * @param violations the further violations that are not fixed, with the reasons
+     * @return the plan with the other steps, and all its checks
+     */
+    public TopicChanges leavingOut(Set<TopicStep> dropped, List<LeftOut> violations) {
+        return new TopicChanges(
+                clusterId,
+                steps.stream().filter(step -> !dropped.contains(step)).toList(),
+                Stream.concat(leftOut.stream(), violations.stream()).toList(),
+                basis,
+                approval,
+                missingConsents);
+    }
+
+    /**
+     * Combines this plan with the one that was made after it had been applied. Each step keeps its checks.
+     *
+     * @param next the later plan
+     * @return the steps of both plans, and the violations that the later one leaves out
+     * @throws IllegalArgumentException if the plans are for different clusters
+     */
+    public TopicChanges followedBy(TopicChanges next) {
+        if (!clusterId.equals(next.clusterId)) {
+            throw new IllegalArgumentException(
+                    "Did not combine plans for the clusters " + clusterId + " and " + next.clusterId + ".");
+        }
+        return new TopicChanges(
+                clusterId,
+                Stream.concat(steps.stream(), next.steps.stream()).toList(),
+                next.leftOut,
+                basis.followedBy(next.basis),
+                () -> approval().removePending().addPart(next.approval()),
+                next.missingConsents);
     }
 
     /**
@@ -84,34 +171,26 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
 
     private String text(TopicStep step) {
         return step instanceof TopicStep.GrowPartitions
-                ? step.describe()
-                        + PlannedSteps.growthWarnings(steps)
-                                .getOrDefault(step.topic(), GrowthWarning.NONE)
-                                .text()
+                ? step.describe() + basis.growthWarning(step.topic()).text()
                 : step.describe();
     }
 
-    /** {@return the plan as a JSON object with {@code clusterId}, {@code steps} and {@code leftOut}; see {@code docs/json.md}} */
     @Override
-    public String toJson() {
-        return PlannedSteps.approvalOf(steps)
-                .writeTicket(PlanFacts.beginJson(isExecutable(), facts())
-                        .put("clusterId", clusterId)
-                        .put(
-                                "steps",
-                                JsonParts.array(
-                                        steps,
-                                        step -> JsonObject.of("topic", step.topic())
-                                                .put("text", text(step))))
-                        .put(
-                                "leftOut",
-                                JsonParts.array(
-                                        leftOut,
-                                        left -> JsonObject.of(
-                                                        "topic", left.drift().topic())
-                                                .put("risk", left.drift().risk())
-                                                .put("text", left.drift().describe())
-                                                .put("reason", left.reason()))));
+    protected JsonObject addDetails(JsonObject json) {
+        return json.put("clusterId", clusterId)
+                .put(
+                        "steps",
+                        JsonParts.array(
+                                steps,
+                                step -> JsonObject.of("topic", step.topic()).put("text", text(step))))
+                .put(
+                        "leftOut",
+                        JsonParts.array(
+                                leftOut,
+                                left -> JsonObject.of("topic", left.drift().topic())
+                                        .put("risk", left.drift().risk())
+                                        .put("text", left.drift().describe())
+                                        .put("reason", left.reason())));
     }
 
     @Override
@@ -123,7 +202,7 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
     public List<Finding> findings() {
         Stream<String> streams = steps.stream()
                 .filter(TopicStep.GrowPartitions.class::isInstance)
-                .flatMap(step -> PlannedSteps.streamsWarning(steps, step.topic()).stream());
+                .flatMap(step -> basis.streamsWarning(step.topic()).stream());
         Stream<String> compaction = steps.stream()
                 .flatMap(step ->
                         ConfigRules.cleanupPolicyWarning(step)
@@ -138,8 +217,13 @@ public record TopicChanges(String clusterId, List<TopicStep> steps, List<LeftOut
     }
 
     @Override
-    public void requireSameAs(String approvedJson) {
-        PlanChangedException.throwIfAny(PlannedSteps.approvalOf(steps).differences(facts(), approvedJson));
+    protected Approval approval() {
+        return approval.get();
+    }
+
+    @Override
+    protected Set<Consent> findMissingConsents() {
+        return missingConsents.get();
     }
 
     @Override

@@ -3,10 +3,10 @@ package io.quorate.topic;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.internal.planning.DriftText;
-import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
+import io.quorate.result.Consent;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -29,11 +29,14 @@ import org.apache.kafka.common.errors.InvalidReplicationFactorException;
  * @param state the observed state; a planned change is applied only if its topic still matches this state
  * @param drifts all differences: the violations, which require action, and the remarks, which are for information
  * @param comparedTopics the number of topics compared
+ * @param growthWarnings for each topic that has too few partitions, what adding some means for its consumers; empty if they were not read
  */
-public record TopicReport(ClusterState state, List<TopicDrift> drifts, int comparedTopics) {
+public record TopicReport(
+        ClusterState state, List<TopicDrift> drifts, int comparedTopics, Map<String, GrowthWarning> growthWarnings) {
     /** Copies the drifts. */
     public TopicReport {
-        drifts = PlannedSteps.copyOf(drifts);
+        drifts = List.copyOf(drifts);
+        growthWarnings = Map.copyOf(growthWarnings);
     }
 
     /** {@return the drifts that require action, without the remarks} */
@@ -113,7 +116,7 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
      * @param consents the accepted risks, by topic; they take effect only in modes {@link Mode#RECONCILE} and {@link Mode#REASSIGN}
      * @return the plan. It lists the steps, and gives a reason for each violation that will not be fixed
      */
-    public TopicChanges plan(Mode mode, Set<TopicConsent> consents) {
+    public TopicChanges plan(Mode mode, Set<? extends Consent> consents) {
         return ChangePlanning.plan(this, mode, consents);
     }
 
@@ -152,7 +155,7 @@ public record TopicReport(ClusterState state, List<TopicDrift> drifts, int compa
         String text = DriftText.describeCounts(violations, drifts.size() - violations) + " in "
                 + Text.count(byTopic.size(), "topic") + " of cluster " + state.clusterId()
                 + (comparedTopics == 0 ? "" : " (" + comparedTopics + " compared)");
-        DriftRisks risks = new DriftRisks(state, drifts);
+        DriftRisks risks = new DriftRisks(this);
         // In a long report, topics that differ from their declaration come before those that only break a rule.
         List<TopicDrift> ordered = byTopic.values().stream()
                 .sorted(Comparator.comparing(some -> drifts.size() > Repeats.SHORT

@@ -58,7 +58,7 @@ final class TopicValidation {
         if (state.topics().value().isEmpty()) {
             drifts.add(new TopicDrift.NotReadable(
                     "(all topics)", state.topics().gaps().getFirst()));
-            return new TopicReport(state, List.copyOf(drifts), 0);
+            return new TopicReport(state, drifts, 0, Map.of());
         }
         Map<String, TopicPolicy> byName = policies.byName();
         // Metrics replace '.' with '_', so Kafka refuses to create a.b if a_b exists. Group the names by that form.
@@ -95,9 +95,9 @@ final class TopicValidation {
         addRemainingTopicGaps();
         List<TopicDrift> distinct = List.copyOf(new LinkedHashSet<>(drifts));
         // Judge the config drifts again, because the risk of one may depend on the topic's other drifts.
-        DriftRisks risks = new DriftRisks(state, distinct);
+        DriftRisks risks = new DriftRisks(state, distinct, Map.of());
         return new TopicReport(
-                state, distinct.stream().map(risks::withRiskInContext).toList(), compared);
+                state, distinct.stream().map(risks::withRiskInContext).toList(), compared, Map.of());
     }
 
     private void compareWithPatterns(Topic topic) {

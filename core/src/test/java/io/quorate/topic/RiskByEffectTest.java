@@ -12,7 +12,6 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.planning.Approval;
-import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.internal.planning.Rejections;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.policy.PolicyChanges;

@@ -9,7 +9,6 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.planning.PlannedSteps;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

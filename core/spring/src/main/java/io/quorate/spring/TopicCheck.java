@@ -5,7 +5,6 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.gap.GapSubjects;
-import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.internal.text.NearestName;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.spring.QuorateProperties.OnDrift;
@@ -187,7 +186,10 @@ final class TopicCheck {
     private static void warnOfGrowth(StartUpResult result) {
         for (StepResult done : result.details().results()) {
             if (done.isSuccess() && done.step() instanceof TopicStep.GrowPartitions growth) {
-                PlannedSteps.streamsWarning(result.details().changes().steps(), growth.topic())
+                result.details()
+                        .changes()
+                        .basis()
+                        .streamsWarning(growth.topic())
                         .ifPresent(LOGGER::warn);
             }
         }

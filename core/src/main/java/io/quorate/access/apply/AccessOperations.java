@@ -4,6 +4,7 @@ package io.quorate.access.apply;
 import io.quorate.access.AccessChanges;
 import io.quorate.access.AccessConsent;
 import io.quorate.access.AccessDrift;
+import io.quorate.access.AccessReport;
 import io.quorate.access.AccessState;
 import io.quorate.access.AclText;
 import io.quorate.access.Caller;
@@ -14,6 +15,7 @@ import io.quorate.internal.admin.RequiredReads;
 import io.quorate.internal.unit.Durations;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
+import io.quorate.result.Consent;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import io.quorate.topic.Mode;
@@ -139,7 +141,7 @@ public final class AccessOperations {
      * @return the steps, and the changes that are left out, with the reasons
      * @throws IllegalArgumentException if an ACL could never match, for example because its host is a name instead of an IP address
      */
-    public AccessChanges planAdd(Collection<AclBinding> acls, AccessConsent... consents) {
+    public AccessChanges planAdd(Collection<AclBinding> acls, Consent... consents) {
         return plan(reconciler().observe(), acls, List.of(), consents);
     }
 
@@ -152,12 +154,12 @@ public final class AccessOperations {
      * @param consents the risks that you accept
      * @return the steps, and the changes that are left out, with the reasons
      */
-    public AccessChanges planRemove(Collection<AclBinding> acls, AccessConsent... consents) {
+    public AccessChanges planRemove(Collection<AclBinding> acls, Consent... consents) {
         return plan(reconciler().observe(), List.of(), acls, consents);
     }
 
     /**
-     * Plans to remove the ACLs that currently match a filter. Needs the same consents as {@link #planRemove(Collection, AccessConsent...)}.
+     * Plans to remove the ACLs that currently match a filter. Needs the same consents as {@link #planRemove(Collection, Consent...)}.
      * Changes nothing. If no ACL matches, applying the plan reports a failure, so that a misspelled filter is not mistaken for revoked
      * access.
      *
@@ -165,7 +167,7 @@ public final class AccessOperations {
      * @param consents the risks that you accept
      * @return the steps, and the changes that are left out, with the reasons
      */
-    public AccessChanges planRemove(AclBindingFilter filter, AccessConsent... consents) {
+    public AccessChanges planRemove(AclBindingFilter filter, Consent... consents) {
         AccessState state = reconciler().observe();
         List<AclBinding> matching = state.access().acls().orElse(List.of()).stream()
                 .filter(filter::matches)
@@ -174,16 +176,13 @@ public final class AccessOperations {
             String remedy = "check the filter";
             AccessDrift none = new AccessDrift(
                     AccessDrift.Kind.UNDECLARED_RIGHT, "ACLs", "no ACL matches " + filter, remedy, List.of());
-            return new AccessChanges(state.clusterId(), List.of(), List.of(new AccessChanges.LeftOut(none, remedy)));
+            return new AccessReport(state, List.of(none)).plan(Mode.RECONCILE, Set.of(), caller);
         }
         return plan(state, List.of(), matching, consents);
     }
 
     private AccessChanges plan(
-            AccessState state,
-            Collection<AclBinding> present,
-            Collection<AclBinding> absent,
-            AccessConsent... consents) {
+            AccessState state, Collection<AclBinding> present, Collection<AclBinding> absent, Consent... consents) {
         Observed<ClusterFeatures> features = ClusterObserver.builder(calls.admin())
                 .callTimeout(calls.callTimeout())
                 .sections(EnumSet.of(Section.FEATURES))

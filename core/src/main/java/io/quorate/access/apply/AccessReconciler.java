@@ -17,12 +17,14 @@ import io.quorate.cluster.Gap;
 import io.quorate.internal.acl.FirstAcls;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.WriteOutcome;
+import io.quorate.internal.planning.ClusterMismatch;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.unit.Durations;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
+import io.quorate.result.Consent;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import io.quorate.topic.Mode;
@@ -32,6 +34,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -182,7 +185,7 @@ public final class AccessReconciler {
      * @throws ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
-    public AccessChanges plan(AccessPolicy policy, Mode mode, Set<AccessConsent> consents) {
+    public AccessChanges plan(AccessPolicy policy, Mode mode, Set<? extends Consent> consents) {
         return observe(policy).plan(mode, consents, caller);
     }
 
@@ -196,7 +199,7 @@ public final class AccessReconciler {
      * @param consents the accepted risks
      * @return an entry for each difference. An entry is {@code FAILED} if brokers would reject its step
      */
-    public List<PlanReport.Entry> check(AccessReport report, Mode mode, Set<AccessConsent> consents) {
+    public List<PlanReport.Entry> check(AccessReport report, Mode mode, Set<? extends Consent> consents) {
         AccessChanges changes = report.plan(mode, consents, caller);
         return changes.explain(report, new AccessWrites(new AdminCalls(admin, callTimeout)).validate(changes.steps()));
     }
@@ -211,7 +214,7 @@ public final class AccessReconciler {
      * @throws ClusterObservationException if no broker responds
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; completed changes are not rolled back
      */
-    public AccessResult apply(AccessPolicy policy, Mode mode, Set<AccessConsent> consents) {
+    public AccessResult apply(AccessPolicy policy, Mode mode, Set<? extends Consent> consents) {
         AccessReport before = observe(policy);
         AccessChanges changes = before.plan(mode, consents, caller);
         List<AccessStepResult> results =
@@ -231,7 +234,15 @@ public final class AccessReconciler {
             return new Applied(List.of(), List.of());
         }
         AccessState now = observe();
-        requireCluster(changes, now.clusterId());
+        Optional<String> mismatch = ClusterMismatch.find(changes.clusterId(), now.clusterId());
+        if (mismatch.isPresent()) {
+            return new Applied(
+                    changes.steps().stream()
+                            .map(step ->
+                                    new AccessStepResult(step, AccessStepResult.Outcome.REFUSED_STALE, mismatch.get()))
+                            .toList(),
+                    List.of());
+        }
         AdminCalls calls = new AdminCalls(admin, callTimeout);
         List<AccessStepResult> results = new AccessRun(
                         new AccessWrites(calls)::write, () -> OpenAccessProbe.findObjection(calls, now), now, changes)
@@ -245,11 +256,14 @@ public final class AccessReconciler {
         return new Applied(results, changes.cancelledGrants(now));
     }
 
-    private static void requireCluster(AccessChanges changes, String clusterId) {
-        if (!clusterId.equals(changes.clusterId())) {
-            throw new IllegalArgumentException("Did not change access: the changes were planned for cluster "
-                    + changes.clusterId() + ", but this is cluster " + clusterId + ". Check bootstrap.servers.");
-        }
+    /** A plan without steps reads nothing else, and its success would claim that the other cluster is as declared. */
+    private Optional<OperationResult> refuseEmptyPlanOfOtherCluster(AccessChanges changes) {
+        return changes.steps().isEmpty()
+                ? ClusterMismatch.find(
+                                changes.clusterId(),
+                                observeCluster(EnumSet.noneOf(Section.class)).clusterId())
+                        .map(reason -> WriteOutcome.refused("change access", reason))
+                : Optional.empty();
     }
 
     /**
@@ -261,14 +275,15 @@ public final class AccessReconciler {
      * @throws IllegalArgumentException if the changes were planned for another cluster
      */
     public OperationResult applyPlan(AccessChanges changes) {
-        return summary(changes, run(changes, AccessReconciler::warnOfUnseen), List.of());
+        return refuseEmptyPlanOfOtherCluster(changes)
+                .orElseGet(() -> summary(changes, run(changes, AccessReconciler::warnOfUnseen), List.of()));
     }
 
     /** As {@link #applyPlan}, and no success unless brokers report every change. */
     OperationResult applyAndConfirm(AccessChanges changes) {
-        if (changes.steps().isEmpty()) {
-            requireCluster(
-                    changes, observeCluster(EnumSet.noneOf(Section.class)).clusterId());
+        Optional<OperationResult> refusal = refuseEmptyPlanOfOtherCluster(changes);
+        if (refusal.isPresent()) {
+            return refusal.get();
         }
         List<OperationResult> doubts = new ArrayList<>();
         Applied applied = run(

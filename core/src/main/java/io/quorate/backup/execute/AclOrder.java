@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.execute;
 
-import io.quorate.access.AccessChanges;
-import io.quorate.access.AccessState;
-import io.quorate.access.AccessStep;
-import io.quorate.backup.AccessBackup;
+import io.quorate.access.AclCreationOrder;
 import io.quorate.backup.plan.RestoreStep;
 import io.quorate.cluster.Gap;
 import java.util.ArrayList;
@@ -13,17 +10,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Restores ACLs for {@link ClusterRestore}, so that no ALLOW ACL exists without the backup's DENY ACLs that restrict it. */
 final class AclOrder {
-    /** Stands in for the target's ACLs. A restore only creates ACLs, so no step has to wait because of an existing one. */
-    private static final AccessState NO_ACLS =
-            new AccessState("", AccessBackup.notAsked(), AccessState.WithoutAcls.DENIED);
 
-    private final AccessChanges missing;
+    private final AclCreationOrder order;
     private final Function<List<RestoreStep>, Map<RestoreStep, Gap>> writer;
-    private final List<AccessStep> done = new ArrayList<>();
+    private final List<AclBinding> done = new ArrayList<>();
     private final Map<RestoreStep, Gap> failures = new HashMap<>();
 
     /**
@@ -31,13 +26,10 @@ final class AclOrder {
      * made. The writer applies steps and returns their failures.
      */
     AclOrder(List<RestoreStep> missing, Function<List<RestoreStep>, Map<RestoreStep, Gap>> writer) {
-        this.missing = new AccessChanges(
-                "",
-                missing.stream()
-                        .filter(RestoreStep.CreateAcl.class::isInstance)
-                        .map(AclOrder::toAccessStep)
-                        .toList(),
-                List.of());
+        this.order = new AclCreationOrder(missing.stream()
+                .filter(RestoreStep.CreateAcl.class::isInstance)
+                .map(AclOrder::aclOf)
+                .toList());
         this.writer = writer;
     }
 
@@ -46,35 +38,31 @@ final class AclOrder {
         // The first ACL of the cluster resource can take the right to create ACLs from the caller, so these come last.
         Map<Boolean, List<RestoreStep>> onCluster = steps.stream()
                 .collect(Collectors.partitioningBy(
-                        step -> ((RestoreStep.CreateAcl) step).acl().pattern().resourceType() == ResourceType.CLUSTER));
+                        step -> aclOf(step).pattern().resourceType() == ResourceType.CLUSTER));
         for (boolean isOnCluster : List.of(false, true)) {
             // The second pass creates the ALLOW ACLs that had to wait for DENY ACLs of the first pass.
             List<RestoreStep> left = writeSafeSteps(writeSafeSteps(onCluster.getOrDefault(isOnCluster, List.of())));
-            Map<AccessStep, String> reasons = missing.waiting(NO_ACLS, done);
+            Map<AclBinding, String> reasons = order.findWaiting(done);
             // These steps still wait and were never sent, which the kind NOT_ASKED expresses.
             left.forEach(step -> failures.put(
-                    step,
-                    new Gap(step.subject(), Gap.Kind.NOT_ASKED, reasons.get(toAccessStep(step)) + "; plan again")));
+                    step, new Gap(step.subject(), Gap.Kind.NOT_ASKED, reasons.get(aclOf(step)) + "; plan again")));
         }
         return failures;
     }
 
     /** Applies the steps that are safe now, and records their outcomes. Returns the steps that must wait. */
     private List<RestoreStep> writeSafeSteps(List<RestoreStep> steps) {
-        Map<AccessStep, String> waiting = missing.waiting(NO_ACLS, done);
-        List<RestoreStep> safe = steps.stream()
-                .filter(step -> !waiting.containsKey(toAccessStep(step)))
-                .toList();
+        Map<AclBinding, String> waiting = order.findWaiting(done);
+        List<RestoreStep> safe =
+                steps.stream().filter(step -> !waiting.containsKey(aclOf(step))).toList();
         if (!safe.isEmpty()) {
             failures.putAll(writer.apply(safe));
-            safe.stream().filter(step -> !failures.containsKey(step)).forEach(step -> done.add(toAccessStep(step)));
+            safe.stream().filter(step -> !failures.containsKey(step)).forEach(step -> done.add(aclOf(step)));
         }
-        return steps.stream()
-                .filter(step -> waiting.containsKey(toAccessStep(step)))
-                .toList();
+        return steps.stream().filter(step -> waiting.containsKey(aclOf(step))).toList();
     }
 
-    private static AccessStep toAccessStep(RestoreStep step) {
-        return new AccessStep.CreateAcl(((RestoreStep.CreateAcl) step).acl());
+    private static AclBinding aclOf(RestoreStep step) {
+        return ((RestoreStep.CreateAcl) step).acl();
     }
 }

@@ -17,15 +17,12 @@ import io.quorate.internal.bugs.BlindPin;
 import io.quorate.internal.bugs.RetentionPins;
 import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.gap.GapSubjects;
-import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.topic.ConfigRisk;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -52,13 +49,12 @@ record ConfigWriteGuard(RestorePlan plan, RestoreTarget target) {
         }
         ClusterState now = reader.get();
         RestorePlan again = RestorePlanner.plan(plan.backup(), withCurrentPartitions(now), plan.options());
-        Function<RestoreStep.SetConfigs, RestorePlan> planned = splitByResource(plan);
-        Function<RestoreStep.SetConfigs, RestorePlan> current = splitByResource(again);
+        Map<RestoreStep, List<String>> outdated = plan.configWritesOutdatedBy(again);
         for (RestoreStep.SetConfigs step : sets) {
             findLossOfEligibleLeaders(step, now)
                     .or(() -> findBlindPin(step, now))
-                    .or(() -> planned.apply(step).outdatedBy(current.apply(step)).stream()
-                            .reduce((one, other) -> one + "; " + other))
+                    .or(() ->
+                            outdated.getOrDefault(step, List.of()).stream().reduce((one, other) -> one + "; " + other))
                     .ifPresent(reason ->
                             objections.put(step, new Gap(step.subject(), Gap.Kind.FAILED, reason + "; plan again")));
         }
@@ -114,23 +110,5 @@ record ConfigWriteGuard(RestorePlan plan, RestoreTarget target) {
         ClusterState state =
                 target.state().toBuilder().topics(Observed.of(topics, gaps)).build();
         return new RestoreTarget(state, target.cluster(), target.logs(), target.byTime());
-    }
-
-    /** Returns a function that gives, for a write, the plan with only the steps for the configs of the same resource. */
-    private static Function<RestoreStep.SetConfigs, RestorePlan> splitByResource(RestorePlan whole) {
-        Map<RestoreItem, List<RestoreStep>> byResource = new HashMap<>();
-        for (RestoreStep step : whole.steps()) {
-            if (step.item() instanceof RestoreItem.OfConfigs item) {
-                RestoreItem resource = new RestoreItem.OfConfigs(item.scope(), item.name(), Optional.empty());
-                byResource.computeIfAbsent(resource, _ -> new ArrayList<>()).add(step);
-            }
-        }
-        Object basis = PlannedSteps.basisOf(whole.steps(), Object.class).orElseThrow();
-        return write -> new RestorePlan(
-                whole.backup(),
-                whole.targetId(),
-                whole.options(),
-                PlannedSteps.withBasis(byResource.getOrDefault(write.item(), List.of()), basis),
-                List.of());
     }
 }

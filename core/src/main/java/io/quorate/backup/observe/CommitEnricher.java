@@ -85,15 +85,9 @@ final class CommitEnricher {
         Set<String> readable =
                 markers.windows().readableTopics(saved.keySet().stream().map(Position::partition));
         found.putAll(markers.replaceMarkerTimes(saved, known(ranges), readable, deadline));
-        all.replaceAll((id, group) -> withRangesAndTimes(group, ranges, found)
-                .withUncheckedRecordTimes(uncheckedPartitions(group, readable)));
+        all.replaceAll((id, group) ->
+                withRangesAndTimes(group, ranges, found, topic -> mayHaveMarkers && !readable.contains(topic)));
         return Observed.of(all, groups.gaps());
-    }
-
-    private Set<TopicPartition> uncheckedPartitions(GroupBackup group, Set<String> readableTopics) {
-        return group.offsets().orElse(Map.of()).keySet().stream()
-                .filter(partition -> mayHaveMarkers && !readableTopics.contains(partition.topic()))
-                .collect(Collectors.toSet());
     }
 
     private static Set<Position> positions(Collection<GroupBackup> groups) {
@@ -117,7 +111,8 @@ final class CommitEnricher {
     private static GroupBackup withRangesAndTimes(
             GroupBackup group,
             Map<TopicPartition, Observed<LogRange>> ranges,
-            Map<Position, Observed<Optional<Instant>>> times) {
+            Map<Position, Observed<Optional<Instant>>> times,
+            Predicate<String> hasUncheckedTimes) {
         if (group.offsets().value().isEmpty()) {
             return group;
         }
@@ -129,7 +124,13 @@ final class CommitEnricher {
                     times.get(new Position(partition, offset.commit().offset())));
             gaps.addAll(log.gaps());
             gaps.addAll(time.gaps());
-            offsets.put(partition, new OffsetBackup(offset.commit(), time.orElse(Optional.empty()), log.value()));
+            offsets.put(
+                    partition,
+                    new OffsetBackup(
+                            offset.commit(),
+                            time.orElse(Optional.empty()),
+                            log.value(),
+                            hasUncheckedTimes.test(partition.topic())));
         });
         return new GroupBackup(
                 group.typeName(),

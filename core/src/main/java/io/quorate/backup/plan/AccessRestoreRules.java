@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.plan;
 
-import io.quorate.access.AccessChanges;
-import io.quorate.access.AccessState;
 import io.quorate.access.AccessStep;
+import io.quorate.access.AclCreationOrder;
 import io.quorate.access.LimitChange;
 import io.quorate.backup.AccessBackup;
 import io.quorate.backup.QuotaBackup;
@@ -67,7 +66,7 @@ final class AccessRestoreRules {
                 ? new FirstAcls(current)::wouldBeFirstAclOn
                 : _ -> false;
         Set<AclBinding> there = new HashSet<>(current);
-        Map<AccessStep, String> waiting = allowsWaitingForRefusedDenials(
+        Map<AclBinding, String> waiting = allowsWaitingForRefusedDenials(
                 saved.stream().filter(acl -> !there.contains(acl)).toList());
         Set<ResourcePattern> created = new LinkedHashSet<>();
         for (AclBinding acl : saved) {
@@ -76,7 +75,7 @@ final class AccessRestoreRules {
                 steps.addSame(item);
             } else if (steps.confirmAbsentOrRefuse(item, target.acls())) {
                 Optional<String> harm = describeHarm(acl, getsFirstAcl);
-                String wait = waiting.get(new AccessStep.CreateAcl(acl));
+                String wait = waiting.get(acl);
                 if (wait != null) {
                     refuseWaitingAllow(item, wait, harm, steps);
                 } else if (confirmConsentOrRefuse(item, harm, steps)) {
@@ -90,14 +89,11 @@ final class AccessRestoreRules {
     }
 
     /** Returns why each ALLOW ACL must wait that would grant more than in the backup, because a DENY ACL lacks its consent. */
-    private Map<AccessStep, String> allowsWaitingForRefusedDenials(List<AclBinding> missing) {
-        List<AccessStep> allowsAndRefusedDenials = missing.stream()
+    private Map<AclBinding, String> allowsWaitingForRefusedDenials(List<AclBinding> missing) {
+        List<AclBinding> allowsAndRefusedDenials = missing.stream()
                 .filter(acl -> !isDenial(acl) || lacksConsent(new RestoreItem.OfAcl(acl)))
-                .<AccessStep>map(AccessStep.CreateAcl::new)
                 .toList();
-        // First ACLs have their own consent, so here the resources count as closed.
-        return new AccessChanges("", allowsAndRefusedDenials, List.of())
-                .waiting(new AccessState("", target, AccessState.WithoutAcls.DENIED), List.of());
+        return new AclCreationOrder(allowsAndRefusedDenials).findWaiting(List.of());
     }
 
     private static void refuseWaitingAllow(RestoreItem item, String wait, Optional<String> harm, Steps steps) {
@@ -150,7 +146,7 @@ final class AccessRestoreRules {
                 item,
                 harm.get(),
                 Reasons.concat(
-                        Steps.consentRemedy(item, List.of(Risk.AVAILABILITY)),
+                        steps.askForConsent(item, List.of(Risk.AVAILABILITY)),
                         ", or " + ACCEPT_ALL + " for all ACLs and quotas"));
         return false;
     }

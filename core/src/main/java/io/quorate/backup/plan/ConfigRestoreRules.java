@@ -296,7 +296,7 @@ final class ConfigRestoreRules {
                                                 .distinct()
                                                 .collect(Collectors.joining("; ")),
                                 Reasons.concat(
-                                        Steps.consentRemedy(item, needed),
+                                        steps.askForConsent(item, needed),
                                         (key.equals(ElrImpact.CONFIG)
                                                 ? ", or pass " + needed + " to minIsrRisks"
                                                 : "")));

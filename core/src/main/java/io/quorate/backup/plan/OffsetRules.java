@@ -47,7 +47,15 @@ final class OffsetRules {
     private final UncheckedTimes uncheckedTimes;
     private final Map<String, Integer> plannedPartitionCounts = new HashMap<>();
 
-    OffsetRules(ClusterBackup backup, RestoreTarget target, RestoreOptions options) {
+    /** See {@link Steps#askForConsent}. */
+    private final BiFunction<RestoreItem, List<Risk>, String> askForConsent;
+
+    OffsetRules(
+            ClusterBackup backup,
+            RestoreTarget target,
+            RestoreOptions options,
+            BiFunction<RestoreItem, List<Risk>, String> askForConsent) {
+        this.askForConsent = askForConsent;
         this.backup = backup;
         this.target = target;
         this.options = options;
@@ -301,7 +309,7 @@ final class OffsetRules {
                                 + " no topic ids (Kafka 2.8 added them), so offset " + offset
                                 + " may refer to a different record",
                         Reasons.concat(
-                                Steps.consentRemedy(item, List.of(Risk.DATA_LOSS)),
+                                askForConsent.apply(item, List.of(Risk.DATA_LOSS)),
                                 " if you know that it is the same topic; or, " + BY_TIME));
     }
 
@@ -392,7 +400,7 @@ final class OffsetRules {
                     ". The group had a lag of at most 1, and resuming at the end skips that and any records written after the backup";
             return accepted
                     ? new WithWarning(decision, reason, forward ? SKIPPING : List.of())
-                    : notFound.apply(reason, Reasons.concat(Steps.consentRemedy(item, SKIPPING), "; or " + remedy));
+                    : notFound.apply(reason, Reasons.concat(askForConsent.apply(item, SKIPPING), "; or " + remedy));
         }
         Optional<String> unchecked =
                 uncheckedTimes.findCause(item, partition, saved.commit().offset());
@@ -418,7 +426,7 @@ final class OffsetRules {
                 ? "to accept all unchecked times, which is safe for topics that never had transactions, use"
                         + " RestoreOptions.Builder.acceptUncheckedRecordTimes(); or "
                 : "take a new backup with this release, and use Quorate.connect with READ on the topic at both clusters; or ";
-        return new Refusal(doubt, Reasons.concat(remedy + RESET + "; or, ", Steps.consentRemedy(item, SKIPPING)));
+        return new Refusal(doubt, Reasons.concat(remedy + RESET + "; or, ", askForConsent.apply(item, SKIPPING)));
     }
 
     /** Compares the offset to restore with the group's current offset and the log's range. Never moves the group backwards. */

@@ -5,7 +5,6 @@ import io.quorate.backup.ConfigScope;
 import io.quorate.cluster.ClusterState;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
-import io.quorate.internal.planning.PlannedSteps;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,26 +28,21 @@ record RestoreFacts(
         List<String> warnings,
         Map<String, List<String>> offlineTopics,
         List<String> riskyAccess) {
-    static RestoreFacts of(
-            ClusterState target,
-            List<String> warnings,
-            Map<String, List<String>> offlineTopics,
-            List<String> riskyAccess) {
+    static RestoreFacts of(ClusterState target, Steps steps) {
         Map<String, Uuid> ids = new HashMap<>();
         target.topics().orElse(Map.of()).forEach((name, topic) -> ids.put(name, topic.id()));
-        return new RestoreFacts(ids, warnings, offlineTopics, riskyAccess);
+        return new RestoreFacts(ids, steps.warnings(), steps.offlineTopics(), steps.riskyAccess());
     }
 
     /**
      * Returns the facts of the plan's writes, and of the commits that must wait until their groups have stopped. The current offsets of
      * those groups still move, so their facts accept any current value.
      */
-    static SortedMap<String, String> of(RestorePlan plan, List<RestoreStep.CommitOffsets> afterStop) {
-        RestoreFacts basis = PlannedSteps.basisOf(plan.steps(), RestoreFacts.class)
-                .orElse(new RestoreFacts(Map.of(), List.of(), Map.of(), List.of()));
-        PlanFacts facts = new PlanFacts("restore", plan.targetId());
-        plan.writes().forEach(step -> basis.addStepFacts(step, facts));
-        afterStop.forEach(group -> basis.addCommitFacts(group, _ -> Approval.ANY_CURRENT_VALUE, facts));
+    SortedMap<String, String> toFacts(
+            String targetId, List<RestoreStep> steps, List<RestoreStep.CommitOffsets> afterStop) {
+        PlanFacts facts = new PlanFacts("restore", targetId);
+        steps.forEach(step -> addStepFacts(step, facts));
+        afterStop.forEach(group -> addCommitFacts(group, _ -> Approval.ANY_CURRENT_VALUE, facts));
         return facts.toMap();
     }
 

@@ -2,7 +2,9 @@
 package io.quorate.backup.plan;
 
 import io.quorate.availability.ElrImpact;
+import io.quorate.result.Consent;
 import io.quorate.topic.Risk;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -12,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +25,6 @@ public final class RestoreOptions {
     private final Set<RestoreSection> sections;
     private final OffsetRestore offsets;
     private final Placement placement;
-    private final boolean addsPartitions;
     private final boolean acceptsUncheckedRecordTimes;
     private final boolean acceptsAccessRisks;
     private final Set<Risk> minIsrRisks;
@@ -37,7 +39,6 @@ public final class RestoreOptions {
         this.sections = Collections.unmodifiableSet(builder.sections);
         this.offsets = builder.offsets;
         this.placement = builder.placement;
-        this.addsPartitions = builder.addsPartitions;
         this.acceptsUncheckedRecordTimes = builder.acceptsUncheckedRecordTimes;
         this.acceptsAccessRisks = builder.acceptsAccessRisks;
         this.minIsrRisks = builder.minIsrRisks;
@@ -62,7 +63,6 @@ public final class RestoreOptions {
                 .offsets(offsets)
                 .placement(placement)
                 .minIsrRisks(minIsrRisks);
-        copy.addsPartitions = addsPartitions;
         copy.acceptsUncheckedRecordTimes = acceptsUncheckedRecordTimes;
         copy.acceptsAccessRisks = acceptsAccessRisks;
         copy.acceptsAll = acceptsAll;
@@ -96,7 +96,7 @@ public final class RestoreOptions {
      * Returns the risks that are accepted for one step.
      *
      * @param item the item that the step applies to
-     * @return the risks from {@link Builder#consent}, {@link Builder#addPartitions}, {@link Builder#acceptAccessRisks} and
+     * @return the risks from {@link Builder#consent}, {@link Builder#acceptAccessRisks} and
      *     {@link Builder#minIsrRisks}
      */
     public Set<Risk> acceptedRisks(RestoreItem item) {
@@ -104,8 +104,7 @@ public final class RestoreOptions {
                 new HashSet<>(acceptsAll ? EnumSet.allOf(Risk.class) : consents.getOrDefault(item.subject(), Set.of()));
         if (item instanceof RestoreItem.OfConfigs config && config.key().equals(Optional.of(ElrImpact.CONFIG))) {
             accepted.addAll(minIsrRisks);
-        } else if (item instanceof RestoreItem.OfTopic && addsPartitions) {
-            accepted.add(Risk.ORDERING);
+
         } else if (acceptsAccessRisks && item.section().isAclsOrQuotas()) {
             accepted.add(Risk.AVAILABILITY);
         }
@@ -141,12 +140,21 @@ public final class RestoreOptions {
         return values().hashCode();
     }
 
+    @Override
+    public String toString() {
+        return "restore of " + sections
+                + selection
+                        .map(only -> " of topics " + new TreeSet<>(only.topics()) + " and groups "
+                                + new TreeSet<>(only.groups()))
+                        .orElse("")
+                + ", with offsets " + offsets;
+    }
+
     private List<?> values() {
         return List.of(
                 sections,
                 offsets,
                 placement,
-                addsPartitions,
                 minIsrRisks,
                 consents,
                 skipped,
@@ -161,7 +169,6 @@ public final class RestoreOptions {
         private Set<RestoreSection> sections = EnumSet.allOf(RestoreSection.class);
         private OffsetRestore offsets = OffsetRestore.EXACT;
         private Placement placement = Placement.BROKERS_CHOOSE;
-        private boolean addsPartitions;
         private boolean acceptsUncheckedRecordTimes;
         private boolean acceptsAccessRisks;
         private boolean acceptsAll;
@@ -229,17 +236,6 @@ public final class RestoreOptions {
         }
 
         /**
-         * Allows adding partitions to existing topics that have fewer partitions than the backup specifies. Keys then map to different
-         * partitions. By default, such a step is refused.
-         *
-         * @return this builder
-         */
-        public Builder addPartitions() {
-            this.addsPartitions = true;
-            return this;
-        }
-
-        /**
          * Lets {@link OffsetRestore#BY_TIMESTAMP} move groups forward by every time that the backup did not check for transaction markers.
          * A group can then skip records in a topic that had transactions. By default, such a step is refused. If the target shows signs of
          * a skip, the step still needs its own {@link #consent}.
@@ -288,6 +284,18 @@ public final class RestoreOptions {
             Set<Risk> all = new HashSet<>(List.of(risks));
             all.addAll(consents.getOrDefault(subject, Set.of()));
             consents.put(Objects.requireNonNull(subject, "subject"), all);
+            return this;
+        }
+
+        /**
+         * Accepts risks, such as the {@link RestorePlan#requiredConsents()} of an earlier plan. Calls are cumulative, and an unnecessary
+         * consent has no effect.
+         *
+         * @param given the consents
+         * @return this builder
+         */
+        public Builder consent(Collection<? extends Consent> given) {
+            given.forEach(consent -> consent(consent.subject().text(), consent.risk()));
             return this;
         }
 

@@ -8,14 +8,14 @@ import io.quorate.internal.config.OfflineTopics;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.document.JsonTree;
-import io.quorate.internal.planning.PlanFacts;
-import io.quorate.internal.planning.PlannedSteps;
+import io.quorate.internal.planning.Approval;
+import io.quorate.internal.planning.ClusterMismatch;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.text.ReadableTimes;
 import io.quorate.internal.text.Repeats;
+import io.quorate.result.AbstractPlan;
+import io.quorate.result.Consent;
 import io.quorate.result.Finding;
-import io.quorate.result.Plan;
-import io.quorate.result.PlanChangedException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -25,6 +25,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -32,22 +34,63 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * The steps that restore a metadata backup, including any refused steps and the reasons for refusing them. Nothing has been changed yet.
- *
- * @param backup the backup to restore
- * @param targetId the id of the target cluster
- * @param options what the restore may do
- * @param steps one step for each item, such as a topic or an ACL, in execution order
- * @param kept the items that exist on the target but not in the backup; they are left unchanged
  */
-public record RestorePlan(
-        ClusterBackup backup, String targetId, RestoreOptions options, List<RestoreStep> steps, List<String> kept)
-        implements Plan {
+public final class RestorePlan extends AbstractPlan {
     private static final String RISKY_ACCESS_FIELD = "riskyAccess";
 
-    /** Copies the lists. */
-    public RestorePlan {
-        steps = PlannedSteps.copyOf(steps);
-        kept = List.copyOf(kept);
+    private final ClusterBackup backup;
+    private final String targetId;
+    private final RestoreOptions options;
+    private final List<RestoreStep> steps;
+    private final List<String> kept;
+    private final RestoreFacts basis;
+    /** This and the next supplier plan again, so they are called only on demand. */
+    private final Supplier<Approval> approval;
+
+    private final Supplier<Set<Consent>> missingConsents;
+
+    RestorePlan(
+            ClusterBackup backup,
+            String targetId,
+            RestoreOptions options,
+            List<RestoreStep> steps,
+            List<String> kept,
+            RestoreFacts basis,
+            Supplier<Approval> approval,
+            Supplier<Set<Consent>> missingConsents) {
+        this.backup = backup;
+        this.targetId = targetId;
+        this.options = options;
+        this.steps = List.copyOf(steps);
+        this.kept = List.copyOf(kept);
+        this.basis = basis;
+        this.approval = approval;
+        this.missingConsents = missingConsents;
+    }
+
+    /** {@return the backup to restore} */
+    public ClusterBackup backup() {
+        return backup;
+    }
+
+    /** {@return the id of the target cluster} */
+    public String targetId() {
+        return targetId;
+    }
+
+    /** {@return what the restore may do} */
+    public RestoreOptions options() {
+        return options;
+    }
+
+    /** {@return one step for each item, such as a topic or an ACL, in execution order} */
+    public List<RestoreStep> steps() {
+        return steps;
+    }
+
+    /** {@return the items that exist on the target but not in the backup; they are left unchanged} */
+    public List<String> kept() {
+        return kept;
     }
 
     /**
@@ -77,9 +120,7 @@ public record RestorePlan(
      */
     public List<String> outdatedBy(RestorePlan now) {
         List<String> differences = new ArrayList<>();
-        if (!now.targetId.equals(targetId)) {
-            differences.add("the plan is for cluster " + targetId + ", but this is cluster " + now.targetId);
-        }
+        ClusterMismatch.find(targetId, now.targetId).ifPresent(differences::add);
         Map<RestoreItem, RestoreStep> fresh = new HashMap<>();
         now.steps.forEach(step -> fresh.put(step.item(), step));
         for (RestoreStep step : writes()) {
@@ -107,9 +148,48 @@ public record RestorePlan(
             }
         }
         differences.addAll(describeTopicsRecreatedIn(now));
-        differences.addAll(now.describeOfflineTopicsBeyond(offlineTopics()));
-        differences.addAll(now.describeAddedPartitionsBeyond(warnings()));
+        differences.addAll(now.describeOfflineTopicsBeyond(basis.offlineTopics()));
+        differences.addAll(now.describeAddedPartitionsBeyond(basis.warnings()));
         return differences;
+    }
+
+    /**
+     * Like {@link #outdatedBy}, but compares the configs of each resource separately, and nothing else. A restore uses it between its
+     * writes, when the other items have changed already.
+     *
+     * @param now a new plan for the same backup and the same options
+     * @return for each config write of this plan that is outdated, the human-readable differences
+     */
+    public Map<RestoreStep, List<String>> configWritesOutdatedBy(RestorePlan now) {
+        Function<RestoreItem, RestorePlan> planned = splitConfigsByResource();
+        Function<RestoreItem, RestorePlan> current = now.splitConfigsByResource();
+        Map<RestoreStep, List<String>> outdated = new HashMap<>();
+        steps.stream()
+                .filter(RestoreStep.SetConfigs.class::isInstance)
+                .forEach(write ->
+                        outdated.put(write, planned.apply(write.item()).outdatedBy(current.apply(write.item()))));
+        outdated.values().removeIf(List::isEmpty);
+        return outdated;
+    }
+
+    /** Returns a function that gives, for the item of a config write, the plan with only the steps for the configs of that resource. */
+    private Function<RestoreItem, RestorePlan> splitConfigsByResource() {
+        Map<RestoreItem, List<RestoreStep>> byResource = new HashMap<>();
+        for (RestoreStep step : steps) {
+            if (step.item() instanceof RestoreItem.OfConfigs item) {
+                RestoreItem resource = new RestoreItem.OfConfigs(item.scope(), item.name(), Optional.empty());
+                byResource.computeIfAbsent(resource, _ -> new ArrayList<>()).add(step);
+            }
+        }
+        return resource -> new RestorePlan(
+                backup,
+                targetId,
+                options,
+                byResource.getOrDefault(resource, List.of()),
+                List.of(),
+                basis,
+                Approval::new,
+                Set::of);
     }
 
     private List<String> describeTopicsRecreatedIn(RestorePlan now) {
@@ -152,9 +232,7 @@ public record RestorePlan(
     }
 
     private Optional<Uuid> topicId(String name) {
-        return PlannedSteps.basisOf(steps, RestoreFacts.class)
-                .map(facts -> facts.topicIds().get(name))
-                .filter(id -> !id.equals(Uuid.ZERO_UUID));
+        return Optional.ofNullable(basis.topicIds().get(name)).filter(id -> !id.equals(Uuid.ZERO_UUID));
     }
 
     private List<String> describeAddedPartitionsBeyond(List<String> plannedWarnings) {
@@ -165,7 +243,7 @@ public record RestorePlan(
             return List.of();
         }
         Set<String> shownWarnings = Set.copyOf(plannedWarnings);
-        return warnings().stream()
+        return basis.warnings().stream()
                 .filter(warning -> !shownWarnings.contains(warning))
                 .filter(warning -> writes.stream()
                         .anyMatch(step -> step instanceof RestoreStep.CommitOffsets commit
@@ -192,12 +270,6 @@ public record RestorePlan(
         return now.isWrite() || (planWritesNothing && now.outcome() == Outcome.REFUSED && !isOfBroker);
     }
 
-    private Map<String, List<String>> offlineTopics() {
-        return PlannedSteps.basisOf(steps, RestoreFacts.class)
-                .map(RestoreFacts::offlineTopics)
-                .orElse(Map.of());
-    }
-
     /** Describes the offline topics that this plan's config writes may harm, and that an earlier plan did not list for the same config. */
     private List<String> describeOfflineTopicsBeyond(Map<String, List<String>> planned) {
         List<String> added = new ArrayList<>();
@@ -209,7 +281,7 @@ public record RestorePlan(
                             .flatMap(listed -> OfflineTopics.describeAdded(
                                     "restoring " + subject,
                                     listed,
-                                    offlineTopics().getOrDefault(subject, List.of())))
+                                    basis.offlineTopics().getOrDefault(subject, List.of())))
                             .ifPresent(added::add);
                 }
             }
@@ -253,7 +325,7 @@ public record RestorePlan(
                         RestorePlan::name,
                         RestoreStep::describe)
                 .forEach(line -> text.append("  ").append(line).append('\n'));
-        Repeats.same(warnings())
+        Repeats.same(basis.warnings())
                 .forEach(warning -> text.append("  warning: ").append(warning).append('\n'));
         Repeats.similar(kept)
                 .forEach(thing -> text.append("  keep ").append(thing).append('\n'));
@@ -288,29 +360,21 @@ public record RestorePlan(
         };
     }
 
-    /**
-     * {@return the plan as a JSON object with {@code targetId}, {@code steps}, {@code kept} and any {@code warnings},
-     * {@code offlineTopics} and {@code riskyAccess}; see {@code docs/json.md}}
-     */
     @Override
-    public String toJson() {
-        return PlannedSteps.approvalOf(steps)
-                .writeTicket(PlanFacts.beginJson(isExecutable(), facts())
-                        .put("targetId", targetId)
-                        .put(
-                                "steps",
-                                JsonParts.array(
-                                        steps,
-                                        step -> JsonObject.of(
-                                                        "section",
-                                                        step.section().name())
-                                                .put("subject", step.subject())
-                                                .put("outcome", step.outcome().name())
-                                                .put("detail", step.detail())))
-                        .put("kept", kept)
-                        .put(OfflineTopics.FIELD, Optional.of(offlineTopics()).filter(all -> !all.isEmpty()))
-                        .put(RISKY_ACCESS_FIELD, riskyAccess())
-                        .put("warnings", Optional.of(warnings()).filter(all -> !all.isEmpty())));
+    protected JsonObject addDetails(JsonObject json) {
+        return json.put("targetId", targetId)
+                .put(
+                        "steps",
+                        JsonParts.array(
+                                steps,
+                                step -> JsonObject.of("section", step.section().name())
+                                        .put("subject", step.subject())
+                                        .put("outcome", step.outcome().name())
+                                        .put("detail", step.detail())))
+                .put("kept", kept)
+                .put(OfflineTopics.FIELD, Optional.of(basis.offlineTopics()).filter(all -> !all.isEmpty()))
+                .put(RISKY_ACCESS_FIELD, riskyAccess())
+                .put("warnings", Optional.of(basis.warnings()).filter(all -> !all.isEmpty()));
     }
 
     @Override
@@ -322,33 +386,35 @@ public record RestorePlan(
     public List<Finding> findings() {
         return Stream.concat(
                         steps.stream().filter(Finding.class::isInstance).map(Finding.class::cast),
-                        Finding.of(List.of(), warnings()).stream())
+                        Finding.of(List.of(), basis.warnings()).stream())
                 .toList();
     }
 
-    private List<String> warnings() {
-        return PlannedSteps.basisOf(steps, RestoreFacts.class)
-                .map(RestoreFacts::warnings)
-                .orElse(List.of());
+    @Override
+    protected Approval approval() {
+        return approval.get();
     }
 
     @Override
-    public void requireSameAs(String approvedJson) {
-        PlanChangedException.throwIfAny(PlannedSteps.approvalOf(steps).differences(facts(), approvedJson));
-        Map<String, List<String>> approved = StoredPlanJson.read(approvedJson, stored -> {
+    protected Set<Consent> findMissingConsents() {
+        return missingConsents.get();
+    }
+
+    @Override
+    protected List<String> differencesInDetails(String approvedJson) {
+        return StoredPlanJson.read(approvedJson, stored -> {
             JsonTree offline = stored.get(OfflineTopics.FIELD);
-            return offline.isPresent() ? offline.fields(topics -> topics.list(JsonTree::text)) : Map.of();
+            List<String> differences = describeOfflineTopicsBeyond(
+                    offline.isPresent() ? offline.fields(topics -> topics.list(JsonTree::text)) : Map.of());
+            return differences.isEmpty() ? describeRiskyAccessBeyond(stored) : differences;
         });
-        PlanChangedException.throwIfAny(describeOfflineTopicsBeyond(approved));
-        PlanChangedException.throwIfAny(StoredPlanJson.read(approvedJson, this::describeRiskyAccessBeyond));
     }
 
     /** Returns the subjects of the ACLs and quotas that need consent. Absent if all ACLs and quotas match the backup. */
     private Optional<List<String>> riskyAccess() {
-        return PlannedSteps.basisOf(steps, RestoreFacts.class)
+        return Optional.of(basis.riskyAccess())
                 .filter(_ -> steps.stream()
-                        .anyMatch(step -> step.section().isAclsOrQuotas() && step.outcome() != Outcome.SAME))
-                .map(RestoreFacts::riskyAccess);
+                        .anyMatch(step -> step.section().isAclsOrQuotas() && step.outcome() != Outcome.SAME));
     }
 
     /**
@@ -369,6 +435,6 @@ public record RestorePlan(
 
     @Override
     public SortedMap<String, String> facts() {
-        return RestoreFacts.of(this, List.of());
+        return basis.toFacts(targetId, steps, List.of());
     }
 }

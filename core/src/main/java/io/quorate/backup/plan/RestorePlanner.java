@@ -6,14 +6,15 @@ import io.quorate.backup.ConfigScope;
 import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.Tiering;
 import io.quorate.internal.planning.Approval;
-import io.quorate.internal.planning.PlannedSteps;
+import io.quorate.internal.planning.MissingConsents;
 import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.StreamsApplications;
-import java.util.List;
+import io.quorate.result.Consent;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
  * Plans the restore of a backup to a cluster, which is called the target. The restore proceeds in this order:
@@ -47,21 +48,39 @@ public final class RestorePlanner {
      * @return the plan, with one step for each item
      */
     public static RestorePlan plan(ClusterBackup backup, RestoreTarget target, RestoreOptions options) {
-        Steps steps = new Steps(options);
-        RestorePlan plan = plan(backup, target, options, steps);
-        List<RestoreStep> decided = PlannedSteps.withApproval(plan.steps(), () -> {
-            RestoreOptions all = options.withEveryConsent();
-            Steps allowed = new Steps(all);
+        Steps steps = decideSteps(backup, target, options);
+        String targetId = target.cluster().clusterId();
+        Supplier<Approval> approval = () -> {
+            Steps allowed = decideSteps(backup, target, options.withEveryConsent());
             return new Approval()
                     .addTerms(steps.terms())
                     .addPending(
-                            RestoreFacts.of(plan(backup, target, all, allowed), allowed.commitsAwaitingStop()),
+                            RestoreFacts.of(target.state(), allowed)
+                                    .toFacts(targetId, allowed.steps(), allowed.commitsAwaitingStop()),
                             allowed.terms());
-        });
-        return new RestorePlan(backup, plan.targetId(), options, decided, plan.kept());
+        };
+        Supplier<Set<Consent>> missingConsents = () -> steps.lackingConsents().isEmpty()
+                ? Set.of()
+                : MissingConsents.findAll(
+                        Set.<Consent>of(),
+                        further -> decideSteps(
+                                        backup,
+                                        target,
+                                        options.toBuilder().consent(further).build())
+                                .lackingConsents());
+        return new RestorePlan(
+                backup,
+                targetId,
+                options,
+                steps.steps(),
+                steps.kept(),
+                RestoreFacts.of(target.state(), steps),
+                approval,
+                missingConsents);
     }
 
-    private static RestorePlan plan(ClusterBackup backup, RestoreTarget target, RestoreOptions options, Steps steps) {
+    private static Steps decideSteps(ClusterBackup backup, RestoreTarget target, RestoreOptions options) {
+        Steps steps = new Steps(options);
         var selection = options.selection();
         for (RestoreSection section : RestoreSection.values()) {
             if (options.sections().contains(section)
@@ -77,10 +96,7 @@ public final class RestorePlanner {
             warnOfNewTimestamps(backup, target, steps);
         }
         selection.ifPresent(_ -> steps.keep("ACLs, quotas, and all that the restore does not name"));
-        List<RestoreStep> decided = PlannedSteps.withBasis(
-                steps.steps(),
-                RestoreFacts.of(target.state(), steps.warnings(), steps.offlineTopics(), steps.riskyAccess()));
-        return new RestorePlan(backup, target.cluster().clusterId(), options, decided, steps.kept());
+        return steps;
     }
 
     /**
@@ -164,7 +180,7 @@ public final class RestorePlanner {
             case QUOTAS -> new AccessRestoreRules(backup.access(), target, options)::planQuotas;
             case ACLS -> new AccessRestoreRules(backup.access(), target, options)::planAcls;
             case SCRAM_USERS -> new AccessRestoreRules(backup.access(), target, options)::planScramUsers;
-            case OFFSETS -> new OffsetRules(backup, target, options)::decide;
+            case OFFSETS -> steps -> new OffsetRules(backup, target, options, steps::askForConsent).decide(steps);
         };
     }
 }

@@ -44,10 +44,7 @@ record RestoreSelection(Set<String> topics, Set<String> groups) {
             if (groups.contains(id)) {
                 selected.put(id, group);
             } else if (!inTopics.orElse(Map.of()).isEmpty()) {
-                selected.put(
-                        id,
-                        new GroupBackup(group.typeName(), group.phase(), inTopics)
-                                .withUncheckedRecordTimes(group.uncheckedRecordTimes()));
+                selected.put(id, new GroupBackup(group.typeName(), group.phase(), inTopics));
             }
         });
         return selected;

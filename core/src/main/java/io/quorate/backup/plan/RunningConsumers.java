@@ -88,7 +88,7 @@ final class RunningConsumers {
             steps.warn(item, reason);
             steps.add(creation);
         } else {
-            steps.refuse(item, reason, Reasons.concat(remedy + "; or, ", Steps.consentRemedy(item, SKIPPING)));
+            steps.refuse(item, reason, Reasons.concat(remedy + "; or, ", steps.askForConsent(item, SKIPPING)));
         }
     }
 

@@ -5,12 +5,15 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Subject;
+import io.quorate.result.Consent;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -28,6 +31,7 @@ final class Steps {
     private final List<RestoreStep.CommitOffsets> afterStop = new ArrayList<>();
     private final Map<String, List<String>> offlineTopics = new TreeMap<>();
     private final List<String> riskyAccess = new ArrayList<>();
+    private final List<Consent> lackingConsents = new ArrayList<>();
     private final RestoreOptions options;
 
     Steps(RestoreOptions options) {
@@ -52,12 +56,31 @@ final class Steps {
         }
     }
 
-    /** The remedy of a step that only lacks consent. */
-    static String consentRemedy(RestoreItem item, List<Risk> risks) {
+    /** Records the consents that a step lacks, unless the options skip that step, and returns its remedy. */
+    String askForConsent(RestoreItem item, List<Risk> risks) {
+        if (!options.skips(item)) {
+            Set<Risk> accepted = options.acceptedRisks(item);
+            risks.stream()
+                    .filter(risk -> risk.canBeConsentedTo() && !accepted.contains(risk))
+                    .forEach(risk -> lackingConsents.add(Consent.of(subjectOf(item), risk)));
+        }
         return Reasons.typed(
                 "to accept that, use RestoreOptions.Builder.consent(" + literal(item)
                         + risks.stream().map(risk -> ", Risk." + risk.name()).collect(Collectors.joining()) + ")",
                 ConsentRequiredException::new);
+    }
+
+    /** A group's id can look like any other text, so it is not parsed. */
+    private static Subject subjectOf(RestoreItem item) {
+        return item instanceof RestoreItem.OfGroup group
+                ? group.partition()
+                        .<Subject>map(partition -> new Subject.GroupOffset(group.groupId(), partition))
+                        .orElseGet(() -> new Subject.Group(group.groupId()))
+                : Subject.parse(item.subject());
+    }
+
+    List<Consent> lackingConsents() {
+        return lackingConsents;
     }
 
     private static String literal(RestoreItem item) {

@@ -140,7 +140,7 @@ final class TopicRestoreRules {
                     item,
                     reason,
                     Reasons.concat(
-                            Steps.consentRemedy(item, risks),
+                            steps.askForConsent(item, risks),
                             "; for a topic of Kafka Streams, reset the" + " application instead, which recreates it"));
         } else if (wanted > now && accepted) {
             steps.addAcceptedRisks(item, risks);
@@ -161,7 +161,7 @@ final class TopicRestoreRules {
                     item,
                     "expected " + Text.count(wanted, "partition") + ", found " + now
                             + "; adding partitions maps keys to different partitions",
-                    Reasons.concat(Steps.consentRemedy(item, risks), ", or addPartitions() for all topics"));
+                    steps.askForConsent(item, risks));
         } else if (wanted < now && ClusterIdentityRules.isSameTopic(backup, target, there)) {
             steps.addNotPossible(
                     item, "it has grown from " + wanted + " to " + now + " partitions, and Kafka cannot remove any");

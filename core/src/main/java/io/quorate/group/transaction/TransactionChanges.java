@@ -2,13 +2,12 @@
 package io.quorate.group.transaction;
 
 import io.quorate.cluster.Gap;
-import io.quorate.cluster.Observed;
 import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.PlanOrigin;
 import io.quorate.internal.admin.Recheck;
-import io.quorate.internal.planning.PlannedSteps;
+import io.quorate.internal.planning.ClusterMismatch;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.unit.Durations;
 import java.time.Duration;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
@@ -77,8 +77,7 @@ public final class TransactionChanges {
      * @return the plan, which lists any problems that prevent it from being applied
      */
     public TransactionPlan plan(List<OpenTransaction> chosen) {
-        TransactionPlan plan = TransactionPlan.of(chosen);
-        return chosen.isEmpty() ? plan : plan.withOriginAndApprovalOf(planDespiteUnknown(chosen));
+        return TransactionPlan.of(chosen, readOrigin(chosen));
     }
 
     /**
@@ -90,14 +89,23 @@ public final class TransactionChanges {
      * @return the plan
      */
     public TransactionPlan planDespiteUnknown(List<OpenTransaction> chosen) {
-        return chosen.isEmpty() ? plan(chosen) : withOrigin(new TransactionPlan(chosen, List.of()));
+        return TransactionPlan.despiteUnknown(chosen, readOrigin(chosen));
     }
 
-    /** The ids are only for the fingerprint: {@link #apply} finds each transaction again, so an outage need not refuse the plan. */
-    private TransactionPlan withOrigin(TransactionPlan plan) {
-        Observed<PlanOrigin> origin =
-                PlanOrigin.read(calls, plan.ends().stream().map(OpenTransaction::partition));
-        return new TransactionPlan(PlannedSteps.withBasis(plan.ends(), origin.orElse(PlanOrigin.UNKNOWN)), List.of());
+    /** An outage need not refuse a plan or its abort, because {@link #apply} finds each transaction again. */
+    private PlanOrigin readOrigin(List<OpenTransaction> chosen) {
+        return chosen.isEmpty()
+                ? PlanOrigin.UNKNOWN
+                : PlanOrigin.read(calls, chosen.stream().map(OpenTransaction::partition))
+                        .orElse(PlanOrigin.UNKNOWN);
+    }
+
+    private Optional<String> findClusterMismatch(TransactionPlan plan) {
+        return plan.origin().equals(PlanOrigin.UNKNOWN)
+                ? Optional.empty()
+                : PlanOrigin.read(calls.briefly(), Stream.empty())
+                        .value()
+                        .flatMap(now -> ClusterMismatch.find(plan.origin().clusterId(), now.clusterId()));
     }
 
     /**
@@ -111,8 +119,10 @@ public final class TransactionChanges {
      */
     public TransactionResult apply(TransactionPlan plan) {
         List<Gap> failures = new ArrayList<>();
-        if (!plan.problems().isEmpty()) {
-            plan.problems().forEach(problem -> failures.add(new Gap("plan", Gap.Kind.FAILED, problem)));
+        List<String> problems =
+                plan.isExecutable() ? findClusterMismatch(plan).stream().toList() : plan.problems();
+        if (!problems.isEmpty()) {
+            problems.forEach(problem -> failures.add(new Gap("plan", Gap.Kind.FAILED, problem)));
             return new TransactionResult(List.of(), failures);
         }
         List<OpenTransaction> now = new ProducerStates(calls)

@@ -6,12 +6,10 @@ import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
-import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
+import io.quorate.result.AbstractPlan;
 import io.quorate.result.Finding;
-import io.quorate.result.Plan;
-import io.quorate.result.PlanChangedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -19,22 +17,37 @@ import java.util.SortedMap;
 /**
  * A plan to abort transactions. Nothing has been changed yet. Consumers with {@code isolation.level=read_committed} never receive the
  * records of an aborted transaction.
- *
- * @param ends the transactions to abort
- * @param problems the reasons why the plan cannot be applied; empty if it can be applied
  */
-public record TransactionPlan(List<OpenTransaction> ends, List<String> problems) implements Plan {
-    /** Copies the lists. */
-    public TransactionPlan {
-        ends = PlannedSteps.copyOf(ends);
-        problems = List.copyOf(problems);
+public final class TransactionPlan extends AbstractPlan {
+    private final List<OpenTransaction> ends;
+    private final List<String> problems;
+    private final PlanOrigin origin;
+    /** Includes the transactions of unknown state. The ticket also covers the plan that aborts those too. */
+    private final List<OpenTransaction> chosen;
+
+    private TransactionPlan(
+            List<OpenTransaction> ends, List<String> problems, PlanOrigin origin, List<OpenTransaction> chosen) {
+        this.ends = List.copyOf(ends);
+        this.problems = List.copyOf(problems);
+        this.origin = origin;
+        this.chosen = List.copyOf(chosen);
+    }
+
+    /** {@return the transactions to abort} */
+    public List<OpenTransaction> ends() {
+        return ends;
+    }
+
+    /** {@return the reasons why the plan cannot be applied; empty if it can be applied} */
+    public List<String> problems() {
+        return problems;
     }
 
     /**
      * Plans to abort the chosen transactions: a hanging one by a marker in its partition, and an ongoing one by fencing its producer. A
      * transaction whose state is unknown, or an empty choice, makes the plan a refused one.
      */
-    static TransactionPlan of(List<OpenTransaction> chosen) {
+    static TransactionPlan of(List<OpenTransaction> chosen, PlanOrigin origin) {
         List<OpenTransaction> ends = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         for (OpenTransaction open : chosen) {
@@ -50,18 +63,16 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
         if (chosen.isEmpty()) {
             problems.add("no transaction was selected");
         }
-        return new TransactionPlan(ends, problems);
+        return new TransactionPlan(ends, problems, origin, chosen);
     }
 
-    /**
-     * Returns this plan with the origin of {@code all}, the plan that also aborts the transactions of unknown state. The approval of the
-     * returned plan then covers {@code all} too.
-     */
-    TransactionPlan withOriginAndApprovalOf(TransactionPlan all) {
-        List<OpenTransaction> own = PlannedSteps.withBasis(
-                ends, PlannedSteps.basisOf(all.ends, PlanOrigin.class).orElse(PlanOrigin.UNKNOWN));
-        return new TransactionPlan(
-                PlannedSteps.withApproval(own, () -> new Approval().addPending(all.facts(), List.of())), problems);
+    /** Like {@link #of}, but also aborts the transactions whose state is unknown. */
+    static TransactionPlan despiteUnknown(List<OpenTransaction> chosen, PlanOrigin origin) {
+        return chosen.isEmpty() ? of(chosen, origin) : new TransactionPlan(chosen, List.of(), origin, chosen);
+    }
+
+    PlanOrigin origin() {
+        return origin;
     }
 
     static JsonObject json(OpenTransaction open) {
@@ -102,14 +113,11 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
                 Repeats.same(text.toString().lines().map(line -> line + "\n").toList()));
     }
 
-    /** {@return the plan as a JSON object with {@code ends}, {@code problems} and {@code text}} See {@code docs/json.md}. */
     @Override
-    public String toJson() {
-        return approval()
-                .writeTicket(PlanFacts.beginJson(isExecutable(), facts())
-                        .put("ends", JsonParts.array(ends, TransactionPlan::json))
-                        .put("problems", problems)
-                        .put("text", describe()));
+    protected JsonObject addDetails(JsonObject json) {
+        return json.put("ends", JsonParts.array(ends, TransactionPlan::json))
+                .put("problems", problems)
+                .put("text", describe());
     }
 
     @Override
@@ -138,19 +146,13 @@ public record TransactionPlan(List<OpenTransaction> ends, List<String> problems)
     }
 
     @Override
-    public void requireSameAs(String approvedJson) {
-        PlanChangedException.throwIfAny(approval().differences(facts(), approvedJson));
-    }
-
-    private Approval approval() {
-        return PlannedSteps.approvalOf(ends);
+    protected Approval approval() {
+        return new Approval().addPending(despiteUnknown(chosen, origin).facts(), List.of());
     }
 
     @Override
     public SortedMap<String, String> facts() {
-        PlanFacts facts = PlannedSteps.basisOf(ends, PlanOrigin.class)
-                .orElse(PlanOrigin.UNKNOWN)
-                .newPlanFacts("transaction abort");
+        PlanFacts facts = origin.newPlanFacts("transaction abort");
         ends.forEach(open -> facts.put(
                 "transaction of producer " + open.writer().producerId() + " in " + open.partition(),
                 open.standing() + " from offset " + open.firstOffset() + ", epoch "

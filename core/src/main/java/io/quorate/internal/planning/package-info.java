@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the plans of several features share: their facts, their stored form, the tickets that approve them, the data that their lists of
- * steps carry, and the wording of refusals, warnings and drifts.
+ * What the plans of several features share: their facts, their stored form, the tickets that approve them, the search for missing
+ * consents, and the wording of refusals, warnings and drifts.
  */
 @NullMarked
 package io.quorate.internal.planning;

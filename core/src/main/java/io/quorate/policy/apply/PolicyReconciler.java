@@ -6,16 +6,16 @@ import io.quorate.access.apply.AccessReconciler;
 import io.quorate.access.apply.AccessResult;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.policy.PolicyChanges;
-import io.quorate.policy.PolicyConsents;
 import io.quorate.policy.PolicyReport;
+import io.quorate.result.Consent;
 import io.quorate.result.OperationResult;
 import io.quorate.topic.Mode;
 import io.quorate.topic.PlanReport;
-import io.quorate.topic.TopicConsent;
 import io.quorate.topic.apply.ReconcileResult;
 import io.quorate.topic.apply.TopicReconciler;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Compares a cluster with its policy and applies the changes that you allow: topics first, then ACLs and quotas. A policy declares the
@@ -84,7 +84,7 @@ public final class PolicyReconciler {
      * @throws IllegalArgumentException if the policy is for another cluster
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
-    public PolicyChanges plan(ClusterPolicy policy, Mode mode, PolicyConsents consents) {
+    public PolicyChanges plan(ClusterPolicy policy, Mode mode, Set<? extends Consent> consents) {
         return plan(observe(policy), mode, consents);
     }
 
@@ -96,14 +96,14 @@ public final class PolicyReconciler {
      * @param consents the accepted risks
      * @return the changes; {@link PolicyChanges#explain} says why each is made
      */
-    public PolicyChanges plan(PolicyReport report, Mode mode, PolicyConsents consents) {
-        return new PolicyChanges(
-                topics.plan(report.topics(), mode, consents.topics().toArray(TopicConsent[]::new)),
-                report.access().plan(mode, consents.access(), access.caller()));
+    public PolicyChanges plan(PolicyReport report, Mode mode, Set<? extends Consent> consents) {
+        return PolicyChanges.of(
+                topics.plan(report.topics(), mode, consents.toArray(Consent[]::new)),
+                report.access().plan(mode, consents, access.caller()));
     }
 
     /**
-     * Creates a plan as {@link #plan(PolicyReport, Mode, PolicyConsents)} does, and returns a report that explains the plan and also shows
+     * Creates a plan as {@link #plan(PolicyReport, Mode, Set)} does, and returns a report that explains the plan and also shows
      * the changes that brokers would reject. Use this method to check a pull request that changes the policy. Brokers validate the steps
      * for topics and quotas if the principal is authorized to make those changes. Otherwise, the steps are checked locally against Apache
      * Kafka's rules, and the returned report marks them as checked locally. Changes nothing in the cluster.
@@ -113,9 +113,9 @@ public final class PolicyReconciler {
      * @param consents the accepted risks
      * @return the plan report, which can be rendered as text or JSON; its exit code is 1 if brokers would reject a step
      */
-    public PlanReport check(PolicyReport report, Mode mode, PolicyConsents consents) {
-        return topics.check(report.topics(), mode, consents.topics().toArray(TopicConsent[]::new))
-                .with("access", access.check(report.access(), mode, consents.access()));
+    public PlanReport check(PolicyReport report, Mode mode, Set<? extends Consent> consents) {
+        return topics.check(report.topics(), mode, consents.toArray(Consent[]::new))
+                .with("access", access.check(report.access(), mode, consents));
     }
 
     /**
@@ -129,10 +129,9 @@ public final class PolicyReconciler {
      * @throws IllegalArgumentException if the policy is for another cluster
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; completed changes are not rolled back
      */
-    public PolicyResult apply(ClusterPolicy policy, Mode mode, PolicyConsents consents) {
-        ReconcileResult ofTopics =
-                topics.apply(policy.topics(), mode, consents.topics().toArray(TopicConsent[]::new));
-        AccessResult ofAccess = access.apply(policy.access(), mode, consents.access());
+    public PolicyResult apply(ClusterPolicy policy, Mode mode, Set<? extends Consent> consents) {
+        ReconcileResult ofTopics = topics.apply(policy.topics(), mode, consents.toArray(Consent[]::new));
+        AccessResult ofAccess = access.apply(policy.access(), mode, consents);
         return new PolicyResult(ofTopics, ofAccess);
     }
 
@@ -145,10 +144,13 @@ public final class PolicyReconciler {
      */
     public OperationResult applyPlan(PolicyChanges changes) {
         List<OperationResult> results = new ArrayList<>();
-        if (!changes.topics().steps().isEmpty() || !changes.topics().leftOut().isEmpty()) {
+        boolean hasAccessPart = !changes.access().steps().isEmpty()
+                || !changes.access().leftOut().isEmpty();
+        // Even an empty plan is applied in one of its parts, which refuses it on another cluster.
+        if (!changes.topics().steps().isEmpty() || !changes.topics().leftOut().isEmpty() || !hasAccessPart) {
             results.add(topics.applyPlan(changes.topics()));
         }
-        if (!changes.access().steps().isEmpty() || !changes.access().leftOut().isEmpty()) {
+        if (hasAccessPart) {
             results.add(access.applyPlan(changes.access()));
         }
         return OperationResult.allOf(results);

@@ -248,13 +248,7 @@ final class DeletionMoveRun {
         Map<String, ResetTarget> targets = new HashMap<>();
         offsets.forEach((groupId, ofGroup) -> targets.put(groupId, new ResetTarget.Offsets(ofGroup)));
         return groups.planAll(targets).stream()
-                .map(reset -> new ResetPlan(
-                        reset.request(),
-                        reset.changes().stream()
-                                .filter(change -> change.from().orElse(change.to()) < change.to())
-                                .toList(),
-                        reset.problems(),
-                        List.of()))
+                .map(reset -> reset.only(change -> change.from().orElse(change.to()) < change.to()))
                 .toList();
     }
 }

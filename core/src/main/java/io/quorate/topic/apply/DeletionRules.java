@@ -11,6 +11,7 @@ import io.quorate.group.PartitionLag;
 import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.gap.GapSubjects;
+import io.quorate.internal.planning.ClusterMismatch;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.InternalTopics;
@@ -202,9 +203,9 @@ final class DeletionRules {
 
     /** Returns why a plan is outdated; empty if it still holds. {@code replanned} is a new plan for the same offsets or whole topic. */
     static List<String> reasonsOutdated(RecordDeletionPlan plan, RecordDeletionPlan replanned) {
-        if (!plan.clusterId().equals(replanned.clusterId())) {
-            return List.of("the plan is for cluster " + plan.clusterId() + ", but this is cluster "
-                    + replanned.clusterId() + "; check bootstrap.servers, or plan again");
+        Optional<String> mismatch = ClusterMismatch.find(plan.clusterId(), replanned.clusterId());
+        if (mismatch.isPresent()) {
+            return List.of(mismatch.get());
         }
         List<String> problems = new ArrayList<>(replanned.problems());
         replanned.topicIds().forEach((topic, id) -> {

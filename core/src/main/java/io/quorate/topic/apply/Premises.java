@@ -6,8 +6,8 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.InheritedConfigs;
-import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.topic.ConfigRisk;
+import io.quorate.topic.TopicPlanBasis;
 import io.quorate.topic.TopicStep;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,14 +27,10 @@ final class Premises {
 
     private final ClusterState now;
     private final InheritedConfigs inherited;
-    private final Function<Object, Optional<String>> plannerObjections;
+    private final Function<TopicStep, Optional<String>> plannerObjections;
 
-    /** False for a plan that was built from a copy of the steps. */
-    private final boolean hasPlannerRules;
-
-    Premises(List<TopicStep> plan, ClusterState now) {
-        this.plannerObjections = PlannedSteps.topicReview(plan).objectionsIn(now);
-        this.hasPlannerRules = !PlannedSteps.topicReview(plan).equals(PlannedSteps.TopicReview.NONE);
+    Premises(TopicPlanBasis basis, ClusterState now) {
+        this.plannerObjections = basis.objectionsIn(now);
         this.now = now;
         this.inherited = new InheritedConfigs(now);
     }
@@ -109,7 +105,7 @@ final class Premises {
                 .flatMap(configs -> Optional.ofNullable(configs.values().get(key)).stream())
                 .map(ConfigValue::value)
                 .toList();
-        return hasPlannerRules && isAmong(key, planned, defaults) && isAmong(key, present, defaults);
+        return isAmong(key, planned, defaults) && isAmong(key, present, defaults);
     }
 
     /**
@@ -119,8 +115,7 @@ final class Premises {
     private boolean differsOnlyByStoppedBrokers(Topic topic, String key, String plannedDefaults) {
         Set<String> readDefaults = inherited.brokersByDefaultValue(key).keySet();
         List<String> planned = List.of(OR.split(plannedDefaults, -1));
-        return hasPlannerRules
-                && !now.onlineBrokers().containsAll(InheritedConfigs.replicaBrokers(topic, Set.of()))
+        return !now.onlineBrokers().containsAll(InheritedConfigs.replicaBrokers(topic, Set.of()))
                 && !readDefaults.isEmpty()
                 && readDefaults.stream().allMatch(value -> isAmong(key, value, planned));
     }

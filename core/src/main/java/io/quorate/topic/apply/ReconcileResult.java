@@ -5,7 +5,6 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
-import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.internal.planning.RefusalCause;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
@@ -83,7 +82,8 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                 .filter(drift -> !seen.contains(identity(drift)))
                 .map(drift -> new TopicChanges.LeftOut(drift, drift.remedy()))
                 .toList();
-        new TopicChanges(changes.clusterId(), List.of(), appeared)
+        changes.only(_ -> false)
+                .leavingOut(Set.of(), appeared)
                 .explain(after)
                 .sections()
                 .values()
@@ -106,30 +106,15 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
     /** Returns a copy with only the successful steps. The next attempt of a start-up check plans the others again. */
     ReconcileResult doneOnly() {
         List<StepResult> done = results.stream().filter(StepResult::isSuccess).toList();
-        return new ReconcileResult(
-                before,
-                new TopicChanges(
-                        changes.clusterId(),
-                        PlannedSteps.partOfTopicPlan(
-                                changes.steps(),
-                                done.stream().map(StepResult::step).toList()),
-                        List.of()),
-                done,
-                after);
+        Set<TopicStep> doneSteps = done.stream().map(StepResult::step).collect(Collectors.toSet());
+        return new ReconcileResult(before, changes.only(doneSteps::contains), done, after);
     }
 
     /** Merges this result with that of a later pass. The result has the steps of both, and the remaining drifts of the later one. */
     ReconcileResult followedBy(ReconcileResult next) {
-        List<TopicStep> steps = new ArrayList<>(changes.steps());
-        steps.addAll(next.changes.steps());
         List<StepResult> all = new ArrayList<>(results);
         all.addAll(next.results);
-        var warnings = new HashMap<>(PlannedSteps.growthWarnings(changes.steps()));
-        warnings.putAll(PlannedSteps.growthWarnings(next.changes.steps()));
-        List<TopicStep> both =
-                PlannedSteps.withTopicBasis(steps, Set.of(), Map.of(), PlannedSteps.TopicReview.NONE, warnings);
-        return new ReconcileResult(
-                before, new TopicChanges(changes.clusterId(), both, next.changes.leftOut()), all, next.after);
+        return new ReconcileResult(before, changes.followedBy(next.changes), all, next.after);
     }
 
     /** Names the topics that got a value which could delete records under the default of a broker that was asked in vain. */
@@ -153,9 +138,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
         return results.stream()
                 .filter(result -> result.step() instanceof TopicStep.GrowPartitions
                         && (result.isSuccess() || result.outcome() == StepResult.Outcome.NOT_USABLE_YET))
-                .flatMap(result -> PlannedSteps.streamsWarning(
-                        changes.steps(), result.step().topic())
-                        .stream())
+                .flatMap(result -> changes.basis().streamsWarning(result.step().topic()).stream())
                 .map(warning -> "warning: " + warning);
     }
 
@@ -214,7 +197,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                 + leftOut
                 + (others.isEmpty() && !isSuccess()
                         ? ""
-                        : "\n" + new TopicReport(after.state(), others, after.comparedTopics()).describe());
+                        : "\n" + new TopicReport(after.state(), others, after.comparedTopics(), Map.of()).describe());
         return Reasons.from(text, reasons(topic -> true, after.violations()));
     }
 

@@ -3,10 +3,12 @@ package io.quorate.topic.apply;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.ClusterState;
+import io.quorate.internal.admin.WriteOutcome;
+import io.quorate.result.Consent;
+import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import io.quorate.topic.Mode;
 import io.quorate.topic.TopicChanges;
-import io.quorate.topic.TopicConsent;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicReport;
 import io.quorate.topic.TopicStep;
@@ -20,7 +22,7 @@ import java.util.function.Supplier;
 
 /** Runs one pass of {@link TopicReconciler}: reads, plans, writes, waits until the changed topics are usable, and reads again. */
 record ReconcileRun(TopicReads reads, ReplicaSteps replicas, Time time, Duration usableWithin) {
-    ReconcileResult apply(TopicPolicies policies, Mode mode, Set<TopicConsent> consents, Occasion occasion) {
+    ReconcileResult apply(TopicPolicies policies, Mode mode, Set<Consent> consents, Occasion occasion) {
         ReconcileResult first = applyOnce(policies, mode, consents, occasion);
         boolean hasNewReplicas = first.results().stream()
                 .anyMatch(result -> result.step() instanceof TopicStep.ChangeReplicationFactor
@@ -30,8 +32,7 @@ record ReconcileRun(TopicReads reads, ReplicaSteps replicas, Time time, Duration
         return hasNewReplicas ? first.followedBy(applyOnce(policies, mode, consents, occasion)) : first;
     }
 
-    private ReconcileResult applyOnce(
-            TopicPolicies policies, Mode mode, Set<TopicConsent> consents, Occasion occasion) {
+    private ReconcileResult applyOnce(TopicPolicies policies, Mode mode, Set<Consent> consents, Occasion occasion) {
         TopicReport before = reads.report(policies, mode);
         TopicChanges changes = replicas.withoutImpossibleSteps(before, before.plan(mode, consents), occasion);
         if (changes.steps().isEmpty()) {
@@ -47,8 +48,12 @@ record ReconcileRun(TopicReads reads, ReplicaSteps replicas, Time time, Duration
         return new ReconcileResult(before, changes, run.results(), reads.validate(policies, after));
     }
 
-    List<StepResult> apply(TopicChanges changes) {
+    List<? extends OperationResult> apply(TopicChanges changes) {
         TopicChangeRun run = new TopicChangeRun(reads, changes, Optional.empty());
+        Optional<String> mismatch = run.findClusterMismatch();
+        if (mismatch.isPresent()) {
+            return List.of(WriteOutcome.refused("change topics", mismatch.get()));
+        }
         applyAndAwaitUsable(run, () -> reads.state(changes.steps()), topic -> true);
         return run.results();
     }

@@ -10,10 +10,10 @@ import io.quorate.internal.records.TruncationSearch;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.unit.Durations;
 import io.quorate.records.Records;
+import io.quorate.result.Consent;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import io.quorate.topic.Risk;
-import io.quorate.topic.TopicConsent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -186,7 +186,7 @@ public final class RecordDeletion {
      * @param consents your acceptance of {@link Risk#DATA_LOSS} for each topic that loses records
      * @return the result, with the reason for each failure
      */
-    public OperationResult apply(RecordDeletionPlan plan, TopicConsent... consents) {
+    public OperationResult apply(RecordDeletionPlan plan, Consent... consents) {
         return apply(plan, List.of(consents));
     }
 
@@ -210,9 +210,9 @@ public final class RecordDeletion {
      * @param consents your acceptance of {@link Risk#DATA_LOSS} for each topic that loses records
      * @return the result. It is successful if Kafka reports every new log start offset, and if all planned group offsets were committed
      */
-    public OperationResult apply(RecordDeletionPlan plan, Collection<TopicConsent> consents) {
+    public OperationResult apply(RecordDeletionPlan plan, Collection<? extends Consent> consents) {
         List<String> problems = new ArrayList<>(plan.problems());
-        plan.requiredConsents().stream()
+        plan.findMissingConsents().stream()
                 .filter(consent -> !consents.contains(consent))
                 .forEach(consent -> problems.add(Reasons.typed(
                         "topic " + consent.topic() + " would lose records; consent with new TopicConsent(\""

@@ -14,9 +14,8 @@ import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.records.TruncationSearch;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
+import io.quorate.result.AbstractPlan;
 import io.quorate.result.Finding;
-import io.quorate.result.Plan;
-import io.quorate.result.PlanChangedException;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
 import io.quorate.topic.apply.DeletionMoves.Choice;
@@ -32,7 +31,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /** A plan to delete records, with any problems that block it. Nothing has been changed yet. Immutable. */
-public final class RecordDeletionPlan implements Plan {
+public final class RecordDeletionPlan extends AbstractPlan {
     static final String KIND = "record deletion";
 
     private final String clusterId;
@@ -144,8 +143,8 @@ public final class RecordDeletionPlan implements Plan {
         return problems;
     }
 
-    /** {@return the risks that you must accept to apply the plan: {@link Risk#DATA_LOSS} for each topic that loses records} */
-    public List<TopicConsent> requiredConsents() {
+    @Override
+    protected List<TopicConsent> findMissingConsents() {
         return cuts.stream()
                 .filter(cut -> cut.deleted() > 0)
                 .map(cut -> new TopicConsent(cut.partition().topic(), Risk.DATA_LOSS))
@@ -246,7 +245,7 @@ public final class RecordDeletionPlan implements Plan {
                             : "note: a group is moved only by a principal with READ on it and on the topic;"
                                     + " leavingGroups() moves none");
         }
-        if (!requiredConsents().isEmpty()) {
+        if (!findMissingConsents().isEmpty()) {
             lines.add("note: " + TopicReaders.UNSEEN_READERS_NOTE);
         }
         notes.forEach(note -> lines.add("note: " + note));
@@ -255,27 +254,15 @@ public final class RecordDeletionPlan implements Plan {
                 Gap::subject,
                 gap -> "note: more groups may be affected; could not read " + gap.describe()));
         lines.addAll(Repeats.same(
-                requiredConsents(),
+                findMissingConsents(),
                 TopicConsent::topic,
                 consent -> "needs consent to DATA_LOSS for topic " + consent.topic()));
         return lines.isEmpty() ? "No records to delete.\n" : "Delete records\n  " + String.join("\n  ", lines) + "\n";
     }
 
-    /**
-     * {@return the plan as a JSON object, which {@link RecordDeletion#restorePlan} reads back} The object has {@code clusterId},
-     * {@code problems}, {@code cuts}, {@code groups}, {@code gaps} and {@code movesGroups}. The default plan has
-     * {@code movesStoppedGroups}, which is false after {@link #leavingGroups()}. Later releases may add fields.
-     *
-     * <p>Each cut (a partition's offset range to delete) has {@code topic}, {@code partition}, {@code before}, {@code logStart},
-     * {@code logEnd} and {@code deleted}, and {@code leaderEpoch} if the broker reports it. Each group has {@code groupId}, {@code topic},
-     * {@code partition}, {@code unread} and {@code needsMove}.
-     * A group with a committed offset also has {@code commit}, and one that cannot be moved has {@code obstacle}: {@code MEMBERS},
-     * {@code NO_READ_ON_GROUP} or {@code NO_READ_ON_TOPIC}. Each gap describes something that could not be read, and
-     * has {@code subject}, {@code kind} and {@code cause}.
-     */
     @Override
-    public String toJson() {
-        return approval().writeTicket(moves.addToPlan(json(this)));
+    protected JsonObject addDetails(JsonObject json) {
+        return moves.addToPlan(addCutsAndGroups(json));
     }
 
     @Override
@@ -299,16 +286,16 @@ public final class RecordDeletionPlan implements Plan {
     }
 
     @Override
-    public void requireSameAs(String approvedJson) {
-        PlanChangedException.throwIfAny(approval().differences(facts(), approvedJson));
-        PlanChangedException.throwIfAny(StoredPlanJson.read(
+    protected List<String> differencesInDetails(String approvedJson) {
+        return StoredPlanJson.read(
                 approvedJson,
                 stored -> stored.get(DeletionMoves.STOPPED_FIELD).isPresent()
                         ? DeletionRules.differencesInMoves(read(stored, movesGroups()), this)
-                        : List.of()));
+                        : List.of());
     }
 
-    private Approval approval() {
+    @Override
+    protected Approval approval() {
         return approval(List.of());
     }
 
@@ -368,9 +355,8 @@ public final class RecordDeletionPlan implements Plan {
                 .withMarks(DeletionLogMarks.read(json));
     }
 
-    JsonObject json(Plan plan) {
-        return PlanFacts.beginJson(plan.isExecutable(), plan.facts())
-                .put("format", StoredPlanJson.FORMAT)
+    JsonObject addCutsAndGroups(JsonObject json) {
+        return json.put("format", StoredPlanJson.FORMAT)
                 .put("clusterId", clusterId)
                 .put("topicIds", new TreeMap<>(topicIds))
                 .put("notes", notes)
@@ -421,10 +407,5 @@ public final class RecordDeletionPlan implements Plan {
                         cuts.stream()
                                 .map(cut -> JsonParts.partition(cut.partition()).put("offset", cut.before()))
                                 .toList()));
-    }
-
-    @Override
-    public String toString() {
-        return describe();
     }
 }

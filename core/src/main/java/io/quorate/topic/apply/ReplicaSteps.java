@@ -3,7 +3,6 @@ package io.quorate.topic.apply;
 
 import io.quorate.error.KafkaOperationException;
 import io.quorate.error.OperationInterruptedException;
-import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.internal.text.Reasons;
 import io.quorate.topic.TopicChanges;
 import io.quorate.topic.TopicDrift;
@@ -11,7 +10,6 @@ import io.quorate.topic.TopicReport;
 import io.quorate.topic.TopicStep;
 import io.quorate.topic.apply.StepResult.Outcome;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,19 +64,14 @@ final class ReplicaSteps {
             return changes;
         }
         Set<String> topics = replicas.stream().map(TopicStep::topic).collect(Collectors.toSet());
-        List<TopicChanges.LeftOut> leftOut = new ArrayList<>(changes.leftOut());
-        report.drifts().stream()
-                .filter(drift -> drift instanceof TopicDrift.ReplicationFactor && topics.contains(drift.topic()))
-                .map(drift -> new TopicChanges.LeftOut(drift, isStartUpWithoutWait ? NOT_AT_START : ENGINE_MISSING))
-                .forEach(leftOut::add);
-        return new TopicChanges(
-                changes.clusterId(),
-                PlannedSteps.partOfTopicPlan(
-                        changes.steps(),
-                        changes.steps().stream()
-                                .filter(step -> !replicas.contains(step))
-                                .toList()),
-                leftOut);
+        return changes.leavingOut(
+                replicas,
+                report.drifts().stream()
+                        .filter(drift ->
+                                drift instanceof TopicDrift.ReplicationFactor && topics.contains(drift.topic()))
+                        .map(drift ->
+                                new TopicChanges.LeftOut(drift, isStartUpWithoutWait ? NOT_AT_START : ENGINE_MISSING))
+                        .toList());
     }
 
     private synchronized Optional<TopicReassigner> engine() {

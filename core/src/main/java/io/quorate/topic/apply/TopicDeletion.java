@@ -9,9 +9,9 @@ import io.quorate.internal.planning.RefusalCause;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.unit.Durations;
+import io.quorate.result.Consent;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
-import io.quorate.topic.TopicConsent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,7 +97,7 @@ public final class TopicDeletion {
      * @param consents the risks that you accept, which must include {@code DATA_LOSS} for the topic even if the topic is empty
      * @return a success if the controller has deleted the topic; brokers may still list the topic for a short time
      */
-    public OperationResult apply(TopicDeletionPlan plan, TopicConsent... consents) {
+    public OperationResult apply(TopicDeletionPlan plan, Consent... consents) {
         String topic = plan.topic();
         List<String> problems = new ArrayList<>(plan.problems());
         if (!List.of(consents).containsAll(plan.requiredConsents())) {

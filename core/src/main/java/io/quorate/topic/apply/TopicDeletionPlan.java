@@ -3,15 +3,15 @@ package io.quorate.topic.apply;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
+import io.quorate.result.AbstractPlan;
 import io.quorate.result.Finding;
-import io.quorate.result.Plan;
-import io.quorate.result.PlanChangedException;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
 import io.quorate.topic.apply.RecordDeletionPlan.AffectedGroup;
@@ -31,7 +31,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /** A plan to delete a topic, with the data that would be lost and any blocking problems. Nothing has been changed yet. Immutable. */
-public final class TopicDeletionPlan implements Plan {
+public final class TopicDeletionPlan extends AbstractPlan {
     static final String KIND = "topic deletion";
 
     private final String topic;
@@ -111,8 +111,8 @@ public final class TopicDeletionPlan implements Plan {
         return records.problems();
     }
 
-    /** {@return the risks that you must accept to apply the plan: {@link Risk#DATA_LOSS} for the topic} */
-    public List<TopicConsent> requiredConsents() {
+    @Override
+    protected List<TopicConsent> findMissingConsents() {
         return List.of(new TopicConsent(topic, Risk.DATA_LOSS));
     }
 
@@ -185,22 +185,15 @@ public final class TopicDeletionPlan implements Plan {
         return String.join("\n  ", lines) + "\n";
     }
 
-    /**
-     * {@return the plan as a JSON object} It has all fields of a {@link RecordDeletionPlan} except {@code movesGroups}. It also has
-     * {@code topic}, {@code activeGroups}, {@code readers} (all groups with commits or members in the topic) and {@code lastWrite}. If the
-     * plan has warnings about Kafka Streams applications, the field {@code streamsWarnings} lists the warnings. A cut has no
-     * {@code leaderEpoch}, but may have {@code highestTimestamp}, in milliseconds since the epoch, or -1 if the partition hides it.
-     */
     @Override
-    public String toJson() {
-        return approval()
-                .writeTicket(records.json(this)
-                        .put("idle", idle)
-                        .put("topic", topic)
-                        .put("activeGroups", activeGroups)
-                        .put("readers", readers)
-                        .put("streamsWarnings", Optional.of(streamsWarnings).filter(all -> !all.isEmpty()))
-                        .put("lastWrite", lastWrite.map(Instant::toString)));
+    protected JsonObject addDetails(JsonObject json) {
+        return records.addCutsAndGroups(json)
+                .put("idle", idle)
+                .put("topic", topic)
+                .put("activeGroups", activeGroups)
+                .put("readers", readers)
+                .put("streamsWarnings", Optional.of(streamsWarnings).filter(all -> !all.isEmpty()))
+                .put("lastWrite", lastWrite.map(Instant::toString));
     }
 
     @Override
@@ -219,16 +212,15 @@ public final class TopicDeletionPlan implements Plan {
     }
 
     @Override
-    public void requireSameAs(String approvedJson) {
-        PlanChangedException.throwIfAny(approval().differences(facts(), approvedJson));
+    protected List<String> differencesInDetails(String approvedJson) {
         // These readers are not terms of the approval, because that would void the tickets that do not list them.
-        PlanChangedException.throwIfAny(
-                readersMissingFrom(StoredPlanJson.read(approvedJson, TopicDeletionPlan::storedReaders))
-                        .map(group -> "risk to group " + group + ": not in the approved plan")
-                        .toList());
+        return readersMissingFrom(StoredPlanJson.read(approvedJson, TopicDeletionPlan::storedReaders))
+                .map(group -> "risk to group " + group + ": not in the approved plan")
+                .toList();
     }
 
-    private Approval approval() {
+    @Override
+    protected Approval approval() {
         return records.approval(activeGroups).toleratingFewerVictims("active groups", activeGroups);
     }
 
@@ -239,10 +231,5 @@ public final class TopicDeletionPlan implements Plan {
                 .put("partitions of topic " + topic, records.cuts().size())
                 .put("active groups", activeGroups)
                 .toMap();
-    }
-
-    @Override
-    public String toString() {
-        return describe();
     }
 }

@@ -12,6 +12,7 @@ import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.topic.RecordTime;
 import io.quorate.observe.Section;
+import io.quorate.result.Consent;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicChanges;
@@ -21,6 +22,7 @@ import io.quorate.topic.TopicPolicy;
 import io.quorate.topic.TopicReport;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -212,6 +214,21 @@ public final class TopicOperations {
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public TopicChanges planPartitions(String topic, int total, Risk... accepted) {
+        return planPartitions(
+                topic,
+                total,
+                Stream.of(accepted).map(risk -> new TopicConsent(topic, risk)).toList());
+    }
+
+    /**
+     * Like {@link #planPartitions(String, int, Risk...)}, with consents such as the {@link TopicChanges#requiredConsents()} of an earlier plan.
+     *
+     * @param topic the topic name
+     * @param total the partition count afterwards
+     * @param consents the risks that you accept
+     * @return a plan that adds the partitions, or that explains why they cannot be added
+     */
+    public TopicChanges planPartitions(String topic, int total, Collection<? extends Consent> consents) {
         TopicReconciler reconciler = TopicReconciler.builder(calls.admin())
                 .callTimeout(calls.callTimeout())
                 .build();
@@ -223,13 +240,7 @@ public final class TopicOperations {
             var _ = lookup.read(topic, "add partitions to topic " + topic);
             throw lookup.missingTopicError("add partitions to", topic);
         }
-        return reconciler.plan(
-                report,
-                Mode.RECONCILE,
-                Stream.of(accepted)
-                        .distinct()
-                        .map(risk -> new TopicConsent(topic, risk))
-                        .toArray(TopicConsent[]::new));
+        return reconciler.plan(report, Mode.RECONCILE, consents.toArray(Consent[]::new));
     }
 
     /**

@@ -10,7 +10,6 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.TopicDefaultsReader;
 import io.quorate.internal.config.ControllerElections;
 import io.quorate.internal.config.InheritedConfigs;
-import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.NearestName;
 import io.quorate.internal.topic.ReplicationFactorEvidence;
@@ -18,6 +17,7 @@ import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.time.Time;
 import io.quorate.topic.ConfigRisk;
+import io.quorate.topic.GrowthWarning;
 import io.quorate.topic.Mode;
 import io.quorate.topic.ReplicaDefaults;
 import io.quorate.topic.Risk;
@@ -208,12 +208,9 @@ final class TopicReads {
                 ? streamsReaders(names)
                 : Optional.of(new TopicReaders(
                         TopicReaders.groups(calls, names).observe(report.state()), TopicReaders.topics(calls)));
-        Map<String, PlannedSteps.GrowthWarning> readers = new HashMap<>();
+        Map<String, GrowthWarning> readers = new HashMap<>();
         found.ifPresent(all -> growing.forEach(drift -> readers.put(drift.topic(), all.describeGrowth(drift.topic()))));
-        return new TopicReport(
-                report.state(),
-                PlannedSteps.withBasis(report.drifts(), new PlannedSteps.ReaderWarnings(readers)),
-                report.comparedTopics());
+        return new TopicReport(report.state(), report.drifts(), report.comparedTopics(), readers);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.connection.Diagnoses;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.unit.Durations;
+import io.quorate.result.Consent;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import io.quorate.topic.Mode;
@@ -155,7 +156,7 @@ public final class TopicReconciler {
     }
 
     /**
-     * Reads the topics and plans what {@link #apply(TopicPolicies, Mode, TopicConsent...)} would do. Changes nothing in the cluster.
+     * Reads the topics and plans what {@link #apply(TopicPolicies, Mode, Consent...)} would do. Changes nothing in the cluster.
      *
      * @param policies the declared topics
      * @param mode the allowed changes
@@ -165,7 +166,7 @@ public final class TopicReconciler {
      * @throws IllegalArgumentException if the policies are for another cluster
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
-    public TopicChanges plan(TopicPolicies policies, Mode mode, TopicConsent... consents) {
+    public TopicChanges plan(TopicPolicies policies, Mode mode, Consent... consents) {
         return plan(observe(policies), mode, consents);
     }
 
@@ -177,12 +178,12 @@ public final class TopicReconciler {
      * @param consents the accepted risks, by topic
      * @return the changes; {@link TopicChanges#explain(TopicReport)} says why each is made
      */
-    public TopicChanges plan(TopicReport report, Mode mode, TopicConsent... consents) {
-        return validated(report, mode, Set.of(consents)).changes();
+    public TopicChanges plan(TopicReport report, Mode mode, Consent... consents) {
+        return validated(report, mode, Set.copyOf(List.of(consents))).changes();
     }
 
     /**
-     * Explains the plan that {@link #plan(TopicReport, Mode, TopicConsent...)} makes, and says which steps brokers have not validated.
+     * Explains the plan that {@link #plan(TopicReport, Mode, Consent...)} makes, and says which steps brokers have not validated.
      *
      * <p>Brokers validate new topics and config changes, and run their policy plug-ins on them. Partitions count against the controller
      * mutation quota even if they are only validated. If such a quota is set, or quotas cannot be read, this method therefore has the
@@ -199,11 +200,11 @@ public final class TopicReconciler {
      * @param consents the accepted risks, by topic
      * @return the plan, with text, JSON and an exit code
      */
-    public PlanReport check(TopicReport report, Mode mode, TopicConsent... consents) {
-        return validated(report, mode, Set.of(consents)).explain();
+    public PlanReport check(TopicReport report, Mode mode, Consent... consents) {
+        return validated(report, mode, Set.copyOf(List.of(consents))).explain();
     }
 
-    private ValidatedPlan validated(TopicReport report, Mode mode, Set<TopicConsent> consents) {
+    private ValidatedPlan validated(TopicReport report, Mode mode, Set<Consent> consents) {
         return ValidatedPlan.of(
                 calls(),
                 report,
@@ -223,8 +224,9 @@ public final class TopicReconciler {
      * @throws IllegalArgumentException if the policies are for another cluster
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
-    public ReconcileResult apply(TopicPolicies policies, Mode mode, TopicConsent... consents) {
-        return run(TopicReads.complete(calls(), time)).apply(policies, mode, Set.of(consents), Occasion.ANY_TIME);
+    public ReconcileResult apply(TopicPolicies policies, Mode mode, Consent... consents) {
+        return run(TopicReads.complete(calls(), time))
+                .apply(policies, mode, Set.copyOf(List.of(consents)), Occasion.ANY_TIME);
     }
 
     /**
@@ -264,7 +266,7 @@ public final class TopicReconciler {
     }
 
     /** Returns the result of each step, in order, without the violations that the plan leaves unfixed. */
-    List<StepResult> applySteps(TopicChanges changes) {
+    List<? extends OperationResult> applySteps(TopicChanges changes) {
         return run(TopicReads.complete(calls(), time)).apply(changes);
     }
 
@@ -336,10 +338,10 @@ public final class TopicReconciler {
      * @throws io.quorate.observe.ClusterObservationException if no broker responds in time, or the login fails
      * @throws IllegalArgumentException if the policies are for another cluster; nothing was changed then
      */
-    public StartUpResult ensure(TopicPolicies policies, Mode mode, Duration timeout, TopicConsent... consents) {
+    public StartUpResult ensure(TopicPolicies policies, Mode mode, Duration timeout, Consent... consents) {
         TopicReads reads = startUpReads(mode, timeout);
         ReconcileResult result = startUp(
-                        () -> run(reads).apply(policies, mode, Set.of(consents), Occasion.START_UP),
+                        () -> run(reads).apply(policies, mode, Set.copyOf(List.of(consents)), Occasion.START_UP),
                         StartUpRetry.confirming(policies, mode),
                         StartUpPolicy.waitUpTo(reads.waitAtMost(timeout).plusMillis(1)))
                 .result()
@@ -382,14 +384,14 @@ public final class TopicReconciler {
      * @throws IllegalArgumentException if the policies are for another cluster
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
-    public TopicStartUp start(TopicPolicies policies, Mode mode, StartUpPolicy startUp, TopicConsent... consents) {
+    public TopicStartUp start(TopicPolicies policies, Mode mode, StartUpPolicy startUp, Consent... consents) {
         TopicReads reads = switch (startUp) {
             case StartUpPolicy.FailFast _ -> TopicReads.atStartUp(calls().withQuotaWait(usableWithin), time);
             case StartUpPolicy.WaitUpTo wait -> startUpReads(mode, wait.timeout());
             case StartUpPolicy.ContinueAndRetry _ -> TopicReads.atStartUp(calls(), time);
         };
         return startUp(
-                () -> run(reads).apply(policies, mode, Set.of(consents), Occasion.START_UP),
+                () -> run(reads).apply(policies, mode, Set.copyOf(List.of(consents)), Occasion.START_UP),
                 StartUpRetry.waitingForTopics(mode),
                 startUp instanceof StartUpPolicy.WaitUpTo wait
                         ? StartUpPolicy.waitUpTo(

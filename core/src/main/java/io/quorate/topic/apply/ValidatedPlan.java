@@ -4,7 +4,6 @@ package io.quorate.topic.apply;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.WriteMode;
-import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.internal.planning.Rejections;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.TopicChanges;
@@ -150,20 +149,17 @@ final class ValidatedPlan {
         Map<String, List<TopicDrift>> driftsToFix = report.violations().stream()
                 .filter(drift -> !alreadyLeftOut.contains(drift))
                 .collect(Collectors.groupingBy(TopicDrift::topic));
-        List<TopicStep> steps = new ArrayList<>();
-        List<TopicChanges.LeftOut> leftOut = new ArrayList<>(planned.leftOut());
+        List<TopicChanges.LeftOut> leftOut = new ArrayList<>();
         for (TopicStep step : planned.steps()) {
             String reason = rejections.get(step);
-            if (reason == null) {
-                steps.add(step);
-            } else {
+            if (reason != null) {
                 driftsToFix.getOrDefault(step.topic(), List.of()).stream()
                         .filter(drift -> fixes(step, drift))
                         .forEach(drift ->
                                 leftOut.add(new TopicChanges.LeftOut(drift, Rejections.rejectionReason(reason))));
             }
         }
-        return new TopicChanges(planned.clusterId(), PlannedSteps.partOfTopicPlan(planned.steps(), steps), leftOut);
+        return planned.leavingOut(rejections.keySet(), leftOut);
     }
 
     private static boolean fixes(TopicStep step, TopicDrift drift) {

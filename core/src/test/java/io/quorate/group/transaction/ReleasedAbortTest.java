@@ -3,7 +3,6 @@ package io.quorate.group.transaction;
 
 import io.quorate.cluster.Clusters;
 import io.quorate.internal.admin.PlanOrigin;
-import io.quorate.internal.planning.PlannedSteps;
 import io.quorate.result.ReleasedTicket;
 import java.io.IOException;
 import java.util.List;
