@@ -21,6 +21,7 @@ import io.quorate.health.HealthCheck;
 import io.quorate.health.HealthPolicy;
 import io.quorate.internal.admin.BrokerCertificates;
 import io.quorate.internal.connection.Diagnoses;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.unit.Durations;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
@@ -38,6 +39,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
@@ -69,38 +71,31 @@ import org.jspecify.annotations.Nullable;
  * and closes it.
  */
 public final class Quorate implements AutoCloseable {
-    static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
+    /** How long a backup may look up the timestamps of committed offsets by default. */
+    private static final Duration RECORD_TIMES_TIMEOUT = Duration.ofMinutes(1);
 
-    private final Admin admin;
+    private final FeatureContext context;
     private final @Nullable Records records;
     private final @Nullable Map<String, ?> settings;
-    private final Duration callTimeout;
-    private final Time time;
-    private final boolean assumeVisible;
+
     private final Claims claims;
     private final AtomicBoolean closed;
 
     /** With client settings, this instance owns its {@code Admin}. */
     Quorate(Builder builder, @Nullable Map<String, ?> settings) {
-        this.admin = builder.admin;
-        this.callTimeout = builder.callTimeout;
+        this.context = new FeatureContext(builder.admin, builder.callTimeout, builder.time, builder.assumeVisible);
         this.closed = new AtomicBoolean();
-        this.records = settings == null ? null : Records.using(admin, settings, callTimeout, closed::get);
-        this.claims = Claims.using(admin, settings, callTimeout);
+        this.records = settings == null ? null : new Records(context, settings, closed::get);
+        this.claims = new Claims(context, settings);
         this.settings = settings == null ? null : new HashMap<>(settings);
-        this.time = builder.time;
-        this.assumeVisible = builder.assumeVisible;
     }
 
     private Quorate(Quorate original, Claims claims) {
-        this.admin = original.admin;
-        this.callTimeout = original.callTimeout;
+        this.context = original.context;
         this.closed = original.closed;
         this.records = original.records;
         this.claims = claims;
         this.settings = original.settings;
-        this.time = original.time;
-        this.assumeVisible = original.assumeVisible;
     }
 
     /**
@@ -197,11 +192,7 @@ public final class Quorate implements AutoCloseable {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ClusterState observe() {
-        ClusterObserver.Builder observer =
-                ClusterObserver.builder(admin).callTimeout(callTimeout).time(time);
-        return claims.addTo((assumeVisible ? observer.assumeAllTopicsVisible() : observer)
-                .build()
-                .observe());
+        return claims.addTo(new ClusterObserver.Builder(context).build().observe());
     }
 
     /**
@@ -236,12 +227,14 @@ public final class Quorate implements AutoCloseable {
                     check.check(state),
                     transactions().observe(state),
                     tieredStorage().observe(state));
-            return BrokerCertificates.of(admin, callTimeout)
-                    .map(certificates -> health.withCertificates(certificates.read(state), time.now()))
+            return BrokerCertificates.of(context.admin(), context.callTimeout())
+                    .map(certificates -> health.withCertificates(
+                            certificates.read(state), context.time().now()))
                     .orElse(health);
         } catch (ClusterObservationException e) {
             return ClusterHealth.unreachable(
-                    settings == null ? e.gap() : Diagnoses.of(settings).explain(e.gap()), time.now());
+                    settings == null ? e.gap() : Diagnoses.of(settings).explain(e.gap()),
+                    context.time().now());
         }
     }
 
@@ -268,32 +261,30 @@ public final class Quorate implements AutoCloseable {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ClusterBackup backup() {
-        ClusterExport.Builder export =
-                ClusterExport.builder(admin).callTimeout(callTimeout).time(time);
-        if (records != null) {
-            export.checkWith(records);
-        }
-        return (assumeVisible ? export.assumeAllTopicsVisible() : export)
-                .build()
-                .observe();
+        return backup(RECORD_TIMES_TIMEOUT);
+    }
+
+    /**
+     * Like {@link #backup()}, with another time limit for the timestamps of committed offsets, which a restore by timestamp needs. The
+     * default is one minute.
+     *
+     * @param recordTimes how long to look them up. A timestamp that is not found, or not checked for a transaction marker, by then is a gap,
+     *     and makes the backup incomplete. Zero skips the lookups, so the backup has neither timestamps nor the log start and end offsets
+     * @return the backup
+     * @throws IllegalArgumentException if the time is negative
+     */
+    public ClusterBackup backup(Duration recordTimes) {
+        return new ClusterExport(context, Optional.ofNullable(records), recordTimes).observe();
     }
 
     /** {@return the API for restoring a backup: {@code plan} shows the changes, and {@code apply} makes them} */
     public ClusterRestore restore() {
-        ClusterRestore.Builder restore =
-                ClusterRestore.builder(admin).callTimeout(callTimeout).time(time);
-        if (records != null) {
-            restore.checkWith(records);
-        }
-        return (assumeVisible ? restore.assumeAllTopicsVisible() : restore).build();
+        return new ClusterRestore(context, Optional.ofNullable(records));
     }
 
     /** {@return the API for validating, creating and reconciling the topics that you declare in {@code TopicPolicies}} */
     public TopicReconciler topics() {
-        TopicReconciler.Builder topics = TopicReconciler.builder(admin)
-                .callTimeout(callTimeout)
-                .time(time)
-                .claims(claims);
+        TopicReconciler.Builder topics = new TopicReconciler.Builder(context).claims(claims);
         return (settings == null ? topics : topics.diagnoseWith(settings)).build();
     }
 
@@ -303,18 +294,17 @@ public final class Quorate implements AutoCloseable {
      * knows which principal it must not lock out of the cluster.
      */
     public PolicyReconciler policy() {
-        return PolicyReconciler.of(topics(), AccessReconciler.using(admin, callTimeout, time));
+        return PolicyReconciler.of(topics(), new AccessReconciler(context));
     }
 
     /** {@return the API for individual changes to ACLs and SCRAM passwords} */
     public AccessOperations access() {
-        return AccessOperations.using(admin, callTimeout, time);
+        return new AccessOperations(context);
     }
 
     /** {@return the API for reading and changing the configs of brokers, topics, groups and loggers} */
     public Configs configs() {
-        Configs configs = Configs.using(admin, callTimeout, time);
-        return assumeVisible ? configs.assumeAllTopicsVisible() : configs;
+        return new Configs(context);
     }
 
     /**
@@ -322,7 +312,7 @@ public final class Quorate implements AutoCloseable {
      * offsets, and finds the groups that consume a topic.
      */
     public TopicOperations topicOperations() {
-        return TopicOperations.using(admin, callTimeout);
+        return new TopicOperations(context, topics());
     }
 
     /**
@@ -340,48 +330,42 @@ public final class Quorate implements AutoCloseable {
 
     /** {@return the API for purging a topic, or deleting the oldest records of partitions} */
     public RecordDeletion recordDeletion() {
-        RecordDeletion deletion = RecordDeletion.using(admin, callTimeout, time);
-        return records == null ? deletion : deletion.checkWith(records);
+        return new RecordDeletion(context, Optional.ofNullable(records));
     }
 
     /** {@return the API for deleting topics} */
     public TopicDeletion topicDeletion() {
-        return TopicDeletion.using(admin, callTimeout, time);
+        return new TopicDeletion(context);
     }
 
     /** {@return the API for reading consumer groups: members, offsets and lag} */
     public ConsumerGroups groups() {
-        return ConsumerGroups.builder(admin).callTimeout(callTimeout).build();
+        return new ConsumerGroups.Builder(context).build();
     }
 
     /** {@return the API for resetting offsets, deleting groups and removing members} */
     public GroupChanges groupChanges() {
-        var changes = GroupChanges.builder(admin).callTimeout(callTimeout).time(time);
-        return (records == null ? changes : changes.checkWith(records)).build();
+        return new GroupChanges(context, Optional.ofNullable(records));
     }
 
     /** {@return the API for finding long-running transactions and the groups that they block} */
     public OpenTransactions transactions() {
-        return OpenTransactions.builder(admin)
-                .callTimeout(callTimeout)
-                .time(time)
-                .build();
+        return new OpenTransactions.Builder(context).build();
     }
 
     /** {@return the API for aborting open transactions} */
     public TransactionChanges transactionChanges() {
-        return TransactionChanges.using(admin, callTimeout);
+        return new TransactionChanges(context);
     }
 
     /** {@return the API for preferred and unclean leader elections} */
     public Elections elections() {
-        Elections elections = Elections.using(admin, callTimeout, time);
-        return assumeVisible ? elections.assumeAllTopicsVisible() : elections;
+        return new Elections(context);
     }
 
     /** {@return the API for checking whether uploads to remote storage are lagging and therefore block retention} */
     public TieredStorage tieredStorage() {
-        return TieredStorage.using(admin, callTimeout, time);
+        return new TieredStorage(context);
     }
 
     /**
@@ -414,22 +398,22 @@ public final class Quorate implements AutoCloseable {
 
     /** {@return the {@code Admin} client} If the client was passed to {@link #using}, the caller owns it. */
     public Admin admin() {
-        return admin;
+        return context.admin();
     }
 
     /** {@return the timeout of a single call to the cluster} */
     public Duration callTimeout() {
-        return callTimeout;
+        return context.callTimeout();
     }
 
     /** {@return whether {@link Builder#assumeAllTopicsVisible()} was set} */
     public boolean assumesAllTopicsVisible() {
-        return assumeVisible;
+        return context.assumesAllTopicsVisible();
     }
 
     /** {@return the clock} */
     public Time time() {
-        return time;
+        return context.time();
     }
 
     /**
@@ -441,14 +425,14 @@ public final class Quorate implements AutoCloseable {
         if (records != null) {
             closed.set(true);
             claims.close();
-            admin.close(callTimeout);
+            context.admin().close(context.callTimeout());
         }
     }
 
     /** Builds a {@link Quorate}. Not thread-safe. */
     public static final class Builder {
         private final Admin admin;
-        private Duration callTimeout = CALL_TIMEOUT;
+        private Duration callTimeout = FeatureContext.DEFAULT_CALL_TIMEOUT;
         private Time time = Time.system();
         private boolean assumeVisible;
 

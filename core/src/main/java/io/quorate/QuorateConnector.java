@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.internal.admin.ClientContext;
 import io.quorate.internal.admin.ClientSettings;
 import io.quorate.internal.connection.Diagnoses;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.unit.Durations;
 import io.quorate.time.Time;
 import java.nio.file.Path;
@@ -88,7 +89,7 @@ public final class QuorateConnector {
 
     private Quorate open(Map<String, Object> settings) {
         ClientSettings clients = new ClientSettings(settings);
-        Duration timeout = callTimeout == null ? clients.callTimeout(Quorate.CALL_TIMEOUT) : callTimeout;
+        Duration timeout = callTimeout == null ? clients.callTimeout(FeatureContext.DEFAULT_CALL_TIMEOUT) : callTimeout;
         Admin admin = ClientSettings.createOrThrowIllegalArgument(() -> clients.createAdmin("admin", timeout));
         try {
             Quorate.Builder builder =

@@ -13,6 +13,7 @@ import io.quorate.internal.admin.Reply;
 import io.quorate.internal.claim.ClaimLog;
 import io.quorate.internal.claim.CompactedTopic;
 import io.quorate.internal.claim.Lease;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.file.FileLease;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.Text;
@@ -29,7 +30,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
@@ -83,14 +83,18 @@ public final class Claims implements AutoCloseable {
     }
 
     /**
-     * {@return an instance that the caller must close} {@code Quorate.claims()} is a simpler alternative to this method.
-     * @param admin a client of the cluster
-     * @param settings client settings of the same cluster; if null, the instance cannot read claims
-     * @param callTimeout the timeout of each call
+     * For Quorate's own use. Call {@code quorate.claims()} instead.
+     *
+     * @hidden
      */
-    public static Claims using(Admin admin, @Nullable Map<String, ?> settings, Duration callTimeout) {
-        ClaimLog log = settings == null ? null : new ClaimLog(settings, Claim.TOPIC, "", callTimeout);
-        return new Claims(new AdminCalls(admin, callTimeout), log, null, Lease.DEFAULT_EXPIRY, List.of(), false);
+    public Claims(FeatureContext context, @Nullable Map<String, ?> settings) {
+        this(
+                context.calls(),
+                settings == null ? null : new ClaimLog(settings, Claim.TOPIC, "", context.callTimeout()),
+                null,
+                Lease.DEFAULT_EXPIRY,
+                List.of(),
+                false);
     }
 
     /**

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * ClientAudit.builder(ClientRole.PRODUCER)
  *         .goal(ClientGoal.ZERO_LOSS)
- *         .cluster(ClusterObserver.using(admin).observe())
+ *         .cluster(quorate.observe())
  *         .topics(Set.of("orders"))
  *         .build()
  *         .audit(config)

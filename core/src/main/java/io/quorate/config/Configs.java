@@ -6,18 +6,15 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.RequiredReads;
 import io.quorate.internal.client.ClientFeature;
-import io.quorate.internal.unit.Durations;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.result.Consent;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import io.quorate.topic.Risk;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
@@ -88,30 +85,15 @@ public final class Configs {
     private final ConfigReads reads;
     private final Time time;
 
-    private Configs(AdminCalls calls, Time time, boolean assumeVisible) {
-        this.calls = calls;
-        this.time = Objects.requireNonNull(time, "time");
-        this.reads = new ConfigReads(calls, assumeVisible);
-    }
-
     /**
-     * Creates an instance. If you have a {@code Quorate}, call {@code Quorate.configs()} to get an instance with the same settings.
+     * For Quorate's own use. Call {@code quorate.configs()} instead.
      *
-     * @param admin the admin client for the cluster; the caller closes it
-     * @param callTimeout the timeout of each call; must be positive
-     * @param time the clock
-     * @return the new instance
+     * @hidden
      */
-    public static Configs using(Admin admin, Duration callTimeout, Time time) {
-        return new Configs(new AdminCalls(admin, Durations.requirePositive("callTimeout", callTimeout)), time, false);
-    }
-
-    /**
-     * {@return a copy that assumes that the principal has {@code DESCRIBE} on every topic} The assumption is used only when Quorate cannot
-     * verify this permission. See {@link io.quorate.observe.ClusterObserver.Builder#assumeAllTopicsVisible()}.
-     */
-    public Configs assumeAllTopicsVisible() {
-        return new Configs(calls, time, true);
+    public Configs(FeatureContext context) {
+        this.calls = context.calls();
+        this.time = context.time();
+        this.reads = new ConfigReads(calls, context.assumesAllTopicsVisible());
     }
 
     /** {@return the resource for the cluster-wide dynamic broker defaults} */

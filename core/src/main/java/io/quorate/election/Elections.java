@@ -3,26 +3,21 @@ package io.quorate.election;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
-import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.topic.Partitions;
-import io.quorate.internal.unit.Durations;
 import io.quorate.observe.Section;
 import io.quorate.result.Consent;
-import io.quorate.time.Time;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -44,32 +39,13 @@ import org.apache.kafka.common.TopicPartition;
 public final class Elections {
     private final ElectionReader reader;
 
-    private Elections(ElectionReader reader) {
-        this.reader = reader;
-    }
-
     /**
-     * Returns the leader election API for a cluster, as {@code Quorate.elections()} does.
+     * For Quorate's own use. Call {@code quorate.elections()} instead.
      *
-     * @param admin a client of the cluster; the caller closes it
-     * @param callTimeout the timeout of each call, and of each wait for the brokers to report a change
-     * @param time the clock
-     * @return the election API
-     * @throws IllegalArgumentException if the timeout is not positive
+     * @hidden
      */
-    public static Elections using(Admin admin, Duration callTimeout, Time time) {
-        AdminCalls calls = new AdminCalls(admin, Durations.requirePositive("callTimeout", callTimeout));
-        return new Elections(new ElectionReader(calls, Objects.requireNonNull(time, "time"), false));
-    }
-
-    /**
-     * {@return a copy that assumes that no topic is hidden from the principal} A topic is hidden if the principal may not describe it.
-     * Quorate cannot always check for hidden topics, for example if the principal lacks {@code DESCRIBE} on the cluster. By default,
-     * {@link #electPreferred()} and {@link #planUnclean()} then report that topics may be hidden; the copy does not. If Quorate does find
-     * evidence of a hidden topic, the copy still reports it.
-     */
-    public Elections assumeAllTopicsVisible() {
-        return new Elections(new ElectionReader(reader.calls(), reader.time(), true));
+    public Elections(FeatureContext context) {
+        this.reader = new ElectionReader(context.calls(), context.time(), context.assumesAllTopicsVisible());
     }
 
     /**

@@ -7,6 +7,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LeaderCalls;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.gap.Observations;
 import io.quorate.internal.unit.Durations;
 import java.time.Duration;
@@ -85,21 +86,12 @@ public final class ConsumerGroups {
     }
 
     /**
-     * {@return a reader with default settings}
-     *
-     * @param admin a client of the cluster; the caller closes it
-     */
-    public static ConsumerGroups using(Admin admin) {
-        return builder(admin).build();
-    }
-
-    /**
      * {@return a builder}
      *
      * @param admin a client of the cluster; the caller closes it
      */
     public static Builder builder(Admin admin) {
-        return new Builder(admin);
+        return new Builder(FeatureContext.withDefaults(admin));
     }
 
     /** {@return a copy of this reader} In the copy, {@link #observe} includes share and Streams groups; see {@link Builder#everyType}. */
@@ -217,7 +209,7 @@ public final class ConsumerGroups {
     @CanIgnoreReturnValue
     public static final class Builder {
         private final Admin admin;
-        private Duration callTimeout = Duration.ofSeconds(10);
+        private Duration callTimeout;
         private Predicate<String> groups = groupId -> true;
         private Predicate<String> readCommitted = groupId -> false;
         private @Nullable BiConsumer<String, UncommittedLog> uncommittedLogListener;
@@ -225,8 +217,14 @@ public final class ConsumerGroups {
         private boolean everyType;
         private UnaryOperator<GroupObservation> selection = group -> group;
 
-        private Builder(Admin admin) {
-            this.admin = Objects.requireNonNull(admin, "admin");
+        /**
+         * For Quorate's own use. Call {@code ConsumerGroups.builder(admin)} instead.
+         *
+         * @hidden
+         */
+        public Builder(FeatureContext context) {
+            this.admin = context.admin();
+            this.callTimeout = context.callTimeout();
         }
 
         /**

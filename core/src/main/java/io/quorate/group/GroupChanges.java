@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
@@ -10,20 +9,18 @@ import io.quorate.internal.admin.HiddenShareOffsets;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.ShareOffsets;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.records.PrecedingRecords;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
-import io.quorate.internal.unit.Durations;
 import io.quorate.records.Records;
 import io.quorate.result.OperationResult;
-import io.quorate.time.Time;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -31,7 +28,6 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.common.KafkaException;
@@ -43,7 +39,7 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
  * first, and the plan shows how many offsets the group will skip or read again.
  *
  * <pre>{@code
- * GroupChanges groups = GroupChanges.using(admin);
+ * GroupChanges groups = quorate.groupChanges();
  * ResetPlan plan = groups.plan(ResetRequest.builder("billing", new ResetTarget.Earliest()).build());
  * LOGGER.info(plan.describe());
  * groups.apply(plan).throwIfIncomplete();
@@ -62,30 +58,15 @@ public final class GroupChanges {
     private final ResetReader resets;
     private final ResetRun run;
 
-    private GroupChanges(Builder builder) {
-        this.calls = new AdminCalls(builder.admin, builder.callTimeout);
-        this.resets = new ResetReader(calls, builder.time);
-        this.run = new ResetRun(calls, builder.time, builder.preceding);
-    }
-
     /**
-     * Returns an instance with default settings.
+     * For Quorate's own use. Call {@code quorate.groupChanges()} instead.
      *
-     * @param admin a client of the cluster; the caller closes it
-     * @return the instance
+     * @hidden
      */
-    public static GroupChanges using(Admin admin) {
-        return builder(admin).build();
-    }
-
-    /**
-     * Returns a builder.
-     *
-     * @param admin a client of the cluster; the caller closes it
-     * @return the builder
-     */
-    public static Builder builder(Admin admin) {
-        return new Builder(admin);
+    public GroupChanges(FeatureContext context, Optional<Records> records) {
+        this.calls = context.calls();
+        this.resets = new ResetReader(calls, context);
+        this.run = new ResetRun(context, new PrecedingRecords(records.orElse(null)));
     }
 
     /**
@@ -424,61 +405,5 @@ public final class GroupChanges {
 
     private static Set<String> memberIds(ConsumerGroupDescription group) {
         return group.members().stream().map(MemberDescription::consumerId).collect(Collectors.toSet());
-    }
-
-    /** Builds {@link GroupChanges}. Not thread-safe. */
-    @CanIgnoreReturnValue
-    public static final class Builder {
-        private final Admin admin;
-        private Duration callTimeout = Duration.ofSeconds(10);
-        private Time time = Time.system();
-        private PrecedingRecords preceding = new PrecedingRecords(null);
-
-        private Builder(Admin admin) {
-            this.admin = Objects.requireNonNull(admin, "admin");
-        }
-
-        /**
-         * Sets the timeout of each call. The default is 10 s.
-         *
-         * @param timeout the timeout; must be positive
-         * @return this builder
-         * @throws IllegalArgumentException if it is not positive
-         */
-        public Builder callTimeout(Duration timeout) {
-            this.callTimeout = Durations.requirePositive("callTimeout", timeout);
-            return this;
-        }
-
-        /**
-         * Sets the clock for {@link ResetTarget.Ago}. The default is the system clock.
-         *
-         * @param clock the clock
-         * @return this builder
-         */
-        public Builder time(Time clock) {
-            this.time = Objects.requireNonNull(clock, "clock");
-            return this;
-        }
-
-        /**
-         * Sets the record reader that is used when a group is reset to a timestamp. The broker's timestamp lookup treats records without a
-         * timestamp as old, so the group could skip them. The plan therefore reads the record before each offset that the lookup returns.
-         * If that record has no timestamp, the plan moves the target back so that the group reads it. If there is no reader, or the
-         * principal lacks READ on the topic, the plan notes which partitions were not checked. {@code Quorate.connect} sets a reader for
-         * you.
-         *
-         * @param records a record reader for the same cluster
-         * @return this builder
-         */
-        public Builder checkWith(Records records) {
-            this.preceding = new PrecedingRecords(Objects.requireNonNull(records, "records"));
-            return this;
-        }
-
-        /** {@return the new instance} */
-        public GroupChanges build() {
-            return new GroupChanges(this);
-        }
     }
 }

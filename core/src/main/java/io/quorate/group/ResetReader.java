@@ -8,6 +8,7 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.internal.client.ClientFeature;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.gap.Observations;
 import io.quorate.internal.records.PrecedingRecords;
 import io.quorate.internal.topic.ByPartition;
@@ -15,7 +16,6 @@ import io.quorate.internal.topic.RecordTime;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
-import io.quorate.time.Time;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,11 +44,11 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class ResetReader {
     private final AdminCalls calls;
-    private final Time time;
+    private final FeatureContext context;
 
-    ResetReader(AdminCalls calls, Time time) {
+    ResetReader(AdminCalls calls, FeatureContext context) {
         this.calls = calls;
-        this.time = time;
+        this.context = context;
     }
 
     /** Reads all commits before the logs, so that no commit is beyond a log end. What the groups share is read once. */
@@ -281,8 +281,7 @@ final class ResetReader {
             return Optional.empty();
         }
         try {
-            return ClusterObserver.builder(calls.admin())
-                    .callTimeout(calls.callTimeout())
+            return new ClusterObserver.Builder(context)
                     .sections(Set.of(Section.TOPICS))
                     .topics(name -> false)
                     .build()
@@ -359,7 +358,8 @@ final class ResetReader {
             LeaderCalls leaders, ResetTarget target, Set<TopicPartition> partitions, PrecedingRecords preceding) {
         Optional<Instant> instant = switch (target) {
             case ResetTarget.Timestamp at -> Optional.of(at.time());
-            case ResetTarget.Ago ago -> Optional.of(RecordTime.clampedMinus(time.now(), ago.ago()));
+            case ResetTarget.Ago ago ->
+                Optional.of(RecordTime.clampedMinus(context.time().now(), ago.ago()));
             case ResetTarget.Earliest _,
                     ResetTarget.Latest _,
                     ResetTarget.Current _,

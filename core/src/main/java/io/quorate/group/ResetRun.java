@@ -7,6 +7,7 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.PlanOrigin;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.ShareOffsets;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.records.PrecedingRecords;
 import io.quorate.time.Time;
 import java.time.Duration;
@@ -34,11 +35,11 @@ final class ResetRun {
     private final Time time;
     private final PrecedingRecords preceding;
 
-    ResetRun(AdminCalls calls, Time time, PrecedingRecords preceding) {
+    ResetRun(FeatureContext context, PrecedingRecords preceding) {
         this.preceding = preceding;
-        this.calls = calls;
-        this.resets = new ResetReader(calls, time);
-        this.time = time;
+        this.calls = context.calls();
+        this.resets = new ResetReader(calls, context);
+        this.time = context.time();
     }
 
     /** Each request is for another group. */

@@ -6,10 +6,10 @@ import io.quorate.cluster.Observed;
 import io.quorate.error.ClusterReadException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ListingVisibility;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.internal.text.TextTable;
-import io.quorate.time.Time;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -41,7 +41,9 @@ final class SingleGroupReader {
             // offsets reports those errors, and so tells them from a group that does not exist.
             List<Gap> commitGaps = new ListingVisibility(calls.briefly()).hasNoGroups()
                     ? List.of()
-                    : new ResetReader(calls, Time.system()).readCommits(groupId).gaps();
+                    : new ResetReader(calls, FeatureContext.withDefaults(calls.admin()))
+                            .readCommits(groupId)
+                            .gaps();
             return Observed.unavailable(
                     Stream.concat(commitGaps.stream(), listed.gaps().stream().filter(gap -> !gap.needsNewerClient()))
                             .findFirst()

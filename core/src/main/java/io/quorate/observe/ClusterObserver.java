@@ -4,6 +4,7 @@ package io.quorate.observe;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.ClusterState;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.unit.Durations;
 import io.quorate.time.Time;
 import java.time.Duration;
@@ -63,23 +64,13 @@ public final class ClusterObserver {
     }
 
     /**
-     * Returns an observer with default settings.
-     *
-     * @param admin a client of the cluster; the caller closes it
-     * @return the observer
-     */
-    public static ClusterObserver using(Admin admin) {
-        return builder(admin).build();
-    }
-
-    /**
      * Returns a builder.
      *
      * @param admin a client of the cluster; the caller closes it
      * @return the builder
      */
     public static Builder builder(Admin admin) {
-        return new Builder(admin);
+        return new Builder(FeatureContext.withDefaults(admin));
     }
 
     /**
@@ -98,9 +89,9 @@ public final class ClusterObserver {
     @CanIgnoreReturnValue
     public static final class Builder {
         private final Admin admin;
-        private Duration callTimeout = Duration.ofSeconds(10);
+        private Duration callTimeout;
         private @Nullable Duration timeout;
-        private Time time = Time.system();
+        private Time time;
         private EnumSet<Section> sections = EnumSet.allOf(Section.class);
         private Predicate<String> topics = name -> true;
         private Predicate<String> topicConfigs = name -> true;
@@ -110,8 +101,16 @@ public final class ClusterObserver {
         private boolean assumeVisible;
         private Set<String> topicConfigKeys = Set.of();
 
-        private Builder(Admin admin) {
-            this.admin = Objects.requireNonNull(admin, "admin");
+        /**
+         * For Quorate's own use. Call {@code ClusterObserver.builder(admin)} instead.
+         *
+         * @hidden
+         */
+        public Builder(FeatureContext context) {
+            this.admin = context.admin();
+            this.callTimeout = context.callTimeout();
+            this.time = context.time();
+            this.assumeVisible = context.assumesAllTopicsVisible();
         }
 
         /**

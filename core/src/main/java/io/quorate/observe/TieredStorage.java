@@ -13,10 +13,10 @@ import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.LogDirReader;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.config.EffectiveConfigs;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.gap.Observations;
 import io.quorate.internal.topic.ByPartition;
 import io.quorate.internal.topic.RecordTime;
-import io.quorate.internal.unit.Durations;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,7 +31,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
@@ -62,23 +61,15 @@ public final class TieredStorage {
     private final Duration callTimeout;
     private final Time time;
 
-    private TieredStorage(Admin admin, Duration callTimeout, Time time) {
-        this.callTimeout = Durations.requirePositive("callTimeout", callTimeout);
-        this.calls = new AdminCalls(Objects.requireNonNull(admin, "admin"), callTimeout);
-        this.time = Objects.requireNonNull(time, "time");
-    }
-
     /**
-     * Returns a reader. {@code Quorate.tieredStorage()} is a shortcut.
+     * For Quorate's own use. Call {@code quorate.tieredStorage()} instead.
      *
-     * @param admin a client of the cluster; the caller closes it
-     * @param callTimeout the timeout of each call
-     * @param time the clock that determines whether records are older than their retention time
-     * @return the reader
-     * @throws IllegalArgumentException if the timeout is not positive
+     * @hidden
      */
-    public static TieredStorage using(Admin admin, Duration callTimeout, Time time) {
-        return new TieredStorage(admin, callTimeout, time);
+    public TieredStorage(FeatureContext context) {
+        this.callTimeout = context.callTimeout();
+        this.calls = context.calls();
+        this.time = context.time();
     }
 
     /**

@@ -5,19 +5,16 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.error.OperationInterruptedException;
-import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ClientSettings;
 import io.quorate.internal.admin.RecordSource;
-import io.quorate.internal.unit.Durations;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.result.OperationFailedException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Headers;
@@ -68,26 +65,13 @@ public final class Records {
 
     private final ClusterAccess cluster;
 
-    private Records(ClusterAccess cluster) {
-        this.cluster = cluster;
-    }
-
     /**
-     * Returns an instance that uses your own {@code Admin}. Most programs use {@code Quorate.records()} instead.
+     * For Quorate's own use. Call {@code quorate.records()} instead.
      *
-     * @param admin a client of the cluster; the caller closes it
-     * @param clientSettings the settings for consumers and producers of the same cluster; they must include {@code bootstrap.servers}
-     * @param callTimeout how long a single call to the cluster may take; must be positive
-     * @param closed returns whether the {@code Admin} is being closed. Running reads end when it returns {@code true}
-     * @return the instance
-     * @throws IllegalArgumentException if the settings do not include {@code bootstrap.servers}
+     * @hidden
      */
-    public static Records using(
-            Admin admin, Map<String, ?> clientSettings, Duration callTimeout, BooleanSupplier closed) {
-        return new Records(new ClusterAccess(
-                new AdminCalls(admin, Durations.requirePositive("callTimeout", callTimeout)),
-                new ClientSettings(clientSettings),
-                requireNonNull(closed, "closed")));
+    public Records(FeatureContext context, Map<String, ?> clientSettings, BooleanSupplier closed) {
+        this.cluster = new ClusterAccess(context.calls(), new ClientSettings(clientSettings), closed);
     }
 
     /**

@@ -30,7 +30,7 @@ public interface Consent {
      *
      * @param subject what the risky change affects
      * @param risk the accepted risk
-     * @throws IllegalArgumentException unless the risk {@linkplain Risk#canBeConsentedTo() can be consented to}
+     * @throws IllegalArgumentException unless the risk {@linkplain Risk#canBeConsentedTo() can be consented to}, and the subject can have it
      */
     static Consent of(Subject subject, Risk risk) {
         return new GeneralConsent(subject, risk);

@@ -12,6 +12,13 @@ record GeneralConsent(Subject subject, Risk risk) implements Consent {
             throw new IllegalArgumentException(
                     "Cannot consent to " + risk + " for " + subject.text() + ": the change " + risk.cost() + ".");
         }
+        boolean isOfAccess = subject instanceof Subject.Principal
+                || subject instanceof Subject.Quota
+                || subject instanceof Subject.AclResource;
+        if (isOfAccess && risk != Risk.AVAILABILITY && risk != Risk.UNKNOWN_OWNER) {
+            throw new IllegalArgumentException("Cannot consent to " + risk + " for " + subject.text()
+                    + ": access changes have only the risks AVAILABILITY and UNKNOWN_OWNER.");
+        }
     }
 
     @Override

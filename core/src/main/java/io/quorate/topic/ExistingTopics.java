@@ -28,7 +28,7 @@ import java.util.function.UnaryOperator;
  * cluster. In that case, the policy omits the replication factor.
  *
  * <pre>{@code
- * ExistingTopics existing = ExistingTopics.of(ClusterObserver.using(admin).observe());
+ * ExistingTopics existing = ExistingTopics.of(quorate.observe());
  * TopicPolicyFile.write(existing.policies(), Path.of("topics.yaml"));
  * existing.leftOut().forEach(System.out::println);
  * }</pre>

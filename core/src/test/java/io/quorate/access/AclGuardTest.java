@@ -11,7 +11,7 @@ import io.quorate.access.AccessStep.CreateAcl;
 import io.quorate.access.apply.AccessResult;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.Observed;
-import io.quorate.policy.PolicyConsents;
+import io.quorate.result.Consent;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Ownership;
 import io.quorate.topic.Risk;
@@ -113,9 +113,8 @@ class AclGuardTest {
     void removingTheLastAclNeedsConsentForTheResourceWhereThatMayOpenIt() {
         AccessReport report =
                 OWNS_ALL.validate(Seen.state(List.of(WIDE), List.of(), AccessState.WithoutAcls.PERHAPS_ALLOWED));
-        Set<AccessConsent> both = PolicyConsents.parse(
-                        List.of("User:shop=UNKNOWN_OWNER", "prefixed topic shop.=UNKNOWN_OWNER"))
-                .access();
+        Set<Consent> both =
+                Set.of(Consent.parse("User:shop=UNKNOWN_OWNER"), Consent.parse("prefixed topic shop.=UNKNOWN_OWNER"));
 
         assertThat(report.plan(Mode.RECONCILE, Set.of(SHOP_OWNER), Caller.superUser())
                         .describe())

@@ -266,7 +266,8 @@ class ClusterBackupTest {
         OffsetBackup read = new OffsetBackup(
                 new CommittedOffset(7, Optional.of(3), "written by \"billing\""),
                 Optional.of(NOW),
-                Optional.of(new LogRange(2, 8)));
+                Optional.of(new LogRange(2, 8)),
+                false);
         OffsetBackup unread = OffsetBackup.of(new CommittedOffset(1, Optional.empty(), ""));
         return ClusterBackup.of(state(), groups()).toBuilder()
                 .groups(Observed.present(Map.of(

@@ -261,7 +261,8 @@ class NightlyBackupTest {
     }
 
     private static Map<String, GroupBackup> groups(long offset, String... ids) {
-        var saved = new OffsetBackup(commit(offset), Optional.of(Instant.ofEpochSecond(offset)), Optional.empty());
+        var saved =
+                new OffsetBackup(commit(offset), Optional.of(Instant.ofEpochSecond(offset)), Optional.empty(), false);
         Map<String, GroupBackup> groups = new HashMap<>();
         for (String id : ids) {
             groups.put(id, new GroupBackup("Classic", GroupPhase.EMPTY, Observed.present(Map.of(ORDERS_0, saved))));

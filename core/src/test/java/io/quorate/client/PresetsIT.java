@@ -53,7 +53,7 @@ class PresetsIT {
             written.add(write(preset.build(), topic));
         }
 
-        ClusterState state = ClusterObserver.using(cluster.admin()).observe();
+        ClusterState state = ClusterObserver.builder(cluster.admin()).build().observe();
         OffsetReset earliest = OffsetReset.earliest();
         List<ClientConfig.Builder> consumers = List.of(
                 ConsumerPreset.zeroLoss(servers, "zero-loss", topic + "-1", earliest),
@@ -115,7 +115,8 @@ class PresetsIT {
             TestCluster cluster,
             @KafkaTopic(value = "strong", replicas = 3, properties = "min.insync.replicas=2") String strong,
             @KafkaTopic(value = "weak", replicas = 1, properties = "min.insync.replicas=1") String weak) {
-        ClusterState state = ClusterWatch.using(ClusterObserver.using(cluster.admin()))
+        ClusterState state = ClusterWatch.using(
+                        ClusterObserver.builder(cluster.admin()).build())
                 .await(Live.settled(strong, weak), Live.LONG_ENOUGH);
         ClientAudit.Builder audit = ClientAudit.builder(ClientRole.PRODUCER)
                 .goal(ClientGoal.ZERO_LOSS)

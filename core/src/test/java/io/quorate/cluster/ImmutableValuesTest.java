@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.cluster;
 
+import io.quorate.Quorate;
 import io.quorate.access.AccessGrant;
 import io.quorate.architecture.ImmutableValues;
-import io.quorate.claim.Claims;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.ClientSecurity;
 import io.quorate.client.ProducerPreset;
 import io.quorate.health.ClusterHealth;
 import io.quorate.health.monitor.HealthMonitorBuilder;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.records.Records;
 import io.quorate.topology.ClusterTopology;
 import io.quorate.topology.ClusterTopologyBuilder;
@@ -39,14 +40,17 @@ class ImmutableValuesTest extends ImmutableValues {
         Admin unused = (Admin) Proxy.newProxyInstance(
                 Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (self, method, arguments) -> null);
         return List.of(
-                Records.using(unused, Map.of("bootstrap.servers", "localhost:1"), Duration.ofSeconds(1), () -> false),
+                new Records(
+                        FeatureContext.withDefaults(unused).withCallTimeout(Duration.ofSeconds(1)),
+                        Map.of("bootstrap.servers", "localhost:1"),
+                        () -> false),
                 topic,
                 entry,
                 new AclBinding(topic, entry),
                 new ClientQuotaEntity(Map.of("user", "a")),
                 Partition.builder(0).build(),
                 TopicVisibility.complete(),
-                Claims.using(unused, null, Duration.ofSeconds(1)),
+                Quorate.using(unused).claims(),
                 Claim.on(Set.of(1), "a", "b", Instant.EPOCH),
                 ClientSecurity.tls(),
                 Listener.clients("OUTSIDE", 9094, SecurityProtocol.PLAINTEXT),

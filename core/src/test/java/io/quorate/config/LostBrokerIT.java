@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.execute.ClusterRestore;
-import io.quorate.backup.observe.ClusterExport;
 import io.quorate.backup.plan.RestoreOptions;
 import io.quorate.backup.plan.RestoreSection;
 import io.quorate.observe.Live;
@@ -43,7 +42,7 @@ class LostBrokerIT {
                 Live live = new Live(cluster);
                 Quorate quorate = Quorate.connect(cluster.clientConfig())) {
             live.topic("restored", List.of(List.of(1, 2)), Live.minIsr(1));
-            ClusterBackup backup = ClusterExport.using(live.admin()).observe();
+            ClusterBackup backup = Quorate.using(live.admin()).backup();
             quorate.configs().apply(quorate.configs().plan(minIsr("restored", 2)), Risk.AVAILABILITY);
             live.topic("edited", List.of(List.of(1, 2)), Live.minIsr(2));
             live.topic("declared", List.of(List.of(1, 2)), Live.minIsr(2));
@@ -73,7 +72,7 @@ class LostBrokerIT {
                     .throwIfFailed();
             assertWritable(live, "declared");
 
-            ClusterRestore restore = ClusterRestore.using(live.admin());
+            ClusterRestore restore = Quorate.using(live.admin()).restore();
             RestoreOptions.Builder options = RestoreOptions.builder().sections(Set.of(RestoreSection.CONFIGS));
             assertThat(restore.plan(backup, options.build()).describe()).contains("[DURABILITY]", "minIsrRisks");
             restore.apply(restore.plan(

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.execute.ClusterRestore;
-import io.quorate.backup.observe.ClusterExport;
 import io.quorate.backup.plan.RestoreOptions;
 import io.quorate.backup.plan.RestoreSection;
 import io.quorate.observe.Live;
@@ -47,7 +46,7 @@ class UnseenSettingsIT {
             Map<String, String> saved = Map.of(UNCLEAN, "true", RETENTION, MONTH);
             live.topic("offline", List.of(List.of(3)), saved);
             live.topic("restored", List.of(List.of(2, 3)), saved);
-            ClusterBackup backup = ClusterExport.using(live.admin()).observe();
+            ClusterBackup backup = Quorate.using(live.admin()).backup();
             for (String topic : List.of("offline", "restored")) {
                 ConfigUpdate removal =
                         ConfigUpdate.of(Configs.topic(topic)).remove(UNCLEAN).remove(RETENTION);
@@ -97,7 +96,7 @@ class UnseenSettingsIT {
                 assertThat(isSetOnTopic(live, "declared", key)).isTrue();
             });
 
-            ClusterRestore restore = ClusterRestore.using(live.admin());
+            ClusterRestore restore = Quorate.using(live.admin()).restore();
             restore.apply(restore.plan(
                     backup,
                     RestoreOptions.builder()

@@ -13,7 +13,6 @@ import io.quorate.observe.Live;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
-import io.quorate.time.Time;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
 import java.lang.reflect.InvocationTargetException;
@@ -255,7 +254,7 @@ class ElectionsIT {
                         throw Objects.requireNonNull(e.getCause());
                     }
                 });
-        return Elections.using(admin, Live.LONG_ENOUGH, Time.system());
+        return Quorate.builder(admin).callTimeout(Live.LONG_ENOUGH).build().elections();
     }
 
     private static ElectionPlan plan(String topic) {

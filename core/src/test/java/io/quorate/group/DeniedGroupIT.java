@@ -52,8 +52,8 @@ class DeniedGroupIT {
     @BeforeAll
     static void fill() {
         Admin root = KAFKA.cluster().admin();
-        assertThat(ConsumerGroups.using(root).observe()).isEqualTo(Observed.present(Map.of()));
-        assertThat(ConsumerGroups.using(root).observe("billing").gaps())
+        assertThat(Quorate.using(root).groups().observe()).isEqualTo(Observed.present(Map.of()));
+        assertThat(Quorate.using(root).groups().observe("billing").gaps())
                 .extracting(Gap::kind)
                 .containsExactly(Gap.Kind.VANISHED);
         Live.get(
@@ -102,7 +102,7 @@ class DeniedGroupIT {
                         "groups that this principal may not describe",
                         "commits in topics that this principal may not describe");
         assertThat(reset("billing").describe()).contains("orders-0", "may have more commits");
-        assertThat(ConsumerGroups.using(KAFKA.cluster().admin()).observe().gaps())
+        assertThat(Quorate.using(KAFKA.cluster().admin()).groups().observe().gaps())
                 .isEmpty();
     }
 
@@ -203,13 +203,13 @@ class DeniedGroupIT {
 
         try (Admin auditor = Admin.create(KAFKA.cluster().principal("auditor"))) {
             assertThat(mayFindHiddenTopics(auditor)).isFalse();
-            assertThat(GroupChanges.using(auditor).plan(request).notes())
+            assertThat(Quorate.using(auditor).groupChanges().plan(request).notes())
                     .singleElement()
                     .asString()
                     .contains("never had members");
 
             auditor(ResourceType.TOPIC, "invoices", AclPermissionType.DENY);
-            assertThat(GroupChanges.using(auditor).plan(request).describe())
+            assertThat(Quorate.using(auditor).groupChanges().plan(request).describe())
                     .contains("may have more commits", "hidden topics (invoices)");
         }
     }

@@ -11,6 +11,7 @@ import io.quorate.backup.plan.RestoreOptions;
 import io.quorate.cluster.Observed;
 import io.quorate.health.group.GroupHealth;
 import io.quorate.health.group.GroupWindows;
+import io.quorate.result.Consent;
 import io.quorate.result.OperationResult;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.KafkaTest;
@@ -213,7 +214,7 @@ class EveryGroupTypeIT {
             changes.delete(List.of(id)).requireSuccess();
             var deletion = quorate.topicDeletion().plan(topic);
             quorate.topicDeletion()
-                    .apply(deletion, deletion.requiredConsents().getFirst())
+                    .apply(deletion, deletion.requiredConsents().toArray(Consent[]::new))
                     .requireSuccess();
             createTopic(2);
             write(900, 950);

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Quorate;
 import io.quorate.cluster.Gap;
 import io.quorate.fixture.Requests;
 import io.quorate.observe.Live;
@@ -61,7 +62,7 @@ abstract class GroupChangesCases {
         // For Kafka's protocol, this would be the newest record.
         targets.put(new ResetTarget.Timestamp(Instant.ofEpochMilli(-3)), 2L);
         targets.put(ResetTarget.fromBackup(Map.of(partition, new CommittedOffset(3, Optional.of(0), ""))), 3L);
-        GroupChanges groups = GroupChanges.using(cluster.admin());
+        GroupChanges groups = Quorate.using(cluster.admin()).groupChanges();
 
         for (Map.Entry<ResetTarget, Long> one : targets.entrySet()) {
             String group = topic + "-" + one.getValue();
@@ -82,7 +83,7 @@ abstract class GroupChangesCases {
         write(cluster, topic, 10);
         TopicPartition first = new TopicPartition(topic, 0);
         TopicPartition added = new TopicPartition(topic, 1);
-        GroupChanges groups = GroupChanges.using(cluster.admin());
+        GroupChanges groups = Quorate.using(cluster.admin()).groupChanges();
         Map<String, ResetPlan> plans = new HashMap<>();
         for (String name : List.of("early", "whole", "named", "commits", "skip", "rewind")) {
             commit(cluster, topic + name, first, 5);
@@ -138,7 +139,7 @@ abstract class GroupChangesCases {
         }
 
         try (Admin admin = Admin.create(cluster.clientConfig())) {
-            GroupChanges groups = GroupChanges.using(admin);
+            GroupChanges groups = Quorate.using(admin).groupChanges();
             groups.applyAll(groups.planAll(targets)).requireSuccess();
 
             assertThat(Requests.sentBy(admin) / 60).isBetween(2L, 10L);
@@ -157,7 +158,7 @@ abstract class GroupChangesCases {
         String ahead = topic + "-ahead";
         commit(cluster, behind, partition, 2);
         commit(cluster, ahead, partition, 8);
-        GroupChanges groups = GroupChanges.using(cluster.admin());
+        GroupChanges groups = Quorate.using(cluster.admin()).groupChanges();
         ResetTarget current = new ResetTarget.Current();
         Path file = Files.writeString(
                 directory.resolve("before.csv"),
@@ -204,8 +205,10 @@ abstract class GroupChangesCases {
                     }
                     return method.invoke(cluster.admin(), arguments);
                 });
-        GroupChanges groups =
-                GroupChanges.builder(admin).callTimeout(Duration.ofMinutes(1)).build();
+        GroupChanges groups = Quorate.builder(admin)
+                .callTimeout(Duration.ofMinutes(1))
+                .build()
+                .groupChanges();
 
         try {
             assertThat(groups.applyAll(groups.planAll(targets)).isSuccess()).isFalse();
@@ -231,7 +234,8 @@ abstract class GroupChangesCases {
                         .get(group))
                 .lag()
                 .orElseThrow();
-        ResetPlan plan = GroupChanges.using(cluster.admin())
+        ResetPlan plan = Quorate.using(cluster.admin())
+                .groupChanges()
                 .plan(ResetRequest.builder(group, new ResetTarget.Ago(Duration.ofHours(1)))
                         .build());
 
@@ -246,7 +250,7 @@ abstract class GroupChangesCases {
         write(cluster, topic, 10);
         TopicPartition partition = new TopicPartition(topic, 0);
         String group = topic + "-group";
-        GroupChanges groups = GroupChanges.using(cluster.admin());
+        GroupChanges groups = Quorate.using(cluster.admin()).groupChanges();
         ResetRequest shift = ResetRequest.builder(group, new ResetTarget.Shift(1))
                 .topics(Set.of(topic))
                 .build();
@@ -280,7 +284,7 @@ abstract class GroupChangesCases {
     void aGroupWithMembersIsLeftAlone(TestCluster cluster, @KafkaTopic String topic) throws Exception {
         write(cluster, topic, 3);
         String group = topic + "-busy";
-        GroupChanges groups = GroupChanges.using(cluster.admin());
+        GroupChanges groups = Quorate.using(cluster.admin()).groupChanges();
         TopicPartition partition = new TopicPartition(topic, 0);
         commit(cluster, group, partition, 1);
         ResetPlan before = groups.plan(
@@ -298,7 +302,7 @@ abstract class GroupChangesCases {
             assertThat(committed(cluster, group)).containsEntry(partition, 1L);
 
             Map<String, ListedGroup> listed =
-                    ConsumerGroups.using(cluster.admin()).list().value().orElseThrow();
+                    Quorate.using(cluster.admin()).groups().list().value().orElseThrow();
             assertThat(listed).containsKey(group);
             GroupDescription described = ConsumerGroups.builder(cluster.admin())
                     .groups(group::equals)
@@ -333,7 +337,7 @@ abstract class GroupChangesCases {
     void allMembersAreRemovedAtOnceThoseWhoseClientsAreGoneToo(
             TestCluster cluster, @KafkaTopic(partitions = 2) String topic) throws Exception {
         String group = topic + "-static";
-        GroupChanges groups = GroupChanges.using(cluster.admin());
+        GroupChanges groups = Quorate.using(cluster.admin()).groupChanges();
         try (KafkaConsumer<String, String> first = member(cluster, group, topic, "machine-1")) {
             // Joins while the first one asks, which alone lets the group settle.
             KafkaConsumer<String, String> second = newMember(cluster, group, "machine-2");
@@ -357,7 +361,7 @@ abstract class GroupChangesCases {
 
     @Test
     void membersOfAGroupThatIsNotThereAreAGap(TestCluster cluster) {
-        GroupChanges groups = GroupChanges.using(cluster.admin());
+        GroupChanges groups = Quorate.using(cluster.admin()).groupChanges();
 
         assertThat(groups.removeAllMembers("never-there", "a test"))
                 .singleElement()
@@ -375,7 +379,7 @@ abstract class GroupChangesCases {
         commit(cluster, group, kept, 0);
         commit(cluster, group, deleted, 0);
 
-        assertThat(GroupChanges.using(cluster.admin()).deleteOffsets(group, Set.of(deleted)))
+        assertThat(Quorate.using(cluster.admin()).groupChanges().deleteOffsets(group, Set.of(deleted)))
                 .isEmpty();
 
         assertThat(committed(cluster, group)).containsOnlyKeys(kept);

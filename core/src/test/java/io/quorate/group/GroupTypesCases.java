@@ -3,6 +3,7 @@ package io.quorate.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.KafkaTopic;
@@ -91,7 +92,7 @@ abstract class GroupTypesCases {
             throws Exception {
         GroupChangesCases.write(cluster, topic, 10);
         TopicPartition partition = new TopicPartition(topic, 0);
-        GroupChanges changes = GroupChanges.using(cluster.admin());
+        GroupChanges changes = Quorate.using(cluster.admin()).groupChanges();
 
         assertThat(everyType(cluster, topic)).hasSize(4);
         DescribedGroups byId = new DescribedGroups(new AdminCalls(cluster.admin(), Duration.ofSeconds(60)));

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.Quorate;
-import io.quorate.backup.observe.ClusterExport;
 import io.quorate.cluster.Gap;
 import io.quorate.group.transaction.OpenTransaction;
 import io.quorate.group.transaction.OpenTransactions;
@@ -293,10 +292,7 @@ class GroupsInAnOutageIT {
 
     @Test
     void aBackupHasEveryCommitAndTheTimesThatAreKnown() {
-        var backup = ClusterExport.builder(cluster.admin())
-                .recordTimes(Duration.ofMinutes(1))
-                .build()
-                .observe();
+        var backup = Quorate.using(cluster.admin()).backup();
         Map<String, Optional<Instant>> times = new HashMap<>();
         backup.groups()
                 .orElse(Map.of())

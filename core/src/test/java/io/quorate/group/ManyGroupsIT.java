@@ -3,6 +3,7 @@ package io.quorate.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.testkit.cluster.TestCluster;
@@ -48,9 +49,10 @@ class ManyGroupsIT {
                 .hasSize(MANY)
                 .allSatisfy((id, group) -> assertThat(group.lag()).hasValue(new LagSum(0, 0, 0, 0, 0)));
 
-        List<Gap> left = GroupChanges.builder(cluster.admin())
+        List<Gap> left = Quorate.builder(cluster.admin())
                 .callTimeout(Duration.ofSeconds(60))
                 .build()
+                .groupChanges()
                 .deleteGroups(seen.value().orElseThrow().keySet());
         assertThat(left).isEmpty();
         assertThat(ConsumerGroups.builder(cluster.admin())

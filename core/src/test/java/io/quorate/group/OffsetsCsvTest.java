@@ -241,7 +241,7 @@ class OffsetsCsvTest {
     }
 
     private static ResetPlan plan(String group, List<ResetProblem> problems) {
-        return new ResetPlan(
+        return ResetPlans.of(
                 ResetRequest.builder(group, SEVEN).build(),
                 List.of(new OffsetChange(ORDERS, OptionalLong.of(1), 7, 0, 9)),
                 problems,

@@ -63,7 +63,7 @@ class ReleasedResetTicketsTest {
                 Map.of());
         var origin = new PlanOrigin("cluster", Map.of("orders", new Uuid(7, 1)));
         return ResetTruncation.withLeaderEpochs(
-                ResetDecision.plan(request.build().withOrigin(Optional.of(origin)), observed, Clusters.NOW),
+                ResetPlans.withOrigin(ResetDecision.plan(request.build(), observed, Clusters.NOW), origin),
                 Map.of(COMMITTED, 4, UNCOMMITTED, 5));
     }
 

@@ -421,11 +421,11 @@ class ResetDecisionTest {
 
     private static ResetPlan filedWhileRunning(ResetTarget target) {
         var running = new ResetObservation.Standing(GroupType.CLASSIC, GroupPhase.STABLE, 1, "consumer");
-        ResetRequest request = ResetRequest.builder("billing", target)
-                .build()
-                .withOrigin(Optional.of(new PlanOrigin("cluster", Map.of())));
+        ResetRequest request = ResetRequest.builder("billing", target).build();
         return StoredPlanJson.readApplicablePlan(
-                ResetDecision.plan(request, seen(running, 40L, 60L), Instant.EPOCH)
+                ResetPlans.withOrigin(
+                                ResetDecision.plan(request, seen(running, 40L, 60L), Instant.EPOCH),
+                                new PlanOrigin("cluster", Map.of()))
                         .toJson(),
                 StoredReset.KIND,
                 StoredReset::read);

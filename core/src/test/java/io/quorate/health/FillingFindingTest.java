@@ -94,9 +94,9 @@ class FillingFindingTest {
     void theFindingEqualsOneBuiltFromItsComponents() {
         LogDirFinding.Filling found = finding(List.of(FULL), EMPTY);
 
-        assertThat(new LogDirFinding.Filling(List.copyOf(found.logDirs()), found.severity()))
+        assertThat(new LogDirFinding.Filling(List.copyOf(found.logDirs()), found.severity(), Optional.empty()))
                 .isEqualTo(found);
-        assertThat(new LogDirFinding.Filling(found.logDirs(), found.severity()).describe())
+        assertThat(new LogDirFinding.Filling(found.logDirs(), found.severity(), Optional.empty()).describe())
                 .isEqualTo(found.describe());
     }
 

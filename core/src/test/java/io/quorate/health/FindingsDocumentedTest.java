@@ -72,7 +72,8 @@ class FindingsDocumentedTest {
             new LogDirFinding.Failed(List.of(new Place(1, "/data")), "broken"),
             new LogDirFinding.Filling(
                     List.of(new LogDirFinding.Fill(new Place(1, "/data"), 0.14, 14 * Seen.GIB)),
-                    HealthSeverity.WARNING),
+                    HealthSeverity.WARNING,
+                    Optional.empty()),
             new LogDirFinding.Cordoned(List.of(new Place(1, "/data"))),
             new SettingFinding.ThrottlesLeftBehind(List.of(), List.of()),
             new SettingFinding.StaticQuorum(),

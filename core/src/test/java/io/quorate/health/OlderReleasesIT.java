@@ -8,12 +8,10 @@ import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigScope;
 import io.quorate.backup.execute.ClusterRestore;
-import io.quorate.backup.observe.ClusterExport;
 import io.quorate.backup.plan.Placement;
 import io.quorate.backup.plan.RestoreOptions;
 import io.quorate.backup.plan.RestorePlan;
 import io.quorate.backup.plan.RestoreStep;
-import io.quorate.group.GroupChanges;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.observe.Live;
 import io.quorate.testkit.cluster.TestCluster;
@@ -76,7 +74,7 @@ class OlderReleasesIT {
             assertThat(exported(live, backup -> isThere(backup, "kept") && !isThere(backup, "wiped"))
                             .isComplete())
                     .isTrue();
-            ClusterRestore restore = ClusterRestore.using(live.admin());
+            ClusterRestore restore = Quorate.using(live.admin()).restore();
             RestorePlan plan = restore.plan(before, AS_IT_WAS);
             assertThat(plan.steps(RestoreStep.Outcome.REFUSED))
                     .as(plan.describe())
@@ -113,7 +111,7 @@ class OlderReleasesIT {
                         .flatMap(dirs -> dirs.values().stream())
                         .flatMap(dir -> dir.replicaInfos().keySet().stream())
                         .noneMatch(partition -> partition.topic().equals("wiped")));
-        GroupChanges.using(live.admin()).delete(List.of("reader")).requireSuccess();
+        Quorate.using(live.admin()).groupChanges().delete(List.of("reader")).requireSuccess();
     }
 
     private static boolean isThere(ClusterBackup backup, String topic) {
@@ -141,7 +139,7 @@ class OlderReleasesIT {
     /** Each call may reach another broker, and some lag: looks until it was so three times in a row. */
     private static ClusterBackup exported(Live live, Predicate<ClusterBackup> settled) {
         int[] inARow = {0};
-        return until(() -> ClusterExport.using(live.admin()).observe(), backup -> {
+        return until(() -> Quorate.using(live.admin()).backup(), backup -> {
             inARow[0] = settled.test(backup) ? inARow[0] + 1 : 0;
             return inARow[0] == 3;
         });

@@ -96,7 +96,7 @@ class ControllersIT {
                 Admin.create(AdminPreset.monitoringOfControllers(cluster.bootstrapControllers(), "watch")
                         .build()
                         .asMap())) {
-            ClusterState state = ClusterObserver.using(controllers).observe();
+            ClusterState state = ClusterObserver.builder(controllers).build().observe();
 
             assertThat(quorum(state).voters()).hasSize(3);
             assertThat(state.features().isComplete()).isTrue();

@@ -140,7 +140,7 @@ class DeadBrokersIT {
         live.topic("shared", List.of(List.of(2, 3)), Live.minIsr(1));
 
         cluster.kill(3);
-        ClusterState state = ClusterObserver.using(live.admin()).observe();
+        ClusterState state = ClusterObserver.builder(live.admin()).build().observe();
 
         assertThat(state.logDirs().gaps())
                 .as("it was online when the observation began")

@@ -120,7 +120,7 @@ class TopicVisibilityIT {
     }
 
     private static void await(TestCluster cluster, Predicate<ClusterState> condition) {
-        ClusterWatch.using(ClusterObserver.using(cluster.admin()))
+        ClusterWatch.using(ClusterObserver.builder(cluster.admin()).build())
                 .inARow(2)
                 .await(state -> condition.test(state) ? List.of() : List.of(state.describe()), Duration.ofMinutes(1));
     }

@@ -2,6 +2,7 @@
 package io.quorate.policy;
 
 import io.quorate.backup.QuotaBackup;
+import io.quorate.result.Consent;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -107,7 +109,7 @@ public record RandomCluster(List<NewTopic> topics, List<AclBinding> acls, List<Q
     }
 
     /** Consent to every risk, for every subject of the report. */
-    public static PolicyConsents allConsents(PolicyReport report) {
+    public static Set<Consent> allConsents(PolicyReport report) {
         List<String> consents = new ArrayList<>();
         report.topics()
                 .drifts()
@@ -118,6 +120,6 @@ public record RandomCluster(List<NewTopic> topics, List<AclBinding> acls, List<Q
                 .drifts()
                 .forEach(drift -> Stream.of(Risk.AVAILABILITY, Risk.UNKNOWN_OWNER)
                         .forEach(risk -> consents.add(drift.subject() + "=" + risk)));
-        return PolicyConsents.parse(consents);
+        return consents.stream().map(Consent::parse).collect(Collectors.toSet());
     }
 }

@@ -19,6 +19,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
+import io.quorate.result.Consent;
 import io.quorate.result.ReleasedTicket;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Ownership;
@@ -32,20 +33,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
 /** Released tickets of topics, of access and of both, with every type of step. Each was filed with its consents, and before them. */
 class ReleasedPolicyTicketsTest {
-    private static final PolicyConsents NO_CONSENTS = PolicyConsents.parse(List.of());
-    private static final PolicyConsents CONSENTS = PolicyConsents.parse(List.of(
-            "shop.orders=ORDERING",
-            "shop.events=DATA_LOSS",
-            "shop.events=UNKNOWN_OWNER",
-            "shop.audit=DURABILITY",
-            "User:legacy=UNKNOWN_OWNER",
-            "quota of user shop=AVAILABILITY",
-            "quota of client-id <default>, user shop=AVAILABILITY"));
+    private static final Set<Consent> NO_CONSENTS = Set.of();
+    private static final Set<Consent> CONSENTS = Set.of(
+            Consent.parse("shop.orders=ORDERING"),
+            Consent.parse("shop.events=DATA_LOSS"),
+            Consent.parse("shop.events=UNKNOWN_OWNER"),
+            Consent.parse("shop.audit=DURABILITY"),
+            Consent.parse("User:legacy=UNKNOWN_OWNER"),
+            Consent.parse("quota of user shop=AVAILABILITY"),
+            Consent.parse("quota of client-id <default>, user shop=AVAILABILITY"));
 
     @Test
     void aTicketOfTopicsCoversOnlyItsPlan() throws IOException {
@@ -107,11 +109,11 @@ class ReleasedPolicyTicketsTest {
         ticket.assertRefuses(policy(4, 1024, CONSENTS), "partitions of topic shop.orders");
     }
 
-    private static PolicyChanges policy(int partitionsOfOrders, double producerByteRate, PolicyConsents consents) {
-        return new PolicyChanges(topics(partitionsOfOrders, consents), access(producerByteRate, consents));
+    private static PolicyChanges policy(int partitionsOfOrders, double producerByteRate, Set<Consent> consents) {
+        return PolicyChanges.of(topics(partitionsOfOrders, consents), access(producerByteRate, consents));
     }
 
-    private static TopicChanges topics(int partitionsOfOrders, PolicyConsents consents) {
+    private static TopicChanges topics(int partitionsOfOrders, Set<Consent> consents) {
         return TopicPolicies.builder()
                 .topic(TopicPolicy.named("shop.orders")
                         .partitions(partitionsOfOrders)
@@ -137,7 +139,7 @@ class ReleasedPolicyTicketsTest {
                 .topic(TopicPolicy.named("shop.returns").partitions(2).build())
                 .build()
                 .validate(cluster())
-                .plan(Mode.REASSIGN, consents.topics());
+                .plan(Mode.REASSIGN, consents);
     }
 
     private static ClusterState cluster() {
@@ -168,7 +170,7 @@ class ReleasedPolicyTicketsTest {
                 .build();
     }
 
-    private static AccessChanges access(double producerByteRate, PolicyConsents consents) {
+    private static AccessChanges access(double producerByteRate, Set<Consent> consents) {
         Map<String, Optional<String>> shop = Map.of("user", Optional.of("shop"));
         Map<String, Optional<String>> clientsOfShop =
                 Map.of("user", Optional.of("shop"), "client-id", Optional.empty());
@@ -192,6 +194,6 @@ class ReleasedPolicyTicketsTest {
                 .validate(
                         new AccessState("cluster", existing, AccessState.WithoutAcls.DENIED),
                         Observed.present(new ClusterFeatures(Map.of())))
-                .plan(Mode.RECONCILE, consents.access(), Caller.superUser());
+                .plan(Mode.RECONCILE, consents, Caller.superUser());
     }
 }

@@ -16,6 +16,7 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.result.Consent;
 import io.quorate.topic.ExistingTopics;
 import io.quorate.topic.Mode;
 import io.quorate.topic.TopicStep;
@@ -81,10 +82,10 @@ class RoundTripProperties {
         PolicyChanges plan(ClusterPolicy policy) {
             PolicyReport report = new PolicyReport(
                     policy.topics().validate(state()), policy.access().validate(access()));
-            PolicyConsents consents = RandomCluster.allConsents(report);
-            return new PolicyChanges(
-                    report.topics().plan(Mode.RECONCILE, consents.topics()),
-                    report.access().plan(Mode.RECONCILE, consents.access(), Caller.superUser()));
+            Set<Consent> consents = RandomCluster.allConsents(report);
+            return PolicyChanges.of(
+                    report.topics().plan(Mode.RECONCILE, consents),
+                    report.access().plan(Mode.RECONCILE, consents, Caller.superUser()));
         }
 
         void apply(PolicyChanges changes) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.observe.Live;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
@@ -540,7 +541,10 @@ class CopyIT {
                     }
                     return method.invoke(KAFKA.cluster().admin(), arguments);
                 });
-        return Records.using(denied, KAFKA.cluster().clientConfig(), Live.LONG_ENOUGH, () -> false);
+        return new Records(
+                FeatureContext.withDefaults(denied).withCallTimeout(Live.LONG_ENOUGH),
+                KAFKA.cluster().clientConfig(),
+                () -> false);
     }
 
     private static Quorate connect(Map<String, Object> more) {

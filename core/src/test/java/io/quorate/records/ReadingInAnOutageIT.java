@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
 import io.quorate.cluster.Gap;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.observe.Live;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
@@ -55,7 +56,8 @@ class ReadingInAnOutageIT {
     private final Records records = records(Duration.ofSeconds(10));
 
     private Records records(Duration callTimeout) {
-        return Records.using(admin, cluster.clientConfig(), callTimeout, () -> false);
+        return new Records(
+                FeatureContext.withDefaults(admin).withCallTimeout(callTimeout), cluster.clientConfig(), () -> false);
     }
 
     private static List<String> values(ReadResult<String, String> result) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.Quorate;
 import io.quorate.cluster.Gap;
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.observe.Live;
 import io.quorate.result.OperationFailedException;
 import io.quorate.testkit.cluster.NodeSpec;
@@ -392,7 +393,10 @@ class RecordsIT {
         RecordQuery<String, String> half = RecordQuery.text("half");
         Map<String, Object> batchByBatch = new HashMap<>(KAFKA.cluster().clientConfig());
         batchByBatch.put("max.partition.fetch.bytes", 1);
-        Records impatient = Records.using(KAFKA.cluster().admin(), batchByBatch, Duration.ofSeconds(3), () -> false);
+        Records impatient = new Records(
+                FeatureContext.withDefaults(KAFKA.cluster().admin()).withCallTimeout(Duration.ofSeconds(3)),
+                batchByBatch,
+                () -> false);
 
         List<Gap> gaps = impatient
                 .forEach(half.partitions(Set.of(1)).allowPartial(), record -> {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.architecture.Child;
 import io.quorate.topic.TopicChanges;
+import io.quorate.topic.TopicPlans;
 import io.quorate.topic.TopicStep;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,7 +52,7 @@ class LargeTicketTest {
     }
 
     private static TopicChanges growing(int topics) {
-        return new TopicChanges(
+        return TopicPlans.of(
                 "cluster",
                 IntStream.range(0, topics)
                         .<TopicStep>mapToObj(i -> new TopicStep.GrowPartitions("topic-" + i, new Uuid(1, i), 1, 2))

@@ -5,18 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.access.AccessChanges;
+import io.quorate.access.AccessPlans;
 import io.quorate.access.AccessStep;
 import io.quorate.architecture.Golden;
 import io.quorate.architecture.JsonEdits;
 import io.quorate.group.OffsetChange;
-import io.quorate.group.ResetPlan;
+import io.quorate.group.ResetPlans;
 import io.quorate.group.ResetRequest;
 import io.quorate.group.ResetTarget;
 import io.quorate.group.transaction.OpenTransaction;
-import io.quorate.group.transaction.TransactionPlan;
+import io.quorate.group.transaction.TransactionPlans;
 import io.quorate.policy.PolicyChanges;
 import io.quorate.topic.TopicChanges;
+import io.quorate.topic.TopicPlans;
 import io.quorate.topic.TopicStep;
 import java.time.Instant;
 import java.util.List;
@@ -44,7 +45,7 @@ class PlanTest {
     private static final Uuid ID = new Uuid(1, 2);
 
     private static TopicChanges growing(int from) {
-        return new TopicChanges("cluster", List.of(new TopicStep.GrowPartitions("orders", ID, from, 12)), List.of());
+        return TopicPlans.of("cluster", List.of(new TopicStep.GrowPartitions("orders", ID, from, 12)), List.of());
     }
 
     /** The digest is that of {@code sha256sum} for the text in the comment. Changing it refuses every plan that users have approved. */
@@ -62,7 +63,7 @@ class PlanTest {
                 new ResourcePattern(ResourceType.TOPIC, "orders", PatternType.PREFIXED),
                 new AccessControlEntry("User:shop", "*", AclOperation.READ, AclPermissionType.ALLOW));
         TopicPartition orders = new TopicPartition("orders", 0);
-        var topics = new TopicChanges(
+        var topics = TopicPlans.of(
                 "cluster",
                 List.of(
                         new TopicStep.Create("new", 3, 2, Map.of("retention.ms", "1")),
@@ -70,7 +71,7 @@ class PlanTest {
                         new TopicStep.AlterConfigs(
                                 "orders", ID, Map.of("a", "2"), Set.of("b"), Map.of("a", "1", "b", "5"))),
                 List.of());
-        var access = new AccessChanges(
+        var access = AccessPlans.of(
                 "cluster",
                 List.of(
                         new AccessStep.RemoveAcl(acl),
@@ -80,24 +81,22 @@ class PlanTest {
                                 Optional.of(0.002),
                                 Optional.of(2e22))),
                 List.of());
-        var reset = new ResetPlan(
+        var reset = ResetPlans.of(
                 ResetRequest.builder("billing", new ResetTarget.Latest()).build(),
                 List.of(new OffsetChange(orders, OptionalLong.empty(), 9, 0, 9)),
                 List.of(),
                 List.of());
-        var abort = new TransactionPlan(
-                List.of(new OpenTransaction(
-                        orders,
-                        new OpenTransaction.Writer(7, 1, 0, Optional.empty()),
-                        OpenTransaction.Standing.HANGING,
-                        4,
-                        Instant.EPOCH,
-                        Set.of())),
-                List.of());
+        var abort = TransactionPlans.of(List.of(new OpenTransaction(
+                orders,
+                new OpenTransaction.Writer(7, 1, 0, Optional.empty()),
+                OpenTransaction.Standing.HANGING,
+                4,
+                Instant.EPOCH,
+                Set.of())));
 
         Golden.assertGolden(
                 "plan-facts",
-                Stream.<Plan>of(new PolicyChanges(topics, access), reset, abort)
+                Stream.<Plan>of(PolicyChanges.of(topics, access), reset, abort)
                         .flatMap(plan -> plan.facts().entrySet().stream())
                         .map(fact -> (fact.getKey() + ": " + fact.getValue()).strip())
                         .collect(Collectors.joining("\n")));
@@ -141,7 +140,7 @@ class PlanTest {
         List<TopicStep> steps = IntStream.range(0, 130_000)
                 .<TopicStep>mapToObj(i -> new TopicStep.GrowPartitions("t" + i, ID, 1, 2))
                 .toList();
-        TopicChanges plan = new TopicChanges("cluster", steps, List.of());
+        TopicChanges plan = TopicPlans.of("cluster", steps, List.of());
 
         assertThatCode(() -> plan.requireSameAs(plan.toJson())).doesNotThrowAnyException();
     }

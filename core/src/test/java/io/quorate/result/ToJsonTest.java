@@ -5,7 +5,7 @@ import static io.quorate.cluster.GoldenJson.assertGolden;
 import static io.quorate.cluster.GoldenJson.parse;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.access.AccessChanges;
+import io.quorate.access.AccessPlans;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Clusters;
@@ -24,6 +24,7 @@ import io.quorate.group.GroupPhase;
 import io.quorate.group.OffsetChange;
 import io.quorate.group.PartitionLag;
 import io.quorate.group.ResetPlan;
+import io.quorate.group.ResetPlans;
 import io.quorate.group.ResetRequest;
 import io.quorate.group.ResetResult;
 import io.quorate.group.ResetTarget;
@@ -34,6 +35,7 @@ import io.quorate.health.HealthCheck;
 import io.quorate.health.HealthPolicy;
 import io.quorate.policy.PolicyChanges;
 import io.quorate.topic.TopicChanges;
+import io.quorate.topic.TopicPlans;
 import io.quorate.topic.TopicStep;
 import java.io.IOException;
 import java.util.HashMap;
@@ -161,17 +163,18 @@ class ToJsonTest {
     @Test
     void plansOfPoliciesAreNestedAsObjects() throws IOException {
         TopicChanges topics =
-                new TopicChanges("cluster", List.of(new TopicStep.Create("orders", 3, 2, Map.of())), List.of());
+                TopicPlans.of("cluster", List.of(new TopicStep.Create("orders", 3, 2, Map.of())), List.of());
 
         assertGolden(
                 "policy-changes",
-                new PolicyChanges(topics, new AccessChanges("cluster", List.of(), List.of())).toJson());
+                PolicyChanges.of(topics, AccessPlans.of("cluster", List.of(), List.of()))
+                        .toJson());
     }
 
     @Test
     void resetsAndTransactionsNameTheirPartitions() {
         OffsetChange change = new OffsetChange(ORDERS, OptionalLong.empty(), 5, 0, 9);
-        ResetPlan plan = new ResetPlan(
+        ResetPlan plan = ResetPlans.of(
                 ResetRequest.builder("billing", new ResetTarget.Earliest()).build(),
                 List.of(change),
                 List.of(),

@@ -103,6 +103,6 @@ class KafkaLimitsTest {
     }
 
     private static Optional<String> rejection(ClusterState state, TopicStep step) {
-        return new TopicReport(state, List.of(), 0).rejection(step);
+        return new TopicReport(state, List.of(), 0, Map.of()).rejection(step);
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.access.AccessChanges;
+import io.quorate.access.AccessPlans;
 import io.quorate.architecture.ReleasedFile;
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.ConfigValue;
@@ -38,20 +39,19 @@ class RiskByEffectTest {
                         .topic("a", 1, Map.of())
                         .topic("b", 1, Map.of())
                         .state());
-        var readers = new PlannedSteps.ReaderWarnings(Map.of(
-                "a", new PlannedSteps.GrowthWarning("; it is read; x stops; y stops", List.of("x stops", "y stops")),
-                "b", new PlannedSteps.GrowthWarning("; it is read by group Kafka Streams application z", List.of())));
+        var readers = Map.of(
+                "a", new GrowthWarning("; it is read; x stops; y stops", List.of("x stops", "y stops")),
+                "b", new GrowthWarning("; it is read by group Kafka Streams application z", List.of()));
 
-        TopicChanges plan = new TopicReport(report.state(), PlannedSteps.withBasis(report.drifts(), readers), 2)
+        TopicChanges plan = new TopicReport(report.state(), report.drifts(), 2, readers)
                 .plan(
                         Mode.RECONCILE,
                         Set.of(new TopicConsent("a", Risk.ORDERING), new TopicConsent("b", Risk.ORDERING)));
 
         assertThat(plan.steps()).hasSize(2);
         assertThat(plan.describe()).contains("; it is read; x stops; y stops");
-        assertThat(PlannedSteps.streamsWarning(plan.steps(), "b")).isEmpty();
-        assertThat(PlannedSteps.streamsWarning(plan.steps(), "a"))
-                .contains("more partitions for topic a: x stops; y stops");
+        assertThat(plan.basis().streamsWarning("b")).isEmpty();
+        assertThat(plan.basis().streamsWarning("a")).contains("more partitions for topic a: x stops; y stops");
     }
 
     @Test
@@ -249,7 +249,7 @@ class RiskByEffectTest {
         TopicChanges.LeftOut left =
                 new TopicChanges.LeftOut(report.drifts().getFirst(), Rejections.rejectionReason("no"));
 
-        PlanReport plan = new TopicChanges("here", List.of(), List.of(left)).explain(report);
+        PlanReport plan = TopicPlans.of("here", List.of(), List.of(left)).explain(report);
 
         assertThat(plan.exitCode()).isEqualTo(1);
         assertThat(plan.describe()).contains("FAILED: brokers would reject the change: no [IMPOSSIBLE]");
@@ -286,15 +286,15 @@ class RiskByEffectTest {
     void aTicketHoldsWhicheverBrokerDescribedTheTopic() {
         TopicReport filed = tenDays(withDefaults(Seen.inherited(604_800_000), "604800000", "-1"));
         TopicChanges now = plan(tenDays(withDefaults(Seen.inherited(-1), "604800000", "-1")), Risk.DATA_LOSS);
-        AccessChanges none = new AccessChanges(now.clusterId(), List.of(), List.of());
+        AccessChanges none = AccessPlans.of(now.clusterId(), List.of(), List.of());
 
         assertThat(now.describe()).contains("set retention.ms -1 or 604800000 (7d) -> 864000000 (10d)");
         assertThat(now.toJson()).contains("inherited retention.ms of topic a");
         for (TopicChanges ticket : List.of(plan(filed), plan(filed, Risk.DATA_LOSS))) {
             assertThatNoException().isThrownBy(() -> now.requireSameAs(ticket.toJson()));
             assertThatNoException()
-                    .isThrownBy(
-                            () -> new PolicyChanges(now, none).requireSameAs(new PolicyChanges(ticket, none).toJson()));
+                    .isThrownBy(() -> PolicyChanges.of(now, none)
+                            .requireSameAs(PolicyChanges.of(ticket, none).toJson()));
         }
     }
 
@@ -326,8 +326,7 @@ class RiskByEffectTest {
         }
 
         TopicChanges whole = plan(tenDays(mixed), Risk.DATA_LOSS);
-        TopicChanges rejected =
-                new TopicChanges(whole.clusterId(), PlannedSteps.partOfTopicPlan(whole.steps(), List.of()), List.of());
+        TopicChanges rejected = whole.leavingOut(Set.copyOf(whole.steps()), List.of());
         assertThatThrownBy(() -> rejected.requireSameAs(whole.toJson()))
                 .hasMessageContaining("retention.ms of topic a: approved -1 -> 864000000, now not in the plan");
 

@@ -107,7 +107,7 @@ class RiskTableTest {
     @MethodSource("rows")
     void theChangeHasTheRisksOfItsRow(Row row) {
         TopicReport report = report(row.change());
-        DriftRisks risks = new DriftRisks(report.state(), report.drifts());
+        DriftRisks risks = new DriftRisks(report);
 
         assertThat(DriftRisks.gravestFirst(report.violations().stream()
                         .flatMap(drift -> risks.of(drift).stream())

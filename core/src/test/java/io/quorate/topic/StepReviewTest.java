@@ -101,9 +101,7 @@ class StepReviewTest {
 
     private static Optional<String> objection(TopicChanges plan, ClusterState now) {
         assertThat(plan.steps()).as(plan.describe()).hasSize(1);
-        return PlannedSteps.topicReview(plan.steps())
-                .objectionsIn(now)
-                .apply(plan.steps().getFirst());
+        return plan.basis().objectionsIn(now).apply(plan.steps().getFirst());
     }
 
     private static ClusterState withReplicas(List<Integer> replicas) {

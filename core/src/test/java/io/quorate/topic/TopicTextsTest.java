@@ -76,7 +76,7 @@ class TopicTextsTest {
         assertThat(report.drifts()).extracting(TopicDrift::level).contains(Level.values());
         for (TopicDrift drift : report.drifts()) {
             assertThat(drift.level() == Level.ERROR)
-                    .isEqualTo(!new TopicReport(report.state(), List.of(drift), 1).isAsDeclared());
+                    .isEqualTo(!new TopicReport(report.state(), List.of(drift), 1, Map.of()).isAsDeclared());
             assertThat(drift.message()).startsWith(drift.topic() + ": ").doesNotContain(drift.remedy());
         }
     }

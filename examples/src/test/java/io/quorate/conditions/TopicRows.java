@@ -11,7 +11,7 @@ import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.policy.PolicyChanges;
-import io.quorate.policy.PolicyConsents;
+import io.quorate.result.Consent;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicChanges;
@@ -25,6 +25,7 @@ import io.quorate.topic.apply.TopicStartUp;
 import io.quorate.topic.yaml.ClusterPolicyFile;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 
@@ -164,8 +165,7 @@ final class TopicRows {
                             .apply(
                                     ClusterPolicyFile.parse(text, "policy.yaml"),
                                     Mode.RECONCILE,
-                                    PolicyConsents.parse(
-                                            List.of("quota of user " + names.application() + "=AVAILABILITY"))));
+                                    Set.of(Consent.parse("quota of user " + names.application() + "=AVAILABILITY"))));
                 })
                 .achieves(f -> {
                     assertDeclared(f, f.names.topic());
@@ -211,8 +211,8 @@ final class TopicRows {
     private static Operation.Call applyAccess(User planner) {
         String file = "access: [{user: %1$s, read: ['%2$s*']}]\nquotas: [{user: %1$s, producerByteRate: 5000}]"
                 .formatted(planner.names.application(), Names.PREFIX);
-        PolicyConsents firstQuota =
-                PolicyConsents.parse(List.of("quota of user " + planner.names.application() + "=AVAILABILITY"));
+        Set<Consent> firstQuota =
+                Set.of(Consent.parse("quota of user " + planner.names.application() + "=AVAILABILITY"));
         PolicyChanges changes = planner.quorate()
                 .policy()
                 .plan(ClusterPolicyFile.parse(file, "policy.yaml"), Mode.RECONCILE, firstQuota);

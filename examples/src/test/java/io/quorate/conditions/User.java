@@ -4,6 +4,7 @@ package io.quorate.conditions;
 import io.quorate.Quorate;
 import io.quorate.backup.plan.OffsetRestore;
 import io.quorate.health.HealthPolicy;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.records.Records;
 import io.quorate.topic.Risk;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ final class User implements AutoCloseable {
 
     /** What {@code Quorate.records()} returns, with the client that a condition may have replaced. */
     Records records() {
-        return Records.using(admin, config, TIMEOUT, () -> false);
+        return new Records(FeatureContext.withDefaults(admin).withCallTimeout(TIMEOUT), config, () -> false);
     }
 
     @Override

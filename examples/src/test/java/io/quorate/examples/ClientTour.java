@@ -2,13 +2,12 @@
 package io.quorate.examples;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.Quorate;
 import io.quorate.availability.RestartSafety;
-import io.quorate.backup.observe.ClusterExport;
 import io.quorate.client.ClientAudit;
 import io.quorate.client.ClientRole;
 import io.quorate.client.ProducerPreset;
 import io.quorate.cluster.ClusterState;
-import io.quorate.group.ConsumerGroups;
 import io.quorate.health.metrics.ClusterMetrics;
 import io.quorate.health.monitor.HealthMonitor;
 import io.quorate.health.probe.BrokerProbe;
@@ -26,7 +25,6 @@ import io.quorate.topic.Mode;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
 import io.quorate.topic.apply.StartUpPolicy;
-import io.quorate.topic.apply.TopicReconciler;
 import io.quorate.upgrade.observe.UpgradeObserver;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
@@ -75,7 +73,8 @@ final class ClientTour {
         step("topics", () -> {
             TopicPolicy declared =
                     TopicPolicy.named(topic).partitions(3).replicationFactor(2).build();
-            TopicReconciler.using(admin)
+            Quorate.using(admin)
+                    .topics()
                     .start(
                             TopicPolicies.builder().topic(declared).build(),
                             Mode.CREATE_MISSING,
@@ -94,8 +93,8 @@ final class ClientTour {
         step("audit", () -> ClientAudit.of(ClientRole.PRODUCER).audit(client).describe());
         step("observe", () -> observe().describe());
         step("restart safety", () -> RestartSafety.check(observe(), Set.of(1)));
-        step("groups", () -> ConsumerGroups.using(admin).observeMembers());
-        step("backup", () -> ClusterExport.using(admin).observe().clusterId());
+        step("groups", () -> Quorate.using(admin).groups().observeMembers());
+        step("backup", () -> Quorate.using(admin).backup().clusterId());
         step("broker probe", () -> {
             try (BrokerProbe probe = BrokerProbe.builder(client).build()) {
                 probe.prepareTopic();
@@ -159,7 +158,7 @@ final class ClientTour {
     }
 
     private ClusterState observe() {
-        return ClusterObserver.using(admin).observe();
+        return ClusterObserver.builder(admin).build().observe();
     }
 
     private void step(String feature, Callable<Object> call) {

@@ -75,7 +75,7 @@ class ModularApplicationIT {
                         Quorate quorate = Quorate.builder(admin).callTimeout(Duration.ofSeconds(1)).build();
                         System.out.println(quorate.health().findingIds());
                         System.out.println(Reassignments.of(quorate) != null && ReleaseTable.builtIn() != null);
-                        System.out.println(TopicReconciler.using(admin).plan(twoReplicas(), Mode.REASSIGN).describe());
+                        System.out.println(Quorate.using(admin).topics().plan(twoReplicas(), Mode.REASSIGN).describe());
                         System.out.println(ClusterTopology.builder(ClusterTopology.randomClusterId())
                                 .release("4.3.1").combined(1, 2, 3).build().html().startsWith("<"));
                     }

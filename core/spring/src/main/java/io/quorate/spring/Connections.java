@@ -57,7 +57,7 @@ final class Connections implements AutoCloseable {
     <T> T call(Map<String, Object> configs, BiFunction<TopicReconciler, Duration, T> work) {
         long start = Time.system().nanos();
         try {
-            TopicReconciler topics = TopicReconciler.using(client(configs));
+            TopicReconciler topics = TopicReconciler.builder(client(configs)).build();
             Duration left = timeout.minus(spend(Time.system().nanos() - start));
             start = Time.system().nanos();
             return work.apply(topics, Collections.max(List.of(left, Collections.min(List.of(timeout, SHORTEST)))));

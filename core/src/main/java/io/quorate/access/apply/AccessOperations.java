@@ -10,17 +10,14 @@ import io.quorate.access.AclText;
 import io.quorate.access.Caller;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.RequiredReads;
-import io.quorate.internal.unit.Durations;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.result.Consent;
 import io.quorate.result.OperationResult;
-import io.quorate.time.Time;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Risk;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -30,7 +27,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.acl.AclBinding;
@@ -61,32 +57,23 @@ import org.apache.kafka.common.acl.AclBindingFilter;
  * Passwords never appear in results or logs.
  */
 public final class AccessOperations {
-    private final AdminCalls calls;
-    private final Time time;
+    private final FeatureContext context;
     private final Caller caller;
     private final Set<String> brokerUsers;
 
-    private AccessOperations(AdminCalls calls, Time time, Caller caller, Set<String> brokerUsers) {
-        this.calls = calls;
-        this.time = Objects.requireNonNull(time, "time");
+    private AccessOperations(FeatureContext context, Caller caller, Set<String> brokerUsers) {
+        this.context = context;
         this.caller = Objects.requireNonNull(caller, "caller");
         this.brokerUsers = brokerUsers;
     }
 
     /**
-     * Creates an instance. If you have a {@code Quorate}, call {@code Quorate.access()} to get an instance with the same settings.
+     * For Quorate's own use. Call {@code quorate.access()} instead.
      *
-     * @param admin a client of the cluster; the caller closes it
-     * @param callTimeout the timeout of each call; must be positive
-     * @param time the clock
-     * @return an instance that does not know the admin client's principal; name that principal with {@link #as}
+     * @hidden
      */
-    public static AccessOperations using(Admin admin, Duration callTimeout, Time time) {
-        return new AccessOperations(
-                new AdminCalls(admin, Durations.requirePositive("callTimeout", callTimeout)),
-                time,
-                Caller.unknown(),
-                Set.of());
+    public AccessOperations(FeatureContext context) {
+        this(context, Caller.unknown(), Set.of());
     }
 
     /**
@@ -97,7 +84,7 @@ public final class AccessOperations {
      * @return a copy that protects that caller
      */
     public AccessOperations as(Caller who) {
-        return new AccessOperations(calls, time, who, brokerUsers);
+        return new AccessOperations(context, who, brokerUsers);
     }
 
     /**
@@ -108,7 +95,7 @@ public final class AccessOperations {
      * @return a copy that protects these users
      */
     public AccessOperations brokersLogInAs(String... users) {
-        return new AccessOperations(calls, time, caller, Set.copyOf(Arrays.asList(users)));
+        return new AccessOperations(context, caller, Set.copyOf(Arrays.asList(users)));
     }
 
     /**
@@ -125,7 +112,7 @@ public final class AccessOperations {
         }
         return RequiredReads.orThrow(
                 "ACLs",
-                () -> calls.access().describeAcls(filter).get().stream()
+                () -> context.calls().access().describeAcls(filter).get().stream()
                         .sorted(Comparator.comparing(AclText::of))
                         .toList());
     }
@@ -183,8 +170,8 @@ public final class AccessOperations {
 
     private AccessChanges plan(
             AccessState state, Collection<AclBinding> present, Collection<AclBinding> absent, Consent... consents) {
-        Observed<ClusterFeatures> features = ClusterObserver.builder(calls.admin())
-                .callTimeout(calls.callTimeout())
+        Observed<ClusterFeatures> features = ClusterObserver.builder(context.admin())
+                .callTimeout(context.callTimeout())
                 .sections(EnumSet.of(Section.FEATURES))
                 .build()
                 .observe()
@@ -206,7 +193,7 @@ public final class AccessOperations {
     }
 
     private AccessReconciler reconciler() {
-        return AccessReconciler.using(calls.admin(), calls.callTimeout(), time).as(caller);
+        return new AccessReconciler(context).as(caller);
     }
 
     /**
@@ -279,6 +266,6 @@ public final class AccessOperations {
     }
 
     private Passwords passwords() {
-        return new Passwords(calls, time, new PasswordGuard(caller, brokerUsers));
+        return new Passwords(context.calls(), context.time(), new PasswordGuard(caller, brokerUsers));
     }
 }

@@ -17,16 +17,15 @@ import io.quorate.cluster.Gap;
 import io.quorate.internal.acl.FirstAcls;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.WriteOutcome;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.planning.ClusterMismatch;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.Reasons;
-import io.quorate.internal.unit.Durations;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.result.Consent;
 import io.quorate.result.OperationResult;
-import io.quorate.time.Time;
 import io.quorate.topic.Mode;
 import io.quorate.topic.PlanReport;
 import java.time.Duration;
@@ -96,15 +95,11 @@ public final class AccessReconciler {
     private static final Duration SEEN_WITHIN = Duration.ofSeconds(10);
     private static final Logger LOG = LoggerFactory.getLogger(AccessReconciler.class);
 
-    private final Admin admin;
-    private final Duration callTimeout;
+    private final FeatureContext context;
     private final Caller caller;
-    private final Time time;
 
-    private AccessReconciler(Admin admin, Duration callTimeout, Time time, Caller caller) {
-        this.admin = Objects.requireNonNull(admin, "admin");
-        this.callTimeout = Durations.requirePositive("callTimeout", callTimeout);
-        this.time = Objects.requireNonNull(time, "time");
+    private AccessReconciler(FeatureContext context, Caller caller) {
+        this.context = context;
         this.caller = Objects.requireNonNull(caller, "caller");
     }
 
@@ -116,20 +111,16 @@ public final class AccessReconciler {
      * @return the reconciler
      */
     public static AccessReconciler using(Admin admin) {
-        return using(admin, Duration.ofSeconds(10), Time.system());
+        return new AccessReconciler(FeatureContext.withDefaults(admin));
     }
 
     /**
-     * Returns a reconciler with a custom timeout and clock. {@code Quorate.policy()} uses the timeout and clock of its {@code Quorate}.
+     * For Quorate's own use. Call {@code quorate.policy()} instead.
      *
-     * @param admin a client of the cluster; the caller closes it
-     * @param callTimeout the timeout of each call
-     * @param time the clock
-     * @return the reconciler
-     * @throws IllegalArgumentException if the timeout is not positive
+     * @hidden
      */
-    public static AccessReconciler using(Admin admin, Duration callTimeout, Time time) {
-        return new AccessReconciler(admin, callTimeout, time, Caller.unknown());
+    public AccessReconciler(FeatureContext context) {
+        this(context, Caller.unknown());
     }
 
     /**
@@ -140,12 +131,12 @@ public final class AccessReconciler {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public AccessState observe() {
-        return state(observeCluster(EnumSet.of(Section.BROKER_CONFIGS)), SeenAccess.observe(admin, callTimeout));
+        return state(observeCluster(EnumSet.of(Section.BROKER_CONFIGS)), new SeenAccess(context.calls()).observe());
     }
 
     private ClusterState observeCluster(Set<Section> sections) {
-        return ClusterObserver.builder(admin)
-                .callTimeout(callTimeout)
+        return ClusterObserver.builder(context.admin())
+                .callTimeout(context.callTimeout())
                 .sections(sections)
                 .build()
                 .observe();
@@ -172,7 +163,7 @@ public final class AccessReconciler {
             return policy.validate(state(observeCluster(EnumSet.noneOf(Section.class)), AccessBackup.notAsked()));
         }
         ClusterState cluster = observeCluster(EnumSet.of(Section.BROKER_CONFIGS, Section.FEATURES));
-        return policy.validate(state(cluster, SeenAccess.observe(admin, callTimeout)), cluster.features());
+        return policy.validate(state(cluster, new SeenAccess(context.calls()).observe()), cluster.features());
     }
 
     /**
@@ -201,7 +192,7 @@ public final class AccessReconciler {
      */
     public List<PlanReport.Entry> check(AccessReport report, Mode mode, Set<? extends Consent> consents) {
         AccessChanges changes = report.plan(mode, consents, caller);
-        return changes.explain(report, new AccessWrites(new AdminCalls(admin, callTimeout)).validate(changes.steps()));
+        return changes.explain(report, new AccessWrites(context.calls()).validate(changes.steps()));
     }
 
     /**
@@ -243,7 +234,7 @@ public final class AccessReconciler {
                             .toList(),
                     List.of());
         }
-        AdminCalls calls = new AdminCalls(admin, callTimeout);
+        AdminCalls calls = context.calls();
         List<AccessStepResult> results = new AccessRun(
                         new AccessWrites(calls)::write, () -> OpenAccessProbe.findObjection(calls, now), now, changes)
                 .apply(caller);
@@ -316,11 +307,11 @@ public final class AccessReconciler {
      * shortly after the controller. After a timeout, passes the unconfirmed steps to the callback.
      */
     private void awaitReportedByBrokers(List<AccessStep> done, Consumer<List<String>> ifUnseen) {
-        Poller.Result<List<String>> unseen = Poller.every(Duration.ofMillis(200), time)
+        Poller.Result<List<String>> unseen = Poller.every(Duration.ofMillis(200), context.time())
                 .timeout(SEEN_WITHIN)
                 .until(
                         "changed ACLs and quotas",
-                        () -> new StepStates(SeenAccess.observe(admin, callTimeout)).unseen(done),
+                        () -> new StepStates(new SeenAccess(context.calls()).observe()).unseen(done),
                         List::isEmpty);
         if (!unseen.isMet()) {
             ifUnseen.accept(unseen.last());
@@ -338,6 +329,6 @@ public final class AccessReconciler {
      * @param who the principal that the client logs in as
      */
     public AccessReconciler as(Caller who) {
-        return new AccessReconciler(admin, callTimeout, time, who);
+        return new AccessReconciler(context, who);
     }
 }

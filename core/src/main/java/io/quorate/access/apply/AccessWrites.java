@@ -41,7 +41,7 @@ final class AccessWrites {
     List<AccessStepResult> write(List<AccessStep> steps) {
         // If the outcome of a write is unknown, a new read decides whether it succeeded or may be repeated.
         Map<AccessStep, KafkaException> failures = AdminCalls.writeAndRecheck(steps, this::send, unsure -> {
-            StepStates states = new StepStates(SeenAccess.observe(calls.admin(), calls.callTimeout()));
+            StepStates states = new StepStates(new SeenAccess(calls).observe());
             return step -> states.gap(step).isPresent()
                     ? Recheck.UNKNOWN
                     : Recheck.fromAppliedOrUnchanged(

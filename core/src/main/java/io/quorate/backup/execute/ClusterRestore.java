@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.execute;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.observe.RestoreObserver;
 import io.quorate.backup.plan.RestoreItem;
@@ -17,28 +16,24 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.WriteMode;
-import io.quorate.internal.unit.Durations;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.records.Records;
-import io.quorate.time.Time;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apache.kafka.clients.admin.Admin;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Restores a backup to the same or another cluster. First create a plan, which changes nothing. Then review and apply the plan.
  *
  * <pre>{@code
- * ClusterRestore restore = ClusterRestore.using(admin);
+ * ClusterRestore restore = quorate.restore();
  * RestorePlan plan = restore.plan(ClusterBackup.readFrom(file), RestoreOptions.defaults());
  * LOGGER.info(plan.describe());
  * restore.apply(plan).requireSuccess();
@@ -72,30 +67,15 @@ public final class ClusterRestore {
     private final RestoreObserver observer;
     private final boolean assumeVisible;
 
-    private ClusterRestore(Builder builder) {
-        this.calls = new AdminCalls(builder.admin, builder.callTimeout);
-        this.assumeVisible = builder.assumeVisible;
-        RestoreObserver plain = RestoreObserver.using(builder.admin, builder.callTimeout, builder.time);
-        RestoreObserver strict = builder.records == null ? plain : plain.checkWith(builder.records);
-        this.observer = assumeVisible ? strict.assumeAllTopicsVisible() : strict;
-    }
-
     /**
-     * {@return a {@code ClusterRestore} with default settings}
+     * For Quorate's own use. Call {@code quorate.restore()} instead.
      *
-     * @param admin a client of the target cluster; the caller closes it
+     * @hidden
      */
-    public static ClusterRestore using(Admin admin) {
-        return builder(admin).build();
-    }
-
-    /**
-     * {@return a builder}
-     *
-     * @param admin a client of the target cluster; the caller closes it
-     */
-    public static Builder builder(Admin admin) {
-        return new Builder(admin);
+    public ClusterRestore(FeatureContext context, Optional<Records> records) {
+        this.calls = context.calls();
+        this.assumeVisible = context.assumesAllTopicsVisible();
+        this.observer = new RestoreObserver(context, records);
     }
 
     /**
@@ -228,70 +208,5 @@ public final class ClusterRestore {
         return plan.writes().stream()
                 .map(step -> known.getOrDefault(step.item(), new StepResult.NotTried(step)))
                 .toList();
-    }
-
-    /** Builds a {@link ClusterRestore}. Not thread-safe. */
-    @CanIgnoreReturnValue
-    public static final class Builder {
-        private final Admin admin;
-        private Duration callTimeout = Duration.ofSeconds(30);
-        private Time time = Time.system();
-        private boolean assumeVisible;
-        private @Nullable Records records;
-
-        private Builder(Admin admin) {
-            this.admin = Objects.requireNonNull(admin, "admin");
-        }
-
-        /**
-         * Sets the timeout of each call. The default is 30 s.
-         *
-         * @param timeout the timeout; must be positive
-         * @return this builder
-         * @throws IllegalArgumentException if it is not positive
-         */
-        public Builder callTimeout(Duration timeout) {
-            this.callTimeout = Durations.requirePositive("callTimeout", timeout);
-            return this;
-        }
-
-        /**
-         * Sets the clock. The default is the system clock.
-         *
-         * @param clock the clock
-         * @return this builder
-         */
-        public Builder time(Time clock) {
-            this.time = Objects.requireNonNull(clock, "clock");
-            return this;
-        }
-
-        /**
-         * Assumes that the principal is authorized to describe every topic. On some clusters, Quorate cannot verify this permission, and by
-         * default it then refuses broker configs that affect all topics. This setting has no effect if topics are known to be hidden.
-         *
-         * @return this builder
-         */
-        public Builder assumeAllTopicsVisible() {
-            this.assumeVisible = true;
-            return this;
-        }
-
-        /**
-         * Sets the record reader that is used if a lookup by timestamp finds no exact match. It recognizes harmless causes, such as
-         * compaction, which otherwise need consent. {@code Quorate.connect} sets a reader for you.
-         *
-         * @param reader a record reader for the same cluster
-         * @return this builder
-         */
-        public Builder checkWith(Records reader) {
-            this.records = Objects.requireNonNull(reader, "reader");
-            return this;
-        }
-
-        /** {@return the {@code ClusterRestore}} */
-        public ClusterRestore build() {
-            return new ClusterRestore(this);
-        }
     }
 }

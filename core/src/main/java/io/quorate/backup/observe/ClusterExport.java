@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.observe;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.backup.AccessBackup;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigScope;
@@ -16,6 +15,7 @@ import io.quorate.group.ListedGroup;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.config.EffectiveConfigs;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.poll.BackgroundRead;
 import io.quorate.internal.unit.Durations;
 import io.quorate.observe.ClusterObserver;
@@ -27,21 +27,20 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a cluster's metadata into a {@link ClusterBackup}. It changes nothing in the cluster.
  *
  * <pre>{@code
- * ClusterExport.using(admin).observe().writeTo(Path.of("cluster.json"));
+ * quorate.backup().writeTo(Path.of("cluster.json"));
  * }</pre>
  *
  * <p>Data that the principal may not describe is reported as denied, not as empty. Kafka silently omits unauthorized topics and groups from
@@ -63,36 +62,23 @@ public final class ClusterExport {
     private final boolean assumeVisible;
     private final @Nullable Records records;
 
-    private ClusterExport(Builder builder) {
-        this.calls = new AdminCalls(builder.admin, builder.callTimeout);
-        this.callTimeout = builder.callTimeout;
-        this.recordTimes = builder.recordTimes;
-        this.time = builder.time;
-        this.assumeVisible = builder.assumeVisible;
-        this.records = builder.records;
-    }
-
     /**
-     * {@return an export with default settings}
+     * For Quorate's own use. Call {@code quorate.backup()} instead.
      *
-     * @param admin a client of the cluster; the caller closes it
+     * @hidden
      */
-    public static ClusterExport using(Admin admin) {
-        return builder(admin).build();
-    }
-
-    /**
-     * {@return a builder}
-     *
-     * @param admin a client of the cluster; the caller closes it
-     */
-    public static Builder builder(Admin admin) {
-        return new Builder(admin);
+    public ClusterExport(FeatureContext context, Optional<Records> records, Duration recordTimes) {
+        this.calls = context.calls();
+        this.callTimeout = context.callTimeout();
+        this.recordTimes = Durations.requireNotNegative("recordTimes", recordTimes);
+        this.time = context.time();
+        this.assumeVisible = context.assumesAllTopicsVisible();
+        this.records = records.orElse(null);
     }
 
     /**
      * Reads the cluster once. Blocks for at most a few call timeouts, plus the time limit for timestamp lookups
-     * ({@link Builder#recordTimes}). If a reassignment may have just ended, this method waits up to 5 s for the old replicas to disappear
+     * (see {@code Quorate.backup(Duration)}). If a reassignment may have just ended, this method waits up to 5 s for the old replicas to disappear
      * from the topic's metadata.
      *
      * @return the backup. Data that could not be read is listed in {@link ClusterBackup#gaps()}, unless the data belongs to a topic that
@@ -272,91 +258,5 @@ public final class ClusterExport {
 
     private static List<Integer> registered(ClusterState state) {
         return state.brokers().orElse(List.of()).stream().map(Broker::nodeId).toList();
-    }
-
-    /** Builds a {@link ClusterExport}. Not thread-safe. */
-    @CanIgnoreReturnValue
-    public static final class Builder {
-        private final Admin admin;
-        private Duration callTimeout = Duration.ofSeconds(10);
-        private Duration recordTimes = Duration.ofMinutes(1);
-        private Time time = Time.system();
-        private boolean assumeVisible;
-        private @Nullable Records records;
-
-        private Builder(Admin admin) {
-            this.admin = Objects.requireNonNull(admin, "admin");
-        }
-
-        /**
-         * Sets the timeout of each call. Default: 10 s.
-         *
-         * @param timeout the timeout; must be positive
-         * @return this builder
-         * @throws IllegalArgumentException if it is not positive
-         */
-        public Builder callTimeout(Duration timeout) {
-            this.callTimeout = Durations.requirePositive("callTimeout", timeout);
-            return this;
-        }
-
-        /**
-         * Sets the time limit for looking up the record timestamps at committed offsets, and for {@linkplain #checkWith checking} that they
-         * are not those of transaction markers. A timestamp that is not found or not checked in time is listed in
-         * {@link ClusterBackup#gaps()}, and makes the backup incomplete. An unchecked timestamp is still saved, but a restore by timestamp
-         * needs consent to move a group forward by it. Default: 1 minute.
-         *
-         * @param patience the time limit. Zero skips the lookups: the backup then has neither the timestamps nor the log start and end
-         *     offsets that are otherwise stored with each committed offset
-         * @return this builder
-         * @throws IllegalArgumentException if it is negative
-         */
-        public Builder recordTimes(Duration patience) {
-            if (patience.isNegative()) {
-                throw new IllegalArgumentException("recordTimes must not be negative, but is " + patience);
-            }
-            this.recordTimes = patience;
-            return this;
-        }
-
-        /**
-         * Sets the clock. Default: the system clock.
-         *
-         * @param clock the clock
-         * @return this builder
-         */
-        public Builder time(Time clock) {
-            this.time = Objects.requireNonNull(clock, "clock");
-            return this;
-        }
-
-        /**
-         * Tells Quorate to assume that the principal may describe every topic. On some clusters, Quorate cannot verify this permission, and
-         * by default it then marks the backup as incomplete. If Quorate detects that ACLs hide topics, this setting has no effect.
-         *
-         * @return this builder
-         */
-        public Builder assumeAllTopicsVisible() {
-            this.assumeVisible = true;
-            return this;
-        }
-
-        /**
-         * Sets the record reader for topics with transactions. Without it, or without READ on the topic, the backup marks its timestamps as
-         * {@linkplain GroupBackup#uncheckedRecordTimes() unchecked}, and a restore by timestamp needs consent to use them.
-         * {@code Quorate.connect} sets a reader for you.
-         *
-         * @param reader a record reader for the same cluster
-         * @return this builder
-         */
-        public Builder checkWith(Records reader) {
-            this.records = Objects.requireNonNull(reader, "reader");
-            return this;
-        }
-
-        /** {@return the export} */
-        public ClusterExport build() {
-            return new ClusterExport(this);
-        }
     }
 }

@@ -68,7 +68,7 @@ record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
         nearest.putAll(nearestTimes(findTimesWithoutRecord(maybeTransactional, deadline, unchecked), logs, deadline));
         String unreadCause = windows.time().now().isBefore(deadline)
                 ? "the backup could not read the records there; check that Quorate.records() can, and back up again"
-                : "the backup ran out of time; back up closer to the cluster, or with ClusterExport.builder(admin).checkWith(quorate.records()) and a longer recordTimes";
+                : "the backup ran out of time; back up closer to the cluster, or give quorate.backup(Duration) more time";
         Map<Position, Observed<Optional<Instant>>> times = new HashMap<>();
         for (Position at : unchecked) {
             String subject = GapSubjects.markerCheckSubject(at.partition(), at.offset());

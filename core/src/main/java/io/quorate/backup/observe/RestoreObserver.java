@@ -14,6 +14,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.TopicDefaultsReader;
 import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.records.Records;
 import io.quorate.time.Time;
 import io.quorate.topic.ConfigRisk;
@@ -24,9 +25,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -38,45 +39,18 @@ public final class RestoreObserver {
     private final ClusterExport export;
     private final AdminCalls calls;
     private final Time time;
-    private final boolean assumeVisible;
     private final @Nullable Records records;
 
-    private RestoreObserver(AdminCalls calls, Time time, boolean assumeVisible, @Nullable Records records) {
-        ClusterExport.Builder builder = ClusterExport.builder(calls.admin())
-                .callTimeout(calls.callTimeout())
-                .recordTimes(Duration.ZERO)
-                .time(time);
-        this.export = (assumeVisible ? builder.assumeAllTopicsVisible() : builder).build();
-        this.calls = calls;
-        this.time = time;
-        this.assumeVisible = assumeVisible;
-        this.records = records;
-    }
-
     /**
-     * Returns an observer.
+     * For Quorate's own use. Call {@code quorate.restore()} instead.
      *
-     * @param admin a client of the target; the caller closes it
-     * @param callTimeout the timeout of each call; must be positive
-     * @param time the clock
-     * @return the observer
+     * @hidden
      */
-    public static RestoreObserver using(Admin admin, Duration callTimeout, Time time) {
-        return new RestoreObserver(new AdminCalls(admin, callTimeout), time, false, null);
-    }
-
-    /** {@return an observer that assumes that the principal may describe every topic, unless Quorate detects that ACLs hide topics} */
-    public RestoreObserver assumeAllTopicsVisible() {
-        return new RestoreObserver(calls, time, true, records);
-    }
-
-    /**
-     * {@return an observer that reads records to confirm lookups by timestamp}
-     *
-     * @param reader a record reader for the target
-     */
-    public RestoreObserver checkWith(Records reader) {
-        return new RestoreObserver(calls, time, assumeVisible, reader);
+    public RestoreObserver(FeatureContext context, Optional<Records> records) {
+        this.export = new ClusterExport(context, Optional.empty(), Duration.ZERO);
+        this.calls = context.calls();
+        this.time = context.time();
+        this.records = records.orElse(null);
     }
 
     /**

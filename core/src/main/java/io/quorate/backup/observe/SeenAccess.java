@@ -4,31 +4,35 @@ package io.quorate.backup.observe;
 import io.quorate.backup.AccessBackup;
 import io.quorate.backup.QuotaBackup;
 import io.quorate.internal.admin.AdminCalls;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.UserScramCredentialsDescription;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /** Reads ACLs, quotas and SCRAM users in backup form. This class is internal; it is public only for use by another Quorate package. */
 public final class SeenAccess {
-    private SeenAccess() {}
+    private final AdminCalls calls;
+    /**
+     * For Quorate's own use. Call {@code quorate.backup().access()} instead.
+     *
+     * @hidden
+     */
+    public SeenAccess(AdminCalls calls) {
+        this.calls = calls;
+    }
 
     /**
      * Reads a cluster's ACLs, quotas and SCRAM users. Changes nothing.
      *
-     * @param admin a client of the cluster; the caller closes it
-     * @param callTimeout the timeout of each call; must be positive
      * @return its ACLs, quotas and SCRAM users
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
-    public static AccessBackup observe(Admin admin, Duration callTimeout) {
-        return startReading(new AdminCalls(admin, callTimeout)).get();
+    public AccessBackup observe() {
+        return startReading(calls).get();
     }
 
     /** Sends all three requests at once, and returns a supplier that waits for the responses. */

@@ -10,6 +10,7 @@ import io.quorate.group.ConsumerGroup;
 import io.quorate.group.ConsumerGroups;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.TransactionCalls;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.gap.Observations;
 import io.quorate.internal.topic.RecordTime;
 import io.quorate.internal.unit.Durations;
@@ -67,29 +68,19 @@ public final class OpenTransactions {
     public static final Duration LONGER_THAN_ALLOWED = Duration.ofMinutes(16);
 
     private final AdminCalls calls;
-    private final Duration callTimeout;
+    private final FeatureContext context;
     private final Duration openFor;
     private final boolean onlyOverdue;
     private final Predicate<String> topics;
     private final Time time;
 
     private OpenTransactions(Builder builder) {
-        this.calls = new AdminCalls(builder.admin, builder.callTimeout);
-        this.callTimeout = builder.callTimeout;
+        this.context = new FeatureContext(builder.admin, builder.callTimeout, builder.time, builder.assumeVisible);
+        this.calls = context.calls();
         this.openFor = builder.openFor;
         this.onlyOverdue = builder.onlyOverdue;
         this.topics = builder.topics;
         this.time = builder.time;
-    }
-
-    /**
-     * Returns a reader with default settings.
-     *
-     * @param admin a client of the cluster; the caller closes it
-     * @return the reader
-     */
-    public static OpenTransactions using(Admin admin) {
-        return builder(admin).build();
     }
 
     /**
@@ -99,7 +90,7 @@ public final class OpenTransactions {
      * @return the builder
      */
     public static Builder builder(Admin admin) {
-        return new Builder(admin);
+        return new Builder(FeatureContext.withDefaults(admin));
     }
 
     /**
@@ -110,8 +101,7 @@ public final class OpenTransactions {
      */
     public Observed<List<OpenTransaction>> observe() {
         try {
-            ClusterState state = ClusterObserver.builder(calls.admin())
-                    .callTimeout(callTimeout)
+            ClusterState state = new ClusterObserver.Builder(context)
                     .sections(Set.of(Section.TOPICS))
                     .topics(this.topics)
                     .build()
@@ -176,7 +166,7 @@ public final class OpenTransactions {
 
     private List<OpenTransaction> withWaitingGroups(List<OpenTransaction> found, List<Gap> gaps) {
         Observed<Map<String, ConsumerGroup>> groups = ConsumerGroups.builder(calls.admin())
-                .callTimeout(callTimeout)
+                .callTimeout(context.callTimeout())
                 .everyType()
                 .build()
                 .observe();
@@ -204,14 +194,23 @@ public final class OpenTransactions {
     @CanIgnoreReturnValue
     public static final class Builder {
         private final Admin admin;
-        private Duration callTimeout = Duration.ofSeconds(10);
+        private Duration callTimeout;
         private Duration openFor = LONGER_THAN_ALLOWED;
         private boolean onlyOverdue = true;
         private Predicate<String> topics = topic -> true;
-        private Time time = Time.system();
+        private Time time;
+        private final boolean assumeVisible;
 
-        private Builder(Admin admin) {
-            this.admin = Objects.requireNonNull(admin, "admin");
+        /**
+         * For Quorate's own use. Call {@code OpenTransactions.builder(admin)} instead.
+         *
+         * @hidden
+         */
+        public Builder(FeatureContext context) {
+            this.admin = context.admin();
+            this.callTimeout = context.callTimeout();
+            this.time = context.time();
+            this.assumeVisible = context.assumesAllTopicsVisible();
         }
 
         /**

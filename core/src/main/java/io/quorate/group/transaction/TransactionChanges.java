@@ -7,10 +7,9 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.PlanOrigin;
 import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.planning.ClusterMismatch;
 import io.quorate.internal.text.Reasons;
-import io.quorate.internal.unit.Durations;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -19,17 +18,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 
 /**
  * Aborts transactions that were left open. You first make a plan, and then apply it.
  *
  * <pre>{@code
- * List<OpenTransaction> hanging = OpenTransactions.using(admin).observe().orElseThrow().stream()
+ * List<OpenTransaction> hanging = quorate.transactions().observe().orElseThrow().stream()
  *         .filter(open -> open.standing() == OpenTransaction.Standing.HANGING)
  *         .toList();
- * TransactionChanges transactions = TransactionChanges.using(admin);
+ * TransactionChanges transactions = quorate.transactionChanges();
  * TransactionPlan plan = transactions.plan(hanging);
  * LOGGER.info(plan.describe());
  * transactions.apply(plan).requireSuccess();
@@ -44,30 +42,13 @@ import org.apache.kafka.common.KafkaException;
 public final class TransactionChanges {
     private final AdminCalls calls;
 
-    private TransactionChanges(AdminCalls calls) {
-        this.calls = calls;
-    }
-
     /**
-     * Returns an instance with a call timeout of 10 s.
+     * For Quorate's own use. Call {@code quorate.transactionChanges()} instead.
      *
-     * @param admin an admin client for the cluster; the caller closes it
-     * @return the instance
+     * @hidden
      */
-    public static TransactionChanges using(Admin admin) {
-        return using(admin, Duration.ofSeconds(10));
-    }
-
-    /**
-     * Returns an instance with the given call timeout.
-     *
-     * @param admin an admin client for the cluster; the caller closes it
-     * @param callTimeout the timeout of each call
-     * @return the instance
-     * @throws IllegalArgumentException if the timeout is not positive
-     */
-    public static TransactionChanges using(Admin admin, Duration callTimeout) {
-        return new TransactionChanges(new AdminCalls(admin, Durations.requirePositive("callTimeout", callTimeout)));
+    public TransactionChanges(FeatureContext context) {
+        this.calls = context.calls();
     }
 
     /**

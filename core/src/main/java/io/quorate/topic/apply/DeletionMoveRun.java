@@ -44,11 +44,9 @@ final class DeletionMoveRun {
     private final Map<AffectedGroup, String> left = new LinkedHashMap<>();
 
     /** {@code plan} is the plan that was just made again for the offsets of the approved one. */
-    DeletionMoveRun(AdminCalls calls, RecordDeletionPlan approved, RecordDeletionPlan plan) {
+    DeletionMoveRun(AdminCalls calls, GroupChanges groups, RecordDeletionPlan approved, RecordDeletionPlan plan) {
         this.calls = calls;
-        this.groups = GroupChanges.builder(calls.admin())
-                .callTimeout(calls.callTimeout())
-                .build();
+        this.groups = groups;
         this.approved = approved;
         this.plan = plan;
         this.mustMoveAll = approved.movesGroups();

@@ -3,6 +3,7 @@ package io.quorate.topic.apply;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
+import io.quorate.group.GroupChanges;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LeaderCalls;
@@ -32,6 +33,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class DeletionRun {
     private final AdminCalls calls;
+    private final GroupChanges groupChanges;
     private final RecordDeletionPlan plan;
     private final List<String> lines = new ArrayList<>();
     private final List<String> reasons = new ArrayList<>();
@@ -40,7 +42,8 @@ final class DeletionRun {
 
     private boolean failed;
 
-    DeletionRun(AdminCalls calls, RecordDeletionPlan plan) {
+    DeletionRun(AdminCalls calls, GroupChanges groupChanges, RecordDeletionPlan plan) {
+        this.groupChanges = groupChanges;
         this.calls = calls;
         this.plan = plan;
     }
@@ -54,7 +57,7 @@ final class DeletionRun {
     }
 
     OperationResult run(RecordDeletionPlan approved) {
-        DeletionMoveRun moves = new DeletionMoveRun(calls, approved, plan);
+        DeletionMoveRun moves = new DeletionMoveRun(calls, groupChanges, approved, plan);
         List<String> obstacles = moves.prepare();
         if (!obstacles.isEmpty()) {
             return refused(obstacles);

@@ -3,12 +3,13 @@ package io.quorate.topic.apply;
 
 import io.quorate.error.ConsentRequiredException;
 import io.quorate.error.OutdatedPlanException;
+import io.quorate.group.GroupChanges;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.records.PrecedingRecords;
 import io.quorate.internal.records.TruncationSearch;
 import io.quorate.internal.text.Reasons;
-import io.quorate.internal.unit.Durations;
 import io.quorate.records.Records;
 import io.quorate.result.Consent;
 import io.quorate.result.OperationResult;
@@ -16,16 +17,14 @@ import io.quorate.time.Time;
 import io.quorate.topic.Risk;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -62,34 +61,18 @@ public final class RecordDeletion {
     private final AdminCalls calls;
     private final Time time;
     private final PrecedingRecords preceding;
-
-    private RecordDeletion(AdminCalls calls, Time time, PrecedingRecords preceding) {
-        this.preceding = preceding;
-        this.calls = calls;
-        this.time = time;
-    }
+    private final GroupChanges groupChanges;
 
     /**
-     * {@return the record deletion API for a cluster}
+     * For Quorate's own use. Call {@code quorate.recordDeletion()} instead.
      *
-     * @param admin a client of the cluster; the caller closes it
-     * @param callTimeout the timeout of each call; must be positive
-     * @param time the clock, used to reject timestamps in the future
+     * @hidden
      */
-    public static RecordDeletion using(Admin admin, Duration callTimeout, Time time) {
-        return new RecordDeletion(
-                new AdminCalls(admin, Durations.requirePositive("callTimeout", callTimeout)),
-                Objects.requireNonNull(time, "time"),
-                new PrecedingRecords(null));
-    }
-
-    /**
-     * {@return a copy that fetches records to detect those without a timestamp} See {@link #plan(String, Instant)} for how this check
-     * works. Instances from {@code Quorate.connect} already make the check.
-     * @param records the records API of the same cluster
-     */
-    public RecordDeletion checkWith(Records records) {
-        return new RecordDeletion(calls, time, new PrecedingRecords(Objects.requireNonNull(records, "records")));
+    public RecordDeletion(FeatureContext context, Optional<Records> records) {
+        this.calls = context.calls();
+        this.time = context.time();
+        this.preceding = new PrecedingRecords(records.orElse(null));
+        this.groupChanges = new GroupChanges(context, Optional.empty());
     }
 
     /**
@@ -115,7 +98,7 @@ public final class RecordDeletion {
      * <p>Kafka's timestamp lookup treats records without a timestamp as old, although their age is unknown. This method therefore fetches
      * the last record that would be deleted. If that record has a timestamp, it is older than the cutoff, and so is everything written
      * before it; the plan deletes all of these. Otherwise, the plan goes no further than the last record with a timestamp before the
-     * cutoff, and includes a note. The fetch needs READ on the topic, and an instance from {@code Quorate.connect} or {@link #checkWith}.
+     * cutoff, and includes a note. The fetch needs READ on the topic, and an instance from {@code Quorate.connect} .
      *
      * <p>If the record cannot be fetched, the plan says so, because it may delete recent records that have no timestamp. The plan still
      * detects and keeps records without a timestamp in these cases:
@@ -232,6 +215,6 @@ public final class RecordDeletion {
         List<String> changes = outdated.stream()
                 .map(change -> Reasons.typed(change, OutdatedPlanException::new))
                 .toList();
-        return changes.isEmpty() ? new DeletionRun(calls, now).run(plan) : DeletionRun.refused(changes);
+        return changes.isEmpty() ? new DeletionRun(calls, groupChanges, now).run(plan) : DeletionRun.refused(changes);
     }
 }

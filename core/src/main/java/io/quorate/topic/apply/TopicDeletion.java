@@ -5,19 +5,16 @@ import io.quorate.error.ConsentRequiredException;
 import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.WriteOutcome;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.planning.RefusalCause;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.text.Reasons;
-import io.quorate.internal.unit.Durations;
 import io.quorate.result.Consent;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
 
 /**
  * Deletes a topic, using a plan that shows whether the topic is still in use. A deleted topic cannot be restored, and Kafka also deletes
@@ -35,21 +32,14 @@ public final class TopicDeletion {
     private final AdminCalls calls;
     private final Time time;
 
-    private TopicDeletion(AdminCalls calls, Time time) {
-        this.calls = calls;
-        this.time = time;
-    }
-
     /**
-     * {@return the topic deletion API for a cluster}
-     * @param admin a client of the cluster; the caller closes it
-     * @param callTimeout the timeout of each call; must be positive
-     * @param time the clock, used to compute the age of the last write
+     * For Quorate's own use. Call {@code quorate.topicDeletion()} instead.
+     *
+     * @hidden
      */
-    public static TopicDeletion using(Admin admin, Duration callTimeout, Time time) {
-        return new TopicDeletion(
-                new AdminCalls(admin, Durations.requirePositive("callTimeout", callTimeout)),
-                Objects.requireNonNull(time, "time"));
+    public TopicDeletion(FeatureContext context) {
+        this.calls = context.calls();
+        this.time = context.time();
     }
 
     /**

@@ -10,6 +10,7 @@ import io.quorate.group.ConsumerGroup;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.topic.RecordTime;
 import io.quorate.observe.Section;
 import io.quorate.result.Consent;
@@ -20,7 +21,6 @@ import io.quorate.topic.TopicConsent;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
 import io.quorate.topic.TopicReport;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
@@ -31,7 +31,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
@@ -49,32 +48,22 @@ import org.apache.kafka.common.TopicPartition;
  */
 public final class TopicOperations {
     private final AdminCalls calls;
+    private final boolean assumesAllTopicsVisible;
     private final TopicLookup lookup;
     private final TopicEdits edits;
+    private final TopicReconciler reconciler;
 
-    private TopicOperations(Admin admin, Duration callTimeout) {
-        this.calls = new AdminCalls(admin, callTimeout);
+    /**
+     * For Quorate's own use. Call {@code quorate.topicOperations()} instead.
+     *
+     * @hidden
+     */
+    public TopicOperations(FeatureContext context, TopicReconciler reconciler) {
+        this.calls = context.calls();
+        this.assumesAllTopicsVisible = context.assumesAllTopicsVisible();
         this.lookup = new TopicLookup(calls);
         this.edits = new TopicEdits(calls);
-    }
-
-    /**
-     * {@return the operations, with a timeout of 10 s for each call}
-     *
-     * @param admin a client of the cluster; the caller closes it
-     */
-    public static TopicOperations using(Admin admin) {
-        return new TopicOperations(admin, Duration.ofSeconds(10));
-    }
-
-    /**
-     * {@return the operations with a custom timeout}
-     *
-     * @param admin a client of the cluster; the caller closes it
-     * @param callTimeout the timeout of each call; must be positive
-     */
-    public static TopicOperations using(Admin admin, Duration callTimeout) {
-        return new TopicOperations(admin, callTimeout);
+        this.reconciler = reconciler;
     }
 
     /**
@@ -229,9 +218,6 @@ public final class TopicOperations {
      * @return a plan that adds the partitions, or that explains why they cannot be added
      */
     public TopicChanges planPartitions(String topic, int total, Collection<? extends Consent> consents) {
-        TopicReconciler reconciler = TopicReconciler.builder(calls.admin())
-                .callTimeout(calls.callTimeout())
-                .build();
         TopicReport report = reconciler.observe(TopicPolicies.builder()
                 .topic(TopicPolicy.named(topic).partitions(total).build())
                 .build());
@@ -345,12 +331,17 @@ public final class TopicOperations {
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public Observed<List<TopicPartition>> partitions(PartitionCondition condition) {
+        ClusterState state = switch (condition) {
+            case UNAVAILABLE -> lookup.all();
+            case UNDER_REPLICATED -> lookup.withReassignments(lookup.all());
+            case UNDER_MIN_ISR, AT_MIN_ISR -> lookup.all(Section.TOPIC_CONFIGS);
+        };
         return TopicSurvey.partitions(
-                switch (condition) {
-                    case UNAVAILABLE -> lookup.all();
-                    case UNDER_REPLICATED -> lookup.withReassignments(lookup.all());
-                    case UNDER_MIN_ISR, AT_MIN_ISR -> lookup.all(Section.TOPIC_CONFIGS);
-                },
+                assumesAllTopicsVisible
+                        ? state.toBuilder()
+                                .topicVisibility(state.topicVisibility().acknowledged())
+                                .build()
+                        : state,
                 condition);
     }
 }

@@ -10,12 +10,12 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.TopicDefaultsReader;
 import io.quorate.internal.config.ControllerElections;
 import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.NearestName;
 import io.quorate.internal.topic.ReplicationFactorEvidence;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
-import io.quorate.time.Time;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.GrowthWarning;
 import io.quorate.topic.Mode;
@@ -69,25 +69,25 @@ final class TopicReads {
     private static final Duration METADATA_POLL = Duration.ofMillis(200);
 
     private final AdminCalls calls;
-    private final Time time;
+    private final FeatureContext context;
     private final Scope scope;
     private final Optional<Duration> timeout;
     private final long start;
 
-    private TopicReads(AdminCalls calls, Time time, Scope scope, Optional<Duration> timeout) {
+    private TopicReads(AdminCalls calls, FeatureContext context, Scope scope, Optional<Duration> timeout) {
         this.calls = calls;
-        this.time = time;
+        this.context = context;
         this.scope = scope;
         this.timeout = timeout;
-        this.start = time.nanos();
+        this.start = context.time().nanos();
     }
 
-    static TopicReads complete(AdminCalls calls, Time time) {
-        return new TopicReads(calls, time, Scope.COMPLETE, Optional.empty());
+    static TopicReads complete(FeatureContext context) {
+        return new TopicReads(context.calls(), context, Scope.COMPLETE, Optional.empty());
     }
 
-    static TopicReads atStartUp(AdminCalls calls, Time time) {
-        return new TopicReads(calls, time, Scope.START_UP, Optional.empty());
+    static TopicReads atStartUp(AdminCalls calls, FeatureContext context) {
+        return new TopicReads(calls, context, Scope.START_UP, Optional.empty());
     }
 
     /** Returns a copy with a deadline that counts from now. Each call gets at most a third of the limit, so that several attempts fit. */
@@ -95,7 +95,7 @@ final class TopicReads {
         Duration callTimeout =
                 Collections.min(List.of(calls.callTimeout(), limit.dividedBy(3).plusMillis(1)));
         return new TopicReads(
-                new AdminCalls(calls.admin(), callTimeout).withQuotaWait(limit), time, scope, Optional.of(limit));
+                new AdminCalls(calls.admin(), callTimeout).withQuotaWait(limit), context, scope, Optional.of(limit));
     }
 
     /** Whether the defaults of every broker are normally read. A start-up check avoids that, so that a frozen broker cannot hold it up. */
@@ -116,7 +116,7 @@ final class TopicReads {
     }
 
     private Optional<Duration> remaining() {
-        return timeout.map(limit -> limit.minusNanos(time.nanos() - start))
+        return timeout.map(limit -> limit.minusNanos(context.time().nanos() - start))
                 .map(left -> left.isNegative() ? Duration.ZERO : left);
     }
 
@@ -271,7 +271,7 @@ final class TopicReads {
         Set<String> withConfigs = state.topicConfigs().orElse(Map.of()).keySet();
         Map<TopicPartition, OngoingReassignment> moves = new LinkedHashMap<>();
         before.orElse(List.of()).forEach(move -> moves.put(move.partition(), move));
-        return policies.validate(Poller.every(METADATA_POLL, time)
+        return policies.validate(Poller.every(METADATA_POLL, context.time())
                 .timeout(waitAtMost(METADATA_LAG))
                 .until(
                         "the end of a reassignment",
@@ -435,9 +435,8 @@ final class TopicReads {
         if (features) {
             sections.add(Section.FEATURES);
         }
-        ClusterObserver.Builder observer = ClusterObserver.builder(calls.admin())
+        ClusterObserver.Builder observer = new ClusterObserver.Builder(context)
                 .callTimeout(calls.callTimeout())
-                .time(time)
                 .sections(sections)
                 .topicsByName(names);
         return remaining().map(observer::timeout).orElse(observer);

@@ -4,8 +4,8 @@ package io.quorate.topic.apply;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.claim.Claims;
 import io.quorate.cluster.Gap;
-import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.connection.Diagnoses;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.unit.Durations;
 import io.quorate.result.Consent;
@@ -102,35 +102,24 @@ import org.slf4j.LoggerFactory;
  * </ul>
  */
 public final class TopicReconciler {
-    private final Admin admin;
-    private final Duration callTimeout;
+    private final FeatureContext context;
     private final Duration usableWithin;
-    private final Time time;
     private final ReplicaSteps replicas;
     private final @Nullable Diagnoses diagnoses;
 
     private TopicReconciler(Builder builder) {
-        this.admin = builder.admin;
-        this.callTimeout = builder.callTimeout;
+        this.context = new FeatureContext(builder.admin, builder.callTimeout, builder.time, builder.assumeVisible);
         this.usableWithin = builder.usableWithin;
-        this.time = builder.time;
         this.diagnoses = builder.diagnoses;
         var bytesPerSecond = builder.bytesPerSecond;
-        Claims claims = builder.claims == null ? Claims.using(admin, null, callTimeout) : builder.claims;
+        Claims claims = builder.claims == null ? new Claims(context, null) : builder.claims;
         this.replicas = new ReplicaSteps(
                 builder.reassigner,
                 (engine, factors) -> engine.start(
-                        new TopicReassigner.Request(admin, callTimeout, time, factors, bytesPerSecond), claims),
+                        new TopicReassigner.Request(
+                                context.admin(), context.callTimeout(), context.time(), factors, bytesPerSecond),
+                        claims),
                 builder.reassignWithin);
-    }
-
-    /**
-     * {@return a reconciler with default settings}
-     *
-     * @param admin a client of the cluster; the caller closes it
-     */
-    public static TopicReconciler using(Admin admin) {
-        return builder(admin).build();
     }
 
     /**
@@ -139,7 +128,7 @@ public final class TopicReconciler {
      * @param admin a client of the cluster; the caller closes it
      */
     public static Builder builder(Admin admin) {
-        return new Builder(admin);
+        return new Builder(FeatureContext.withDefaults(admin));
     }
 
     /**
@@ -152,7 +141,7 @@ public final class TopicReconciler {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public TopicReport observe(TopicPolicies policies) {
-        return TopicReads.complete(calls(), time).report(policies, Mode.VALIDATE);
+        return TopicReads.complete(context).report(policies, Mode.VALIDATE);
     }
 
     /**
@@ -206,7 +195,7 @@ public final class TopicReconciler {
 
     private ValidatedPlan validated(TopicReport report, Mode mode, Set<Consent> consents) {
         return ValidatedPlan.of(
-                calls(),
+                context.calls(),
                 report,
                 replicas.withoutImpossibleSteps(report, report.plan(mode, consents), Occasion.ANY_TIME));
     }
@@ -225,7 +214,7 @@ public final class TopicReconciler {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public ReconcileResult apply(TopicPolicies policies, Mode mode, Consent... consents) {
-        return run(TopicReads.complete(calls(), time))
+        return run(TopicReads.complete(context))
                 .apply(policies, mode, Set.copyOf(List.of(consents)), Occasion.ANY_TIME);
     }
 
@@ -267,15 +256,11 @@ public final class TopicReconciler {
 
     /** Returns the result of each step, in order, without the violations that the plan leaves unfixed. */
     List<? extends OperationResult> applySteps(TopicChanges changes) {
-        return run(TopicReads.complete(calls(), time)).apply(changes);
-    }
-
-    private AdminCalls calls() {
-        return new AdminCalls(admin, callTimeout);
+        return run(TopicReads.complete(context)).apply(changes);
     }
 
     private ReconcileRun run(TopicReads reads) {
-        return new ReconcileRun(reads, replicas, time, usableWithin);
+        return new ReconcileRun(reads, replicas, context.time(), usableWithin);
     }
 
     /**
@@ -363,7 +348,7 @@ public final class TopicReconciler {
     }
 
     private TopicReads startUpReads(Mode mode, Duration timeout) {
-        return TopicReads.atStartUp(calls(), time)
+        return TopicReads.atStartUp(context.calls(), context)
                 .within(Durations.requirePositive("timeout", timeout)
                         .plus(mode == Mode.REASSIGN ? replicas.reassignWithin() : Duration.ZERO));
     }
@@ -386,9 +371,10 @@ public final class TopicReconciler {
      */
     public TopicStartUp start(TopicPolicies policies, Mode mode, StartUpPolicy startUp, Consent... consents) {
         TopicReads reads = switch (startUp) {
-            case StartUpPolicy.FailFast _ -> TopicReads.atStartUp(calls().withQuotaWait(usableWithin), time);
+            case StartUpPolicy.FailFast _ ->
+                TopicReads.atStartUp(context.calls().withQuotaWait(usableWithin), context);
             case StartUpPolicy.WaitUpTo wait -> startUpReads(mode, wait.timeout());
-            case StartUpPolicy.ContinueAndRetry _ -> TopicReads.atStartUp(calls(), time);
+            case StartUpPolicy.ContinueAndRetry _ -> TopicReads.atStartUp(context.calls(), context);
         };
         return startUp(
                 () -> run(reads).apply(policies, mode, Set.copyOf(List.of(consents)), Occasion.START_UP),
@@ -405,9 +391,10 @@ public final class TopicReconciler {
      */
     private TopicStartUp startUp(Supplier<ReconcileResult> attempt, StartUpRetry retry, StartUpPolicy policy) {
         return switch (policy) {
-            case StartUpPolicy.ContinueAndRetry _ -> TopicStartUp.start(() -> diagnosed(attempt), retry, policy, time);
+            case StartUpPolicy.ContinueAndRetry _ ->
+                TopicStartUp.start(() -> diagnosed(attempt), retry, policy, context.time());
             case StartUpPolicy.FailFast _, StartUpPolicy.WaitUpTo _ ->
-                diagnosed(() -> TopicStartUp.start(attempt, retry, policy, time));
+                diagnosed(() -> TopicStartUp.start(attempt, retry, policy, context.time()));
         };
     }
 
@@ -419,17 +406,26 @@ public final class TopicReconciler {
     @CanIgnoreReturnValue
     public static final class Builder {
         private final Admin admin;
-        private Duration callTimeout = Duration.ofSeconds(10);
+        private Duration callTimeout;
         private Duration usableWithin = Duration.ofSeconds(30);
-        private Time time = Time.system();
+        private Time time;
+        private final boolean assumeVisible;
         private Duration reassignWithin = Duration.ZERO;
         private OptionalLong bytesPerSecond = OptionalLong.empty();
         private @Nullable TopicReassigner reassigner;
         private @Nullable Claims claims;
         private @Nullable Diagnoses diagnoses;
 
-        private Builder(Admin admin) {
-            this.admin = Objects.requireNonNull(admin, "admin");
+        /**
+         * For Quorate's own use. Call {@code TopicReconciler.builder(admin)} instead.
+         *
+         * @hidden
+         */
+        public Builder(FeatureContext context) {
+            this.admin = context.admin();
+            this.callTimeout = context.callTimeout();
+            this.time = context.time();
+            this.assumeVisible = context.assumesAllTopicsVisible();
         }
 
         /**

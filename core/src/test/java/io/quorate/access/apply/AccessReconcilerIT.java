@@ -8,6 +8,7 @@ import io.quorate.access.AccessChanges;
 import io.quorate.access.AccessConsent;
 import io.quorate.access.AccessDrift;
 import io.quorate.access.AccessGrant;
+import io.quorate.access.AccessPlans;
 import io.quorate.access.AccessPolicy;
 import io.quorate.access.AccessReport;
 import io.quorate.access.AccessRole;
@@ -172,7 +173,7 @@ class AccessReconcilerIT {
                         || acl.acl().entry().principal().equals("User:shop"))
                 .toList();
         assertThat(ofShop).hasSize(4);
-        AccessChanges removal = new AccessChanges(changes.clusterId(), ofShop, List.of());
+        AccessChanges removal = AccessPlans.of(changes.clusterId(), ofShop, List.of());
         assertThat(outcomes(access, removal)).containsOnly("DONE");
         assertThat(outcomes(access, removal)).containsOnly("DONE_BY_ANOTHER");
     }
@@ -200,7 +201,8 @@ class AccessReconcilerIT {
     @Order(4)
     void whatIsWrittenDownFromTheClusterChangesNothingThere() {
         ClusterPolicy written = new ClusterPolicy(
-                ExistingTopics.of(ClusterObserver.using(cluster.admin()).observe())
+                ExistingTopics.of(
+                                ClusterObserver.builder(cluster.admin()).build().observe())
                         .policies(),
                 ExistingAccess.of(AccessReconciler.using(cluster.admin())
                                 .observe()
@@ -229,7 +231,7 @@ class AccessReconcilerIT {
         AccessReconciler access = AccessReconciler.using(cluster.admin()).as(Caller.superUser());
         List<AccessStep> steps = List.of(new CreateAcl(wide), new CreateAcl(rejected), new CreateAcl(other));
 
-        assertThat(outcomes(access, new AccessChanges(access.observe().clusterId(), steps, List.of())))
+        assertThat(outcomes(access, AccessPlans.of(access.observe().clusterId(), steps, List.of())))
                 .containsExactly("REFUSED_STALE", "REFUSED_BY_BROKER", "DONE");
 
         awaitAcls(acls -> acls.contains(other));

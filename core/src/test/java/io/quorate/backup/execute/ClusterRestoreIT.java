@@ -4,6 +4,7 @@ package io.quorate.backup.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.Quorate;
 import io.quorate.backup.AccessBackup;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigBackup;
@@ -13,7 +14,6 @@ import io.quorate.backup.LogRange;
 import io.quorate.backup.OffsetBackup;
 import io.quorate.backup.QuotaBackup;
 import io.quorate.backup.TopicBackup;
-import io.quorate.backup.observe.ClusterExport;
 import io.quorate.backup.plan.Placement;
 import io.quorate.backup.plan.RestoreOptions;
 import io.quorate.backup.plan.RestorePlan;
@@ -21,7 +21,6 @@ import io.quorate.backup.plan.RestoreSection;
 import io.quorate.backup.plan.RestoreStep;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.group.GroupChanges;
 import io.quorate.observe.Live;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.security.Security;
@@ -113,7 +112,7 @@ class ClusterRestoreIT {
 
         wipe();
         exported(ClusterRestoreIT::isWiped);
-        ClusterRestore restore = ClusterRestore.using(live.admin());
+        ClusterRestore restore = Quorate.using(live.admin()).restore();
         RestoreOptions asItWas = RestoreOptions.builder()
                 .placement(Placement.AS_IN_BACKUP)
                 .acceptAccessRisks()
@@ -160,7 +159,7 @@ class ClusterRestoreIT {
         RestoreOptions access = RestoreOptions.builder()
                 .sections(Set.of(RestoreSection.ACLS, RestoreSection.QUOTAS))
                 .build();
-        ClusterRestore restore = ClusterRestore.using(admin);
+        ClusterRestore restore = Quorate.using(admin).restore();
         try {
             RestoreResult refused = restore.apply(restore.plan(saved, access));
             assertThat(refused.isSuccess()).isFalse();
@@ -185,7 +184,7 @@ class ClusterRestoreIT {
     void whoMaySeeNothingIsDeniedAndNotShownAnEmptyCluster() {
         live.topic("hidden", List.of(List.of(1)), Map.of());
         try (Admin nobody = Admin.create(cluster.principal("nobody"))) {
-            ClusterBackup denied = ClusterExport.using(nobody).observe();
+            ClusterBackup denied = Quorate.using(nobody).backup();
 
             assertThat(denied.clusterId()).isEqualTo(cluster.clusterId());
             assertDenied(denied.topics());
@@ -209,8 +208,7 @@ class ClusterRestoreIT {
         Live.get(live.admin().createAcls(List.of(acl)).all());
         try (Admin admin = Admin.create(some)) {
             ClusterBackup seen = exported(
-                    ClusterExport.using(admin),
-                    backup -> backup.topics().value().isPresent());
+                    Quorate.using(admin), backup -> backup.topics().value().isPresent());
 
             assertThat(seen.topics().value().orElseThrow()).containsOnlyKeys("shown");
             assertThat(seen.topics().gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.DENIED);
@@ -222,7 +220,7 @@ class ClusterRestoreIT {
 
     @Test
     void aPlanThatDoesNotFitAnyMoreIsRefusedAndNothingIsWritten() {
-        ClusterRestore restore = ClusterRestore.using(live.admin());
+        ClusterRestore restore = Quorate.using(live.admin()).restore();
         ClusterBackup two = ofTopics(Map.of("late", Map.of(), "later", Map.of()));
         RestorePlan plan = restore.plan(two, topicsOnly());
         assertThat(plan.writes()).hasSize(2);
@@ -241,7 +239,7 @@ class ClusterRestoreIT {
 
     @Test
     void ifTheBrokersRefuseOneStepNothingIsWritten() {
-        ClusterRestore restore = ClusterRestore.using(live.admin());
+        ClusterRestore restore = Quorate.using(live.admin()).restore();
         RestorePlan plan =
                 restore.plan(ofTopics(Map.of("good", Map.of(), "bad", Map.of("retention.ms", "long"))), topicsOnly());
 
@@ -334,7 +332,10 @@ class ClusterRestoreIT {
 
     private static void wipe() {
         Live.get(live.admin().deleteTopics(List.of("wiped")).all());
-        GroupChanges.using(live.admin()).delete(List.of("reader", "shared")).requireSuccess();
+        Quorate.using(live.admin())
+                .groupChanges()
+                .delete(List.of("reader", "shared"))
+                .requireSuccess();
         alter(AlterConfigOp.OpType.DELETE);
         Live.get(live.admin().deleteAcls(List.of(AclBindingFilter.ANY)).all());
         quota(null);
@@ -393,18 +394,18 @@ class ClusterRestoreIT {
     }
 
     private static ClusterBackup exported(Predicate<ClusterBackup> settled) {
-        return exported(ClusterExport.using(live.admin()), settled);
+        return exported(Quorate.using(live.admin()), settled);
     }
 
     /** Each call may reach another broker, and some lag: looks until it was so three times in a row. */
-    private static ClusterBackup exported(ClusterExport export, Predicate<ClusterBackup> settled) {
+    private static ClusterBackup exported(Quorate quorate, Predicate<ClusterBackup> settled) {
         int[] inARow = {0};
         Predicate<ClusterBackup> thrice = seen -> {
             inARow[0] = settled.test(seen) ? inARow[0] + 1 : 0;
             return inARow[0] == 3;
         };
         return Live.until(
-                export::observe,
+                quorate::backup,
                 thrice,
                 Live.LONG_ENOUGH,
                 seen -> seen.topics() + "; " + seen.groups() + "; " + seen.access() + "; "

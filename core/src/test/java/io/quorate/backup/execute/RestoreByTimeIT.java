@@ -14,6 +14,7 @@ import io.quorate.backup.plan.RestorePlan;
 import io.quorate.backup.plan.RestoreSection;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.observe.Live;
 import io.quorate.records.Records;
 import io.quorate.testkit.cluster.TestCluster;
@@ -258,7 +259,8 @@ class RestoreByTimeIT {
 
     private static GroupBackup withRecordTime(GroupBackup group, Instant time) {
         var offsets = new HashMap<>(group.offsets().orElse(Map.of()));
-        offsets.replaceAll((partition, saved) -> new OffsetBackup(saved.commit(), Optional.of(time), saved.log()));
+        offsets.replaceAll(
+                (partition, saved) -> new OffsetBackup(saved.commit(), Optional.of(time), saved.log(), false));
         return new GroupBackup(group.typeName(), group.phase(), Observed.present(offsets));
     }
 
@@ -268,10 +270,11 @@ class RestoreByTimeIT {
         fill("late", true, n -> past + n);
         // The time is over as soon as the backup has begun to read records.
         AtomicBoolean reading = new AtomicBoolean();
-        Records reader = Records.using(live.admin(), cluster.clientConfig(), Live.CALL, () -> {
-            reading.set(true);
-            return false;
-        });
+        Records reader = new Records(
+                FeatureContext.withDefaults(live.admin()).withCallTimeout(Live.CALL), cluster.clientConfig(), () -> {
+                    reading.set(true);
+                    return false;
+                });
         Time clock = new Time() {
             @Override
             public Instant now() {
@@ -288,14 +291,17 @@ class RestoreByTimeIT {
                 Time.system().sleep(duration);
             }
         };
-        var export = ClusterExport.builder(live.admin()).checkWith(reader).time(clock);
-        distant(export.build()::observe).writeTo(dir.resolve("late.json"));
+        var context = new FeatureContext(live.admin(), FeatureContext.DEFAULT_CALL_TIMEOUT, clock, false);
+        distant(new ClusterExport(context, Optional.of(reader), Duration.ofMinutes(1))::observe)
+                .writeTo(dir.resolve("late.json"));
         ClusterBackup backup = ClusterBackup.readFrom(dir.resolve("late.json"));
         assertThat(backup.isComplete()).isFalse();
         assertThat(backup.gaps())
-                .anySatisfy(gap -> assertThat(gap.describe()).contains("at 5 of late-0", "recordTimes"));
+                .anySatisfy(gap -> assertThat(gap.describe()).contains("at 5 of late-0", "quorate.backup(Duration)"));
         reading.set(false);
-        assertThat(export.recordTimes(Duration.ofMinutes(3)).build().observe().isComplete())
+        assertThat(new ClusterExport(context, Optional.of(reader), Duration.ofMinutes(3))
+                        .observe()
+                        .isComplete())
                 .isTrue();
 
         var one = options("late").only(Set.of(), Set.of("late-5"));

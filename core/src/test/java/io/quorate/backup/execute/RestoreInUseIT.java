@@ -285,7 +285,7 @@ class RestoreInUseIT {
         ClusterBackup backup = quorate.backup();
 
         try (TestCluster fresh = TestCluster.builder().nodes(1).start()) {
-            ClusterRestore there = ClusterRestore.using(fresh.admin());
+            ClusterRestore there = Quorate.using(fresh.admin()).restore();
             RestoreResult result = there.apply(there.plan(backup, RestoreOptions.defaults()));
 
             result.requireSuccess();

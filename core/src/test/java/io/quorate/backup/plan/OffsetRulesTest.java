@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.GroupBackup;
+import io.quorate.backup.OffsetBackup;
 import io.quorate.backup.plan.RestoreStep.Outcome;
 import io.quorate.backup.plan.SimulatedCluster.SimulatedTopic;
 import io.quorate.cluster.Gap;
@@ -184,9 +185,16 @@ class OffsetRulesTest {
     void aMarkedTimeMovesAGroupForwardOnlyWithTheOptionOrInTheSameTopic() {
         source.billed(6);
         target.billed(2);
-        GroupBackup marked = Objects.requireNonNull(
-                        source.backup().groups().orElseThrow().get("billing"))
-                .withUncheckedRecordTimes(Set.of(ORDERS_0));
+        GroupBackup checked =
+                Objects.requireNonNull(source.backup().groups().orElseThrow().get("billing"));
+        OffsetBackup offset =
+                Objects.requireNonNull(checked.offsets().orElseThrow().get(ORDERS_0));
+        GroupBackup marked = new GroupBackup(
+                checked.typeName(),
+                checked.phase(),
+                Observed.present(
+                        Map.of(ORDERS_0, new OffsetBackup(offset.commit(), offset.recordTime(), offset.log(), true))));
+        assertThat(marked).isNotEqualTo(checked);
         ClusterBackup backup = source.backup().toBuilder()
                 .groups(Observed.present(Map.of("billing", marked)))
                 .build();

@@ -9,6 +9,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.topic.Risk;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -99,7 +100,7 @@ class PartialRestoreTest {
                 new RestoreTarget(target, backup(target), Map.of(), Map.of()),
                 RestoreOptions.builder()
                         .sections(Set.of(RestoreSection.TOPICS))
-                        .addPartitions()
+                        .consent("topic orders", Risk.ORDERING)
                         .build());
     }
 

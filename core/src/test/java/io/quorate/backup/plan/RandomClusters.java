@@ -25,7 +25,7 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** Clusters of few names, so that two of them have things in common. */
 final class RandomClusters {
-    private static final List<String> TOPICS = List.of("orders", "payments", "audit");
+    static final List<String> TOPICS = List.of("orders", "payments", "audit");
     private static final List<String> GROUPS = List.of("billing", "shipping");
     private static final List<String> USERS = List.of("alice", "bob");
     private static final Map<String, List<String>> TOPIC_VALUES = Map.of(

@@ -16,6 +16,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.topic.Risk;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -150,7 +151,10 @@ class RestorePlannerTest {
                 .singleElement()
                 .asString()
                 .contains("expected 3 partitions, found 1; adding partitions maps keys");
-        assertThat(plan(RestoreOptions.builder().addPartitions().build()).writes())
+        assertThat(plan(RestoreOptions.builder()
+                                .consent("topic orders", Risk.ORDERING)
+                                .build())
+                        .writes())
                 .containsExactly(new RestoreStep.AddPartitions("orders", 1, 3));
         assertThat(refusals(source.plan(target.backup(), RestoreOptions.defaults())))
                 .singleElement()
@@ -176,7 +180,8 @@ class RestorePlannerTest {
     void namesTheStreamsApplicationThatMorePartitionsWouldStop() {
         topic(source, List.of(List.of(1), List.of(2), List.of(3)), Map.of());
         target.billed(0);
-        RestoreOptions options = RestoreOptions.builder().addPartitions().build();
+        RestoreOptions options =
+                RestoreOptions.builder().consent("topic orders", Risk.ORDERING).build();
         assertThat(plan(options).describe()).doesNotContain("Streams");
 
         target.topics.put("billing-sums-changelog", SimulatedTopic.of(List.of(List.of(1))));
@@ -189,7 +194,9 @@ class RestorePlannerTest {
         topic(source, List.of(List.of(1), List.of(2)), Map.of("cleanup.policy", "compact"));
         topic(target, List.of(List.of(1)), Map.of("cleanup.policy", "compact"));
 
-        assertThat(refusals(plan(RestoreOptions.builder().addPartitions().build())))
+        assertThat(refusals(plan(RestoreOptions.builder()
+                        .consent("topic orders", Risk.ORDERING)
+                        .build())))
                 .singleElement()
                 .asString()
                 .contains("it is compacted");

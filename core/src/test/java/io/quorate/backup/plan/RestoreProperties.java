@@ -10,6 +10,7 @@ import io.quorate.backup.TopicBackup;
 import io.quorate.cluster.Observed;
 import io.quorate.group.CommittedOffset;
 import io.quorate.topic.Risk;
+import io.quorate.topic.TopicConsent;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -30,7 +31,9 @@ class RestoreProperties {
             RestoreOptions.builder().placement(Placement.AS_IN_BACKUP).build();
     private static final RestoreOptions BY_TIME = RestoreOptions.builder()
             .offsets(OffsetRestore.BY_TIMESTAMP)
-            .addPartitions()
+            .consent(RandomClusters.TOPICS.stream()
+                    .map(topic -> new TopicConsent(topic, Risk.ORDERING))
+                    .toList())
             .build();
 
     @Property(tries = 500)

@@ -27,7 +27,7 @@ class RestoreTextsTest {
 
         assertThat(findings).extracting(step -> ((Finding) step).level()).contains(Level.ERROR, Level.WARNING);
         for (RestoreStep step : findings) {
-            RestorePlan one = new RestorePlan(plan.backup(), plan.targetId(), plan.options(), List.of(step), List.of());
+            RestorePlan one = RestorePlans.of(plan.backup(), plan.targetId(), plan.options(), List.of(step), List.of());
             assertThat(((Finding) step).level() == Level.ERROR)
                     .isEqualTo(!new RestoreResult(one, List.of(), List.of()).isSuccess());
         }

@@ -157,7 +157,7 @@ class RestoredAccessTest {
                 .sections(Set.of(RestoreSection.ACLS))
                 .offsets(OffsetRestore.BY_TIMESTAMP)
                 .placement(Placement.AS_IN_BACKUP)
-                .addPartitions()
+                .consent("topic orders", Risk.ORDERING)
                 .acceptUncheckedRecordTimes()
                 .minIsrRisks(Set.of(Risk.DURABILITY))
                 .only(Set.of("orders"), Set.of())

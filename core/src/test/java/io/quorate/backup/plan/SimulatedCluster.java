@@ -167,7 +167,8 @@ final class SimulatedCluster {
                             new OffsetBackup(
                                     commit,
                                     log(partition).timeAt(commit.offset()),
-                                    Optional.of(log(partition).range()))));
+                                    Optional.of(log(partition).range()),
+                                    false)));
             saved.put(id, new GroupBackup(group.type(), group.phase(), Observed.present(offsets)));
         });
         List<QuotaBackup> limits = new ArrayList<>();

@@ -39,7 +39,7 @@ class OpenTransactionsIT {
                 .alterConsumerGroupOffsets(topic + "-readers", Map.of(partition, new OffsetAndMetadata(0)))
                 .all()
                 .get();
-        TransactionChanges changes = TransactionChanges.using(cluster.admin());
+        TransactionChanges changes = Quorate.using(cluster.admin()).transactionChanges();
 
         Map<String, Object> job = new HashMap<>(cluster.clientConfig());
         job.putAll(Map.of("transactional.id", topic, "transaction.timeout.ms", 3_600_000));
@@ -50,7 +50,7 @@ class OpenTransactionsIT {
                     .get();
             OpenTransaction ongoing = found(cluster, topic, Standing.ONGOING);
             assertThat(ongoing.writer().transactionalId()).contains(topic);
-            assertThat(OpenTransactions.using(cluster.admin()).observe().value())
+            assertThat(Quorate.using(cluster.admin()).transactions().observe().value())
                     .as("younger than any transaction may be")
                     .contains(List.of());
             assertThat(after(cluster, 17)).as("within its own timeout").isEmpty();
@@ -73,7 +73,7 @@ class OpenTransactionsIT {
             assertThat(hanging.partition()).isEqualTo(partition);
             assertThat(hanging.waitingGroups()).containsExactly(topic + "-readers");
             assertThat(hanging.describe(AN_HOUR_AGO.plus(Duration.ofHours(1)))).contains("HANGING for 60 min");
-            assertThat(OpenTransactions.using(cluster.admin()).observe().value())
+            assertThat(Quorate.using(cluster.admin()).transactions().observe().value())
                     .contains(List.of(hanging));
 
             assertThat(Quorate.using(cluster.admin()).health().describe())

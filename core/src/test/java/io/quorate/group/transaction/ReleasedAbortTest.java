@@ -52,12 +52,12 @@ class ReleasedAbortTest {
 
     /** Does what {@link TransactionChanges#plan} does, which needs a broker for the ids. */
     private static TransactionPlan plan(List<OpenTransaction> chosen) {
-        return TransactionPlan.of(chosen).withOriginAndApprovalOf(planDespiteUnknown(chosen));
+        return TransactionPlan.of(chosen, planDespiteUnknown(chosen).origin());
     }
 
     /** Does what {@link TransactionChanges#planDespiteUnknown} does. */
     private static TransactionPlan planDespiteUnknown(List<OpenTransaction> chosen) {
         var origin = new PlanOrigin("cluster", Map.of("orders", new Uuid(7, 1)));
-        return new TransactionPlan(PlannedSteps.withBasis(chosen, origin), List.of());
+        return TransactionPlan.despiteUnknown(chosen, origin);
     }
 }

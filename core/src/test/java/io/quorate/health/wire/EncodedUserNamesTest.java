@@ -4,6 +4,7 @@ package io.quorate.health.wire;
 import static org.apache.kafka.clients.admin.ScramMechanism.SCRAM_SHA_512;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.access.AccessPolicy;
 import io.quorate.access.Caller;
 import io.quorate.access.ExistingAccess;
@@ -12,8 +13,8 @@ import io.quorate.access.apply.AccessReconciler;
 import io.quorate.backup.AccessBackup;
 import io.quorate.backup.observe.SeenAccess;
 import io.quorate.health.bench.WireCluster;
+import io.quorate.internal.admin.AdminCalls;
 import io.quorate.result.OperationResult;
-import io.quorate.time.Time;
 import io.quorate.topic.Mode;
 import java.io.IOException;
 import java.time.Duration;
@@ -65,7 +66,10 @@ class EncodedUserNamesTest {
         wire = new WireCluster(1, 1);
         wire.answerWith((nodeId, request) -> answer(request));
         admin = Admin.create(Map.of("bootstrap.servers", wire.bootstrapServers()));
-        access = AccessOperations.using(admin, Duration.ofSeconds(5), Time.system())
+        access = Quorate.builder(admin)
+                .callTimeout(Duration.ofSeconds(5))
+                .build()
+                .access()
                 .as(Caller.of("User:ops@corp"))
                 .brokersLogInAs("kafka/a b*");
     }
@@ -148,7 +152,7 @@ class EncodedUserNamesTest {
     }
 
     private AccessBackup observeAccess() {
-        return SeenAccess.observe(admin, Duration.ofSeconds(5));
+        return new SeenAccess(new AdminCalls(admin, Duration.ofSeconds(5))).observe();
     }
 
     private DescribeUserScramCredentialsResult describe(String user, String reportedName) {

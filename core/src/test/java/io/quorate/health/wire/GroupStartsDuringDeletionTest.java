@@ -3,9 +3,9 @@ package io.quorate.health.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.health.bench.WireCluster;
 import io.quorate.result.OperationResult;
-import io.quorate.time.Time;
 import io.quorate.topic.apply.RecordDeletion;
 import io.quorate.topic.apply.RecordDeletionPlan;
 import java.io.IOException;
@@ -82,7 +82,10 @@ class GroupStartsDuringDeletionTest {
             state = laterState;
             commit = laterCommit;
         };
-        RecordDeletion deletion = RecordDeletion.using(admin, Duration.ofSeconds(10), Time.system());
+        RecordDeletion deletion = Quorate.builder(admin)
+                .callTimeout(Duration.ofSeconds(10))
+                .build()
+                .recordDeletion();
         RecordDeletionPlan plan = deletion.plan(Map.of(PARTITION, CUT));
         return deletion.apply(mustMoveGroups ? plan.movingGroups() : plan, plan.requiredConsents());
     }

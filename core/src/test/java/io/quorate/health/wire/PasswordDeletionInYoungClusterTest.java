@@ -6,12 +6,12 @@ import static org.apache.kafka.clients.admin.ScramMechanism.SCRAM_SHA_512;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Quorate;
 import io.quorate.access.Caller;
 import io.quorate.access.apply.AccessOperations;
 import io.quorate.error.ConsentRequiredException;
 import io.quorate.health.bench.WireCluster;
 import io.quorate.result.OperationResult;
-import io.quorate.time.Time;
 import io.quorate.topic.Risk;
 import java.io.IOException;
 import java.time.Duration;
@@ -58,7 +58,10 @@ class PasswordDeletionInYoungClusterTest {
         wire = new WireCluster(1, 1);
         wire.answerWith((nodeId, request) -> answer(request));
         admin = Admin.create(Map.of("bootstrap.servers", wire.bootstrapServers()));
-        access = AccessOperations.using(admin, Duration.ofSeconds(5), Time.system())
+        access = Quorate.builder(admin)
+                .callTimeout(Duration.ofSeconds(5))
+                .build()
+                .access()
                 .as(Caller.of("User:admin"))
                 .brokersLogInAs("broker");
     }

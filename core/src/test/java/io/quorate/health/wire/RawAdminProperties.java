@@ -3,6 +3,7 @@ package io.quorate.health.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.GroupBackup;
 import io.quorate.cluster.ClusterState;
@@ -12,7 +13,6 @@ import io.quorate.cluster.ReplacedVoter;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.ConsumerGroups;
-import io.quorate.group.GroupChanges;
 import io.quorate.group.GroupPartition;
 import io.quorate.group.PartitionLag;
 import io.quorate.group.ResetPlan;
@@ -127,7 +127,8 @@ class RawAdminProperties implements AutoCloseable {
     void aResetIsPlannedExactlyWhereAdminShowsThatItCanBeDone(@ForAll("clusters") RandomCluster cluster) {
         wire.answerWith(new RandomAnswers(cluster)::to);
         for (GroupListing listed : readers()) {
-            ResetPlan plan = GroupChanges.using(admin)
+            ResetPlan plan = Quorate.using(admin)
+                    .groupChanges()
                     .plan(ResetRequest.builder(listed.groupId(), new ResetTarget.Latest())
                             .build());
 

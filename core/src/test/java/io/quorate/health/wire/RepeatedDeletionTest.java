@@ -3,9 +3,9 @@ package io.quorate.health.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.health.bench.WireCluster;
 import io.quorate.result.OperationResult;
-import io.quorate.time.Time;
 import io.quorate.topic.apply.RecordDeletion;
 import io.quorate.topic.apply.RecordDeletionPlan;
 import java.io.IOException;
@@ -59,7 +59,10 @@ class RepeatedDeletionTest {
     }
 
     private OperationResult delete() {
-        RecordDeletion deletion = RecordDeletion.using(admin, Duration.ofSeconds(5), Time.system());
+        RecordDeletion deletion = Quorate.builder(admin)
+                .callTimeout(Duration.ofSeconds(5))
+                .build()
+                .recordDeletion();
         RecordDeletionPlan plan = deletion.plan(Map.of(PARTITION, 600L));
         return deletion.apply(plan, plan.requiredConsents());
     }

@@ -3,6 +3,7 @@ package io.quorate.health.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.group.GroupChanges;
 import io.quorate.group.ResetPlan;
 import io.quorate.group.ResetProblem;
@@ -65,7 +66,10 @@ class ResetAfterFailoverTest {
         wire = new WireCluster(1, 1);
         wire.answerWith((nodeId, request) -> answer(request));
         admin = Admin.create(Map.of("bootstrap.servers", wire.bootstrapServers()));
-        changes = GroupChanges.builder(admin).callTimeout(Duration.ofSeconds(5)).build();
+        changes = Quorate.builder(admin)
+                .callTimeout(Duration.ofSeconds(5))
+                .build()
+                .groupChanges();
     }
 
     @AfterEach

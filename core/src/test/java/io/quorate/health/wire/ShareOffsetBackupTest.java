@@ -3,8 +3,8 @@ package io.quorate.health.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.backup.GroupBackup;
-import io.quorate.backup.observe.ClusterExport;
 import io.quorate.cluster.Gap;
 import io.quorate.health.bench.WireCluster;
 import java.io.IOException;
@@ -125,11 +125,8 @@ class ShareOffsetBackupTest {
         try (WireCluster wire = new WireCluster(1, 2)) {
             wire.answerWith((nodeId, request) -> answer(request, second));
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", wire.bootstrapServers()))) {
-                return Objects.requireNonNull(ClusterExport.using(admin)
-                        .observe()
-                        .groups()
-                        .orElse(Map.of())
-                        .get(GROUP));
+                return Objects.requireNonNull(
+                        Quorate.using(admin).backup().groups().orElse(Map.of()).get(GROUP));
             }
         }
     }

@@ -3,6 +3,7 @@ package io.quorate.health.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.group.GroupChanges;
 import io.quorate.health.bench.WireCluster;
 import java.io.IOException;
@@ -57,7 +58,10 @@ class ShareOffsetDeletionTest {
         wire = new WireCluster(1, 2);
         wire.answerWith((nodeId, request) -> answer(request));
         admin = Admin.create(Map.of("bootstrap.servers", wire.bootstrapServers()));
-        changes = GroupChanges.builder(admin).callTimeout(Duration.ofSeconds(5)).build();
+        changes = Quorate.builder(admin)
+                .callTimeout(Duration.ofSeconds(5))
+                .build()
+                .groupChanges();
     }
 
     @AfterEach

@@ -175,7 +175,10 @@ class TransactionRacesTest {
                 checksBeforeListings.add(checks.get());
             }
         });
-        TransactionChanges changes = TransactionChanges.using(watched, Duration.ofSeconds(2));
+        TransactionChanges changes = Quorate.builder(watched)
+                .callTimeout(Duration.ofSeconds(2))
+                .build()
+                .transactionChanges();
 
         TransactionResult result = changes.apply(changes.planDespiteUnknown(List.of(unknown)));
 

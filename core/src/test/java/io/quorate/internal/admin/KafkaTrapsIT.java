@@ -12,8 +12,8 @@ import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.ClusterWatch;
 import io.quorate.observe.Section;
-import io.quorate.policy.PolicyConsents;
 import io.quorate.policy.apply.PolicyResult;
+import io.quorate.result.Consent;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.fault.Faults;
@@ -160,7 +160,7 @@ class KafkaTrapsIT {
                 .apply(
                         ClusterPolicyFile.parse("quotas: [{user: shop, producerByteRate: 10 MB}]", "test"),
                         Mode.RECONCILE,
-                        PolicyConsents.parse(List.of("quota of user shop=AVAILABILITY")));
+                        Set.of(Consent.parse("quota of user shop=AVAILABILITY")));
 
         assertThat(result.describe()).contains("DONE").doesNotContain("Nothing was changed");
     }
@@ -227,12 +227,13 @@ class KafkaTrapsIT {
                     .createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(1), 1, List.of(2)))))
                     .all()
                     .get();
-            List<Topic> observed = List.of(ClusterWatch.using(ClusterObserver.using(two.admin()))
-                    .await(
-                            state -> state.topic("orders").isPresent() ? List.of() : List.of("orders"),
-                            Duration.ofMinutes(1))
-                    .topic("orders")
-                    .orElseThrow());
+            List<Topic> observed = List.of(
+                    ClusterWatch.using(ClusterObserver.builder(two.admin()).build())
+                            .await(
+                                    state -> state.topic("orders").isPresent() ? List.of() : List.of("orders"),
+                                    Duration.ofMinutes(1))
+                            .topic("orders")
+                            .orElseThrow());
             two.admin()
                     .createTopics(List.of(new NewTopic("__consumer_offsets", Map.of(0, List.of(2)))))
                     .all()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.access.AccessChanges;
 import io.quorate.access.AccessDrift;
+import io.quorate.access.AccessPlans;
 import io.quorate.access.AccessReport;
 import io.quorate.access.AccessState;
 import io.quorate.access.AccessStep;
@@ -13,7 +14,7 @@ import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigScope;
 import io.quorate.backup.plan.RestoreItem;
 import io.quorate.backup.plan.RestoreOptions;
-import io.quorate.backup.plan.RestorePlan;
+import io.quorate.backup.plan.RestorePlans;
 import io.quorate.backup.plan.RestoreStep;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Clusters;
@@ -23,14 +24,15 @@ import io.quorate.config.ConfigPlans;
 import io.quorate.election.UncleanElections;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.OffsetChange;
-import io.quorate.group.ResetPlan;
+import io.quorate.group.ResetPlans;
 import io.quorate.group.ResetRequest;
 import io.quorate.group.ResetTarget;
 import io.quorate.group.transaction.OpenTransaction;
-import io.quorate.group.transaction.TransactionPlan;
+import io.quorate.group.transaction.TransactionPlans;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicChanges;
 import io.quorate.topic.TopicDrift;
+import io.quorate.topic.TopicPlans;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
 import io.quorate.topic.TopicReport;
@@ -165,13 +167,13 @@ class OutlierProperties {
 
     private static Map<String, String> texts(List<Entry> all) {
         Map<String, String> texts = new TreeMap<>();
-        TopicReport report = new TopicReport(STATE, each(all, Entry::retention), all.size());
-        TopicChanges waiting = new TopicChanges(
+        TopicReport report = new TopicReport(STATE, each(all, Entry::retention), all.size(), Map.of());
+        TopicChanges waiting = TopicPlans.of(
                 "c", List.of(), each(all, one -> new TopicChanges.LeftOut(one.retention(), "needs consent")));
         ReconcileResult result = new ReconcileResult(report, waiting, List.of(), report);
         texts.put(
                 "topic steps",
-                new TopicChanges(
+                TopicPlans.of(
                                 "c",
                                 each(all, one -> new TopicStep.Create(one.name(), (int) one.value(), 3, Map.of())),
                                 List.of())
@@ -192,7 +194,8 @@ class OutlierProperties {
                         .describe());
         texts.put(
                 "ACL steps",
-                new AccessChanges("c", each(all, one -> new AccessStep.CreateAcl(one.acl())), List.of()).describe());
+                AccessPlans.of("c", each(all, one -> new AccessStep.CreateAcl(one.acl())), List.of())
+                        .describe());
         texts.put("ACLs without consent", access(each(all, Entry::right)));
         texts.put("quotas without consent", access(each(all, Entry::quota)));
         texts.put(
@@ -226,17 +229,15 @@ class OutlierProperties {
                         .describe());
         texts.put(
                 "abort",
-                new TransactionPlan(
-                                each(
-                                        all,
-                                        one -> new OpenTransaction(
-                                                one.partition(),
-                                                new OpenTransaction.Writer(one.value(), 0, 0, Optional.empty()),
-                                                OpenTransaction.Standing.HANGING,
-                                                5,
-                                                Instant.EPOCH,
-                                                Set.of())),
-                                List.of())
+                TransactionPlans.of(each(
+                                all,
+                                one -> new OpenTransaction(
+                                        one.partition(),
+                                        new OpenTransaction.Writer(one.value(), 0, 0, Optional.empty()),
+                                        OpenTransaction.Standing.HANGING,
+                                        5,
+                                        Instant.EPOCH,
+                                        Set.of())))
                         .describe());
         texts.put("restored ACLs", restore(each(all, one -> new RestoreStep.CreateAcl(one.acl()))));
         texts.put(
@@ -260,7 +261,7 @@ class OutlierProperties {
     }
 
     private static String access(List<AccessDrift> drifts) {
-        return new AccessChanges(
+        return AccessPlans.of(
                         "c",
                         List.of(),
                         drifts.stream()
@@ -270,13 +271,13 @@ class OutlierProperties {
     }
 
     private static String reset(List<OffsetChange> changes) {
-        return new ResetPlan(
+        return ResetPlans.of(
                         ResetRequest.builder("shop", new ResetTarget.Latest()).build(), changes, List.of(), List.of())
                 .describe();
     }
 
     private static String restore(List<RestoreStep> steps) {
-        return new RestorePlan(
+        return RestorePlans.of(
                         ClusterBackup.of(STATE, Observed.present(Map.of())),
                         "c",
                         RestoreOptions.defaults(),

@@ -4,15 +4,15 @@ package io.quorate.internal.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.access.AccessChanges;
+import io.quorate.access.AccessPlans;
 import io.quorate.access.AccessStep;
 import io.quorate.availability.UnsafeReason;
 import io.quorate.availability.Verdict;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.result.OperationResult;
-import io.quorate.topic.TopicChanges;
 import io.quorate.topic.TopicDrift;
+import io.quorate.topic.TopicPlans;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
 import io.quorate.topic.TopicReport;
@@ -76,7 +76,7 @@ class RepeatsTest {
 
     @Test
     void aStepWithAnotherValueIsNeverHidden() {
-        var plan = new TopicChanges(
+        var plan = TopicPlans.of(
                 "c",
                 many(100, i -> new TopicStep.Create("t" + i, 1, 3, Map.of("retention.ms", i == 70 ? "1" : "9000"))),
                 List.of());
@@ -94,7 +94,7 @@ class RepeatsTest {
                         new AccessControlEntry(
                                 i == 80 ? "User:u2" : "User:u1", "*", AclOperation.READ, AclPermissionType.ALLOW))));
 
-        assertThat(new AccessChanges("c", steps, List.of()).describe())
+        assertThat(AccessPlans.of("c", steps, List.of()).describe())
                 .hasLineCount(3)
                 .contains(steps.get(70).describe(), steps.get(80).describe());
     }
@@ -117,10 +117,11 @@ class RepeatsTest {
                         i -> i == 2000
                                 ? new TopicDrift.Missing(own)
                                 : new TopicDrift.RuleBroken("other" + i, "too few replicas", "add some")),
-                2001);
+                2001,
+                Map.of());
         var result = StartUpResult.of(
                 TopicPolicies.builder().topic(own).build(),
-                new ReconcileResult(report, new TopicChanges("c", List.of(), List.of()), List.of(), report));
+                new ReconcileResult(report, TopicPlans.of("c", List.of(), List.of()), List.of(), report));
 
         assertThat(List.of(
                         report.describe(),

@@ -14,6 +14,7 @@ import io.quorate.policy.PolicyChanges;
 import io.quorate.policy.PolicyConsents;
 import io.quorate.policy.PolicyReport;
 import io.quorate.policy.RandomCluster;
+import io.quorate.result.Consent;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.topic.ExistingTopics;
 import io.quorate.topic.Mode;
@@ -95,9 +96,10 @@ public final class PoliciesOnBrokers {
                   - {user: zero, producerByteRate: 0}
                 """, "test");
         PolicyReport report = policy.observe(file);
-        PolicyConsents consents = PolicyConsents.parse(report.access().violations().stream()
+        Set<Consent> consents = report.access().violations().stream()
                 .map(drift -> drift.subject() + "=AVAILABILITY")
-                .toList());
+                .map(Consent::parse)
+                .collect(Collectors.toSet());
 
         PlanReport plan = policy.check(report, Mode.RECONCILE, consents);
 
@@ -121,7 +123,8 @@ public final class PoliciesOnBrokers {
                 new NewTopic("kept.ledger", 1, (short) 1).configs(Map.of("retention.ms", "-1")),
                 new NewTopic("kept.hour", 1, (short) 1).configs(Map.of("retention.ms", "3600000"))));
         ClusterPolicy exact = file("kept.ledger: {exact: true}, kept.hour: {exact: true}");
-        PolicyConsents consents = PolicyConsents.parse(List.of("kept.ledger=UNKNOWN_OWNER", "kept.hour=UNKNOWN_OWNER"));
+        Set<Consent> consents =
+                Set.of(Consent.parse("kept.ledger=UNKNOWN_OWNER"), Consent.parse("kept.hour=UNKNOWN_OWNER"));
 
         PolicyChanges changes = policy.plan(exact, Mode.RECONCILE, consents);
 

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.TopicBackup;
-import io.quorate.backup.observe.ClusterExport;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
@@ -126,7 +125,8 @@ class DuringReassignmentIT {
                 .rules(TopicRules.builder().minReplicationFactor(2).build())
                 .build();
 
-        TopicReport report = TopicReconciler.using(root)
+        TopicReport report = Quorate.using(root)
+                .topics()
                 .observe(TopicPolicies.merge(List.of(names, replicas)).forOwnTopics());
 
         assertThat(report.violations())
@@ -181,18 +181,19 @@ class DuringReassignmentIT {
     void exportsAndBackupsHaveTheTargetOrSayThatTheyDoNotKnow() {
         startMove("orders");
         startMove("other");
-        ClusterState state = ClusterObserver.using(root).observe();
+        ClusterState state = ClusterObserver.builder(root).build().observe();
         Topic orders = state.topic("orders").orElseThrow();
-        ExistingTopics ofTeam = ExistingTopics.of(ClusterObserver.using(team).observe());
+        ExistingTopics ofTeam =
+                ExistingTopics.of(ClusterObserver.builder(team).build().observe());
 
         assertThat(orders.partition(0).isUnderReplicated()).isFalse();
-        assertThat(TopicOperations.using(root).observe("orders")).contains(orders);
-        assertThat(TopicOperations.using(root).list()).containsEntry("orders", orders);
+        assertThat(Quorate.using(root).topicOperations().observe("orders")).contains(orders);
+        assertThat(Quorate.using(root).topicOperations().list()).containsEntry("orders", orders);
         assertThat(factor(ExistingTopics.of(state))).hasValue(1);
         assertThat(factor(ofTeam)).isEmpty();
         assertThat(ofTeam.leftOut()).anyMatch(text -> text.matches("orders: .*DESCRIBE on the cluster.*"));
-        assertThat(saved(ClusterExport.using(root).observe(), "orders")).containsExactly(List.of(2));
-        assertThat(ClusterExport.using(team).observe().topics().gaps())
+        assertThat(saved(Quorate.using(root).backup(), "orders")).containsExactly(List.of(2));
+        assertThat(Quorate.using(team).backup().topics().gaps())
                 .extracting(Gap::subject)
                 .contains("replication factor of topic orders");
         assertThat(new AdminCalls(root, Live.CALL)
@@ -214,7 +215,7 @@ class DuringReassignmentIT {
                 return super.listPartitionReassignments(partitions, options);
             }
         }) {
-            assertThat(saved(ClusterExport.using(racing).observe(), "racing")).containsExactly(List.of(1));
+            assertThat(saved(Quorate.using(racing).backup(), "racing")).containsExactly(List.of(1));
         }
     }
 

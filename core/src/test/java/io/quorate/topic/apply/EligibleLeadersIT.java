@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
-import io.quorate.backup.execute.ClusterRestore;
-import io.quorate.backup.observe.ClusterExport;
 import io.quorate.backup.plan.RestoreOptions;
 import io.quorate.backup.plan.RestoreSection;
 import io.quorate.backup.plan.RestoreStep;
@@ -45,8 +43,8 @@ class EligibleLeadersIT {
                         .start();
                 Live live = new Live(cluster)) {
             live.topic("pinned", List.of(List.of(2, 3)), MIN_ISR);
-            ClusterBackup backup = ClusterExport.using(live.admin()).observe();
-            TopicOperations operations = TopicOperations.using(live.admin());
+            ClusterBackup backup = Quorate.using(live.admin()).backup();
+            TopicOperations operations = Quorate.using(live.admin()).topicOperations();
             Configs topicConfigs = Quorate.using(live.admin()).configs();
             ConfigUpdate update = ConfigUpdate.of(Configs.topic("pinned"));
             topicConfigs
@@ -79,7 +77,10 @@ class EligibleLeadersIT {
             RestoreOptions configs = RestoreOptions.builder()
                     .sections(Set.of(RestoreSection.CONFIGS))
                     .build();
-            assertThat(ClusterRestore.using(live.admin()).plan(backup, configs).steps(RestoreStep.Outcome.REFUSED))
+            assertThat(Quorate.using(live.admin())
+                            .restore()
+                            .plan(backup, configs)
+                            .steps(RestoreStep.Outcome.REFUSED))
                     .as("the restore")
                     .anyMatch(step -> step.describe().contains("clear eligible leader replicas"));
 

@@ -67,7 +67,11 @@ class GuardedCallsIT {
         cluster = started;
         live = new Live(cluster);
         quorate = Quorate.using(cluster.admin());
-        deletion = TopicDeletion.using(cluster.admin(), Live.LONG_ENOUGH, ManualTime.startingAt(now));
+        deletion = Quorate.builder(cluster.admin())
+                .callTimeout(Live.LONG_ENOUGH)
+                .time(ManualTime.startingAt(now))
+                .build()
+                .topicDeletion();
     }
 
     @AfterEach

@@ -274,7 +274,7 @@ class ReplicaDefaultsIT {
             RestoreOptions options = RestoreOptions.builder()
                     .sections(Set.of(RestoreSection.TOPICS))
                     .only(Set.of(topic), Set.of())
-                    .addPartitions()
+                    .consent("topic " + topic, Risk.ORDERING)
                     .build();
             RestoreOptions withConsent = options.toBuilder()
                     .consent("topic " + topic, Risk.ORDERING, Risk.DATA_LOSS)
@@ -300,7 +300,8 @@ class ReplicaDefaultsIT {
     void anApplicationsOwnClientKeepsTheWarning() throws Exception {
         create("shop.own", Map.of());
         try (Admin own = Admin.create(application)) {
-            TopicReport report = TopicReconciler.using(own)
+            TopicReport report = Quorate.using(own)
+                    .topics()
                     .observe(declare(TopicPolicy.named("shop.own").retention(Duration.ofDays(60))));
 
             assertThat(report.plan(Mode.RECONCILE_SAFE, Set.of()).steps()).hasSize(1);
@@ -315,7 +316,8 @@ class ReplicaDefaultsIT {
         Duration longer = Duration.ofDays(60);
         try (Admin own = Admin.create(application);
                 Quorate quorate = Quorate.connect(application)) {
-            StartUpResult unasked = TopicReconciler.using(own)
+            StartUpResult unasked = Quorate.using(own)
+                    .topics()
                     .require(
                             declare(TopicPolicy.named("shop.unasked").retention(longer)), Mode.RECONCILE_SAFE, TIMEOUT);
             StartUpResult asked = quorate.topics()
@@ -331,7 +333,8 @@ class ReplicaDefaultsIT {
     void aStartUpWithAnAdministratorsOwnClientReadsTheBrokersConfigs() throws Exception {
         create("shop.administered", Map.of());
         try (Admin own = Admin.create(cluster.clientConfig())) {
-            assertThat(TopicReconciler.using(own)
+            assertThat(Quorate.using(own)
+                            .topics()
                             .ensure(declare(shorterOnOneBroker("shop.administered")), Mode.RECONCILE_SAFE, TIMEOUT)
                             .isSuccess())
                     .isFalse();

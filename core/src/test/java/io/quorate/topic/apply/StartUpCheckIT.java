@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Quorate;
 import io.quorate.observe.Live;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
@@ -129,7 +130,7 @@ class StartUpCheckIT {
                             new TopicPartition("moving", 0), Optional.of(new NewPartitionReassignment(List.of(1, 3)))))
                     .all());
             Live.until(() -> replicas(cluster, "moving"), count -> count == 3);
-            TopicReconciler topics = TopicReconciler.using(cluster.admin());
+            TopicReconciler topics = Quorate.using(cluster.admin()).topics();
             TopicPolicies moving = declare("moving: {partitions: 1, replicationFactor: 2, exact: true}");
 
             assertThat(topics.require(moving, Live.LONG_ENOUGH).hasWarnings()).isFalse();
@@ -153,7 +154,7 @@ class StartUpCheckIT {
                         .toList())
                 .all());
         Live.until(() -> replicas(cluster, "scratch-10"), count -> count == 1);
-        TopicReconciler topics = TopicReconciler.using(cluster.admin());
+        TopicReconciler topics = Quorate.using(cluster.admin()).topics();
         String file = "rules: highly-available\ntopics: {ours: {partitions: 1}}\n";
         TopicPolicies shared = TopicPolicyFile.parse(file, "test");
         TopicPolicies owned = TopicPolicyFile.parse(file + "owns: ours", "test");
@@ -171,7 +172,7 @@ class StartUpCheckIT {
 
     private static void assertRollbackNeedsTheLenientSetting(TestCluster cluster) {
         ensure(cluster.admin(), "shortened: {partitions: 1, retention: 7d}").requireSuccess();
-        TopicReconciler topics = TopicReconciler.using(cluster.admin());
+        TopicReconciler topics = Quorate.using(cluster.admin()).topics();
         TopicPolicies previous = declare("shortened: {partitions: 1, retention: 30d}");
 
         assertThatThrownBy(() -> topics.require(previous, Live.LONG_ENOUGH))
@@ -188,12 +189,14 @@ class StartUpCheckIT {
         Live.until(() -> replicas(cluster, "moved"), count -> count == 2);
         TopicPolicies moved = declare("moved: {partitions: 1, replicationFactor: 2, exact: true}");
 
-        assertThat(TopicReconciler.using(stale(cluster, 4))
+        assertThat(Quorate.using(stale(cluster, 4))
+                        .topics()
                         .require(moved, Live.LONG_ENOUGH)
                         .hasWarnings())
                 .isFalse();
-        assertThatThrownBy(() ->
-                        TopicReconciler.using(stale(cluster, Integer.MAX_VALUE)).require(moved, Duration.ofSeconds(6)))
+        assertThatThrownBy(() -> Quorate.using(stale(cluster, Integer.MAX_VALUE))
+                        .topics()
+                        .require(moved, Duration.ofSeconds(6)))
                 .as("a third replica that stays")
                 .isInstanceOf(TopicsViolatedException.class);
     }
@@ -241,7 +244,8 @@ class StartUpCheckIT {
         config.putAll(Map.of("client.id", "limited", "request.timeout.ms", 1000));
         Admin limited = Admin.create(config);
         try {
-            StartUpResult result = TopicReconciler.using(limited)
+            StartUpResult result = Quorate.using(limited)
+                    .topics()
                     .ensure(
                             declare(
                                     "one: {partitions: 20, replicationFactor: 1}, two: {partitions: 20, replicationFactor: 1}"),
@@ -287,7 +291,7 @@ class StartUpCheckIT {
     }
 
     private static StartUpResult ensure(Admin admin, String topics) {
-        return TopicReconciler.using(admin).ensure(declare(topics), Mode.CREATE_MISSING, Live.LONG_ENOUGH);
+        return Quorate.using(admin).topics().ensure(declare(topics), Mode.CREATE_MISSING, Live.LONG_ENOUGH);
     }
 
     /** 0 while the broker that responds does not know the topic. */

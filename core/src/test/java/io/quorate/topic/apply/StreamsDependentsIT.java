@@ -16,7 +16,6 @@ import io.quorate.cluster.Observed;
 import io.quorate.fixture.ClusterInUse;
 import io.quorate.observe.Live;
 import io.quorate.policy.ClusterPolicy;
-import io.quorate.policy.PolicyConsents;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.security.Security;
 import io.quorate.topic.Mode;
@@ -78,7 +77,7 @@ class StreamsDependentsIT {
                             new ClusterPolicy(
                                     wider(CLICKS), AccessPolicy.builder().build()),
                             Mode.RECONCILE,
-                            new PolicyConsents(Set.of(consent), Set.of()));
+                            Set.of(consent));
             assertThat(policy.describe()).contains(NAMED);
             assertThat(policy.findings().toString()).contains(NAMED);
             assertRestoreNamesIt(quorate);
@@ -119,7 +118,7 @@ class StreamsDependentsIT {
                 .build();
         RestoreOptions options = RestoreOptions.builder()
                 .sections(Set.of(RestoreSection.TOPICS))
-                .addPartitions()
+                .consent("topic " + CLICKS, Risk.ORDERING)
                 .build();
 
         RestorePlan plan = quorate.restore().plan(wider, options);

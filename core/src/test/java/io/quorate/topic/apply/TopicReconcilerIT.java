@@ -209,7 +209,9 @@ class TopicReconcilerIT {
         TopicChanges planned = reconciler.observe(policies).plan(Mode.CREATE_MISSING, Set.of());
         live.topic("race.c", List.of(List.of(1, 2, 3)), Map.of());
 
-        List<StepResult> results = reconciler.applySteps(planned);
+        List<StepResult> results = reconciler.applySteps(planned).stream()
+                .map(StepResult.class::cast)
+                .toList();
 
         assertThat(results).extracting(StepResult::outcome).containsExactly(StepResult.Outcome.DONE_BY_ANOTHER);
         assertThat(reconciler.observe(policies).violations())
@@ -226,7 +228,10 @@ class TopicReconcilerIT {
                 TopicPolicy.named("stale.b").config("segment.ms", "800000"));
         TopicChanges planned =
                 reconciler.observe(policies).plan(Mode.RECONCILE, Set.of(new TopicConsent("stale.a", Risk.ORDERING)));
-        TopicOperations operations = TopicOperations.using(live.admin(), Live.CALL.multipliedBy(4));
+        TopicOperations operations = Quorate.builder(live.admin())
+                .callTimeout(Live.CALL.multipliedBy(4))
+                .build()
+                .topicOperations();
         set("stale.a", "segment.ms", "700000");
         Live.get(live.admin()
                 .createPartitions(Map.of("stale.a", NewPartitions.increaseTo(3)))
@@ -373,7 +378,7 @@ class TopicReconcilerIT {
                 return super.createPartitions(counts, options);
             }
         }) {
-            var result = TopicReconciler.using(overtaken).applyPlan(planned);
+            var result = Quorate.using(overtaken).topics().applyPlan(planned);
 
             assertThat(result.describe()).contains("DONE_BY_ANOTHER");
             assertThat(result.isSuccess()).isTrue();
@@ -383,7 +388,10 @@ class TopicReconcilerIT {
     @Test
     void aTopicIsLookedAtChangedAndDeletedByNameAndId() {
         live.topic("single.a", List.of(List.of(1, 2, 3)), Map.of("segment.ms", "900000"));
-        TopicOperations operations = TopicOperations.using(live.admin(), Live.CALL.multipliedBy(4));
+        TopicOperations operations = Quorate.builder(live.admin())
+                .callTimeout(Live.CALL.multipliedBy(4))
+                .build()
+                .topicOperations();
         live.produce("single.a", 10, Live.LONG_ENOUGH);
 
         Topic topic = operations.observe("single.a").orElseThrow();

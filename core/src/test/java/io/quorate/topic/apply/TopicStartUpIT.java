@@ -4,6 +4,7 @@ package io.quorate.topic.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Quorate;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.Live;
 import io.quorate.testkit.cluster.TestCluster;
@@ -113,7 +114,7 @@ class TopicStartUpIT {
                     .build();
 
             try (Admin admin = Admin.create(cluster.principal("mallory"))) {
-                ReconcileResult result = TopicReconciler.using(admin).apply(stricter, Mode.RECONCILE_SAFE);
+                ReconcileResult result = Quorate.using(admin).topics().apply(stricter, Mode.RECONCILE_SAFE);
 
                 assertThat(result.results()).as("nothing is created blindly").isEmpty();
                 assertThat(result.after().of("secret")).hasSize(1);
@@ -121,7 +122,7 @@ class TopicStartUpIT {
                 assertThat(result.after().of("readable")).hasSize(1);
                 assertThat(result.after().of("readable").getFirst().describe())
                         .contains("configs of topic readable: DENIED");
-                assertThatThrownBy(() -> TopicOperations.using(admin).observe("secret"))
+                assertThatThrownBy(() -> Quorate.using(admin).topicOperations().observe("secret"))
                         .isInstanceOf(TopicOperationException.class)
                         .hasMessageContaining("DENIED");
             }

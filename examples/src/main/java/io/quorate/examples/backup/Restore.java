@@ -81,9 +81,6 @@ public final class Restore implements Callable<Integer> {
             description = "where to place replicas: ${COMPLETION-CANDIDATES} (default: brokers_choose)")
     private Placement placement = Placement.BROKERS_CHOOSE;
 
-    @Option(names = "--add-partitions", description = "add missing partitions to existing topics")
-    private boolean addPartitions;
-
     @Option(
             names = "--accept-unchecked-record-times",
             description =
@@ -172,9 +169,7 @@ public final class Restore implements Callable<Integer> {
     private RestoreOptions options() {
         RestoreOptions.Builder options =
                 RestoreOptions.builder().sections(sections).offsets(offsets).placement(placement);
-        if (addPartitions) {
-            options.addPartitions();
-        }
+
         if (acceptUncheckedRecordTimes) {
             options.acceptUncheckedRecordTimes();
         }

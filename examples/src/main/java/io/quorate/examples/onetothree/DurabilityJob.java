@@ -75,7 +75,8 @@ final class DurabilityJob {
     ClusterState settle(Duration timeout) {
         for (int tries = 0; ; tries++) {
             ClusterState state = Looks.until(
-                    ClusterObserver.using(admin), seen -> plan(seen).problems().isEmpty());
+                    ClusterObserver.builder(admin).build(),
+                    seen -> plan(seen).problems().isEmpty());
             DurabilityPlan plan = plan(state);
             if (plan.isEmpty() || tries == MOST_TRIES) {
                 return state;
@@ -90,7 +91,7 @@ final class DurabilityJob {
         check(
                 list,
                 Looks.until(
-                        ClusterObserver.using(admin),
+                        ClusterObserver.builder(admin).build(),
                         seen -> DurabilityChecklist.of(POLICY, seen).isMet()));
     }
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.examples.onetothree;
 
+import io.quorate.Quorate;
 import io.quorate.cluster.Observed;
 import io.quorate.group.ConsumerGroup;
-import io.quorate.group.ConsumerGroups;
 import io.quorate.group.GroupPartition;
 import io.quorate.group.PartitionLag;
 import io.quorate.time.Time;
@@ -41,7 +41,7 @@ final class Lag {
 
     private long readTotalLag() {
         Observed<Map<String, ConsumerGroup>> groups =
-                ConsumerGroups.using(admin).observe();
+                Quorate.using(admin).groups().observe();
         if (!groups.isComplete()) {
             return UNKNOWN;
         }

@@ -103,7 +103,7 @@ final class FourthBroker {
             throws IOException, InterruptedException {
         printHeading("Starting broker 4");
         cluster.addNode(NodeSpec.combined(NEW_BROKER));
-        ClusterObserver observer = ClusterObserver.using(cluster.admin());
+        ClusterObserver observer = ClusterObserver.builder(cluster.admin()).build();
         ClusterWatch.using(observer)
                 .inARow(POLLS_IN_A_ROW)
                 .await(
@@ -170,7 +170,7 @@ final class FourthBroker {
 
     private static void checkCluster(TestCluster cluster, ReassignmentRequest request, Checklist list) {
         ClusterState state = Looks.until(
-                ClusterObserver.using(cluster.admin()),
+                ClusterObserver.builder(cluster.admin()).build(),
                 seen -> ReassignmentPlanner.plan(seen, request).isEmpty());
         ThrottleReport throttles = ThrottleJanitor.using(cluster.admin()).observe();
         ReassignmentPlan again = ReassignmentPlanner.plan(state, request);

@@ -10,13 +10,13 @@ import io.quorate.examples.connection.Connection;
 import io.quorate.examples.console.ReassignmentBar;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.policy.ClusterPolicy;
-import io.quorate.policy.PolicyConsents;
 import io.quorate.policy.PolicyReport;
 import io.quorate.policy.apply.PolicyReconciler;
 import io.quorate.policy.apply.PolicyResult;
 import io.quorate.reassignment.TopicReplicas;
 import io.quorate.reassignment.journal.FileJournal;
 import io.quorate.reassignment.throttle.DataRate;
+import io.quorate.result.Consent;
 import io.quorate.topic.Mode;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.apply.TopicReconciler;
@@ -28,7 +28,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -127,7 +129,7 @@ public final class ValidateTopics implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Mode chosen = mode();
-        PolicyConsents taken = consents();
+        Set<Consent> taken = consents();
         if (!connection.isGiven()) {
             return EmbeddedPath.show(policies.isEmpty() ? EmbeddedPath.policies() : read().topics());
         }
@@ -204,9 +206,9 @@ public final class ValidateTopics implements Callable<Integer> {
         }
     }
 
-    private PolicyConsents consents() {
+    private Set<Consent> consents() {
         try {
-            return PolicyConsents.parse(consents);
+            return consents.stream().map(Consent::parse).collect(Collectors.toSet());
         } catch (IllegalArgumentException e) {
             throw badArguments("--consent " + e.getMessage());
         }

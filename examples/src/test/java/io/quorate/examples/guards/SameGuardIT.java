@@ -188,7 +188,9 @@ class SameGuardIT {
                         quorate.restore()
                                 .plan(
                                         larger,
-                                        RestoreOptions.builder().addPartitions().build())
+                                        RestoreOptions.builder()
+                                                .consent("topic " + topic, Risk.ORDERING)
+                                                .build())
                                 .describe()))
                 .allSatisfy(text -> assertThat(text)
                         .contains("auto.offset.reset=latest", "group counter")

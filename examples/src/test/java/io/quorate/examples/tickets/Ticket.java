@@ -21,7 +21,6 @@ import io.quorate.group.transaction.OpenTransactions;
 import io.quorate.group.transaction.TransactionPlan;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.policy.PolicyChanges;
-import io.quorate.policy.PolicyConsents;
 import io.quorate.reassignment.Reassignments;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPolicy;
@@ -101,12 +100,7 @@ enum Ticket {
         return switch (this) {
             case TOPICS -> quorate.topics().plan(grown, Mode.RECONCILE, remap);
             case ACCESS -> AccessReconciler.using(quorate.admin()).plan(quota, Mode.RECONCILE, Set.of());
-            case POLICY ->
-                quorate.policy()
-                        .plan(
-                                new ClusterPolicy(grown, quota),
-                                Mode.RECONCILE,
-                                new PolicyConsents(Set.of(remap), Set.of()));
+            case POLICY -> quorate.policy().plan(new ClusterPolicy(grown, quota), Mode.RECONCILE, Set.of(remap));
             case CONFIGS ->
                 quorate.configs().plan(ConfigUpdate.of(Configs.topic(topic)).set("retention.ms", "2000000000"));
             case RESET ->

@@ -3,6 +3,7 @@ package io.quorate.backup.cutover.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.cutover.CutoverCheck;
 import io.quorate.backup.cutover.CutoverItem;
@@ -12,7 +13,6 @@ import io.quorate.backup.cutover.SeenCluster;
 import io.quorate.backup.cutover.TopicMapping;
 import io.quorate.cluster.Observed;
 import io.quorate.deploy.MirrorMakerProperties;
-import io.quorate.group.ConsumerGroups;
 import io.quorate.group.GroupDescription;
 import io.quorate.observe.Live;
 import io.quorate.testkit.cluster.TestCluster;
@@ -129,7 +129,7 @@ class MirrorMakerIT {
         String[] last = {""};
         await(mirror, () -> "workers, each described: " + last[0], () -> {
             Observed<Map<String, Observed<GroupDescription>>> seen =
-                    ConsumerGroups.using(target.admin()).observeMembers();
+                    Quorate.using(target.admin()).groups().observeMembers();
             Map<String, Observed<GroupDescription>> workers = new HashMap<>(seen.orElse(Map.of()));
             workers.remove(GROUP);
             last[0] = workers.toString();
