@@ -11,6 +11,8 @@ import io.quorate.health.ClusterHealth;
 import io.quorate.health.monitor.HealthMonitorBuilder;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.records.Records;
+import io.quorate.topic.Risk;
+import io.quorate.topic.TopicConsent;
 import io.quorate.topology.ClusterTopology;
 import io.quorate.topology.ClusterTopologyBuilder;
 import io.quorate.topology.Listener;
@@ -52,6 +54,7 @@ class ImmutableValuesTest extends ImmutableValues {
                 TopicVisibility.complete(),
                 Quorate.using(unused).claims(),
                 Claim.on(Set.of(1), "a", "b", Instant.EPOCH),
+                new TopicConsent("a", Risk.DATA_LOSS),
                 ClientSecurity.tls(),
                 Listener.clients("OUTSIDE", 9094, SecurityProtocol.PLAINTEXT),
                 ClusterHealth.unreachable(new Gap("brokers", Gap.Kind.UNREACHABLE, "no answer"), Instant.EPOCH));

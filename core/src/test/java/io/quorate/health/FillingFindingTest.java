@@ -3,6 +3,7 @@ package io.quorate.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.architecture.EqualValues;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.LogDir;
@@ -94,10 +95,9 @@ class FillingFindingTest {
     void theFindingEqualsOneBuiltFromItsComponents() {
         LogDirFinding.Filling found = finding(List.of(FULL), EMPTY);
 
-        assertThat(new LogDirFinding.Filling(List.copyOf(found.logDirs()), found.severity(), Optional.empty()))
-                .isEqualTo(found);
-        assertThat(new LogDirFinding.Filling(found.logDirs(), found.severity(), Optional.empty()).describe())
-                .isEqualTo(found.describe());
+        EqualValues.assertCopyBehavesAlike(found);
+        assertThat(new LogDirFinding.Filling(found.logDirs(), found.severity(), Optional.empty()))
+                .isNotEqualTo(found);
     }
 
     private static LogDirFinding.Filling finding(List<LogDir> first, LogDir second) {

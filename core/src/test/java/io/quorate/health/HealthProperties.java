@@ -3,6 +3,7 @@ package io.quorate.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.architecture.EqualValues;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
@@ -34,6 +35,11 @@ class HealthProperties {
                 .allMatch(partition -> !partition.isOffline() && !partition.isUnderMinIsr(2));
         assertThat(health.status() == HealthStatus.HEALTHY).isEqualTo(whole);
         assertThat(health.status() == HealthStatus.CRITICAL).isEqualTo(!works);
+    }
+
+    @Property(tries = 100)
+    void aCopyOfAFindingBehavesLikeItsOriginal(@ForAll("topics") Topic topic) {
+        Seen.check(Seen.with(topic)).findings().forEach(EqualValues::assertCopyBehavesAlike);
     }
 
     @Property(tries = 300)

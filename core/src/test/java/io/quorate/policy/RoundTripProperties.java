@@ -7,6 +7,7 @@ import io.quorate.access.AccessState;
 import io.quorate.access.AccessStep;
 import io.quorate.access.Caller;
 import io.quorate.access.ExistingAccess;
+import io.quorate.architecture.EqualValues;
 import io.quorate.backup.AccessBackup;
 import io.quorate.backup.QuotaBackup;
 import io.quorate.cluster.ClusterState;
@@ -29,9 +30,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.statistics.Statistics;
 import org.apache.kafka.common.acl.AclBinding;
 
 /** Export, apply and plan end with an empty plan, on a model of a cluster. */
@@ -56,11 +59,45 @@ class RoundTripProperties {
                 .isEqualTo(source.configs.toString().replace("delete,compact", "compact,delete"));
     }
 
+    @Property(tries = 300)
+    void theListedConsentsAllowAllThatAnyConsentCanAndEachIsNeeded(@ForAll Random random) {
+        Model source = new Model();
+        source.add(RandomCluster.of(random, "shop", random.nextInt(7)));
+        ClusterPolicy policy = ClusterPolicyFile.parse(source.export(), "cluster.yaml");
+        Model other = new Model();
+        other.add(RandomCluster.of(random, "shop", random.nextInt(7)));
+        other.withoutAcls =
+                random.nextBoolean() ? AccessState.WithoutAcls.PERHAPS_ALLOWED : AccessState.WithoutAcls.DENIED;
+        PolicyChanges filed = other.plan(policy, Set.of());
+        Set<Consent> answer = filed.requiredConsents().stream()
+                .map(Consent::text)
+                .map(Consent::parse)
+                .collect(Collectors.toSet());
+
+        PolicyChanges consented = other.plan(policy, answer);
+
+        consented.requireSameAs(filed.toJson());
+        assertThat(consented.requiredConsents()).isEmpty();
+        assertThat(consented.describe()).doesNotContain("is required for");
+        assertThat(consented.facts()).isEqualTo(other.plan(policy).facts());
+        for (Consent withheld : answer) {
+            Set<Consent> fewer = new HashSet<>(answer);
+            fewer.remove(withheld);
+            assertThat(other.plan(policy, fewer).requiredConsents()).containsExactly(withheld);
+        }
+        EqualValues.assertCopyBehavesAlike(other.compare(policy));
+        Statistics.label("needs consents")
+                .collect(!answer.isEmpty())
+                .coverage(cases -> cases.check(true).percentage(share -> share > 20));
+    }
+
     private static final class Model {
         private final Map<String, Integer> partitions = new HashMap<>();
         private final Map<String, Map<String, String>> configs = new TreeMap<>();
         private final Set<AclBinding> acls = new HashSet<>();
         private final Map<Map<String, Optional<String>>, Map<String, Double>> quotas = new HashMap<>();
+
+        private AccessState.WithoutAcls withoutAcls = AccessState.WithoutAcls.DENIED;
 
         void add(RandomCluster cluster) {
             cluster.topics().forEach(topic -> create(topic.name(), topic.numPartitions(), topic.configs()));
@@ -79,10 +116,17 @@ class RoundTripProperties {
                     ExistingAccess.of(access().access()).policy()));
         }
 
-        PolicyChanges plan(ClusterPolicy policy) {
-            PolicyReport report = new PolicyReport(
+        PolicyReport compare(ClusterPolicy policy) {
+            return new PolicyReport(
                     policy.topics().validate(state()), policy.access().validate(access()));
-            Set<Consent> consents = RandomCluster.allConsents(report);
+        }
+
+        PolicyChanges plan(ClusterPolicy policy) {
+            return plan(policy, RandomCluster.allConsents(compare(policy)));
+        }
+
+        PolicyChanges plan(ClusterPolicy policy, Set<Consent> consents) {
+            PolicyReport report = compare(policy);
             return PolicyChanges.of(
                     report.topics().plan(Mode.RECONCILE, consents),
                     report.access().plan(Mode.RECONCILE, consents, Caller.superUser()));
@@ -130,10 +174,10 @@ class RoundTripProperties {
                     .map(quota -> new QuotaBackup(quota.getKey(), quota.getValue()))
                     .toList();
             return new AccessState(
-                    "here",
+                    state().clusterId(),
                     new AccessBackup(
                             Observed.present(List.copyOf(acls)), Observed.present(limits), Observed.present(Map.of())),
-                    AccessState.WithoutAcls.DENIED);
+                    withoutAcls);
         }
     }
 }

@@ -4,6 +4,8 @@ package io.quorate.result;
 import io.quorate.architecture.ReleasedJsonKeys;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Partition;
+import io.quorate.topic.Risk;
+import io.quorate.topic.TopicConsent;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 
@@ -16,6 +18,7 @@ class ReleasedJsonKeysTest extends ReleasedJsonKeys {
                 Partition.builder(0).build(),
                 new ConfigValue("x", ConfigValue.Source.STATIC_BROKER),
                 ConfigValue.hidden(ConfigValue.Source.STATIC_BROKER),
+                new TopicConsent("x", Risk.DATA_LOSS),
                 2L);
     }
 }

@@ -4,6 +4,7 @@ package io.quorate.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.ConfigValue;
+import io.quorate.result.Consent;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -13,6 +14,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.statistics.Statistics;
@@ -79,12 +81,32 @@ class ConfigRiskProperties {
         Map<String, String> after = some.after(all);
         boolean isHarmless = some.effects(after).isEmpty();
         if (isHarmless) {
-            assertThat(some.plan(Mode.RECONCILE_SAFE, Set.of()))
-                    .as(some.toString())
-                    .isEqualTo(all);
+            TopicChanges safe = some.plan(Mode.RECONCILE_SAFE, Set.of());
+            assertThat(safe.steps()).as(some.toString()).isEqualTo(all.steps());
+            assertThat(safe.leftOut()).as(some.toString()).isEmpty();
         }
         Statistics.label("harmless")
                 .collect(isHarmless && !all.steps().isEmpty())
+                .coverage(cases -> cases.check(true).percentage(share -> share > 3));
+    }
+
+    @Property(tries = 400)
+    void theListedConsentsAreEnoughAndCoverEveryEffect(@ForAll Random random) {
+        Case some = new Case(random, random.nextBoolean());
+        Set<Risk> given = RISKS.stream().filter(_ -> random.nextInt(4) == 0).collect(Collectors.toSet());
+        TopicChanges filed = some.plan(Mode.RECONCILE, given);
+        Set<Risk> listed = filed.requiredConsents().stream().map(Consent::risk).collect(Collectors.toSet());
+        Set<Risk> all = Stream.concat(given.stream(), listed.stream()).collect(Collectors.toSet());
+
+        TopicChanges consented = some.plan(Mode.RECONCILE, all);
+
+        assertThat(listed).noneMatch(given::contains);
+        assertThat(consented.leftOut()).as(some.toString()).isEmpty();
+        assertThat(consented.requiredConsents()).isEmpty();
+        assertThat(some.effects(some.after(consented))).as(some.toString()).isSubsetOf(all);
+        assertThat(some.plan(Mode.RECONCILE_SAFE, Set.of()).requiredConsents()).isEmpty();
+        Statistics.label("several consents")
+                .collect(listed.size() > 1)
                 .coverage(cases -> cases.check(true).percentage(share -> share > 3));
     }
 

@@ -2,10 +2,12 @@
 package io.quorate.architecture;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.implement;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.conditions.ArchPredicates.are;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
@@ -196,6 +198,37 @@ public final class Floors {
             .resideOutsideOfPackages("io.quorate..internal..", "io.quorate.testkit..")
             .should()
             .beAssignableTo("io.quorate.result.OperationResult")
+            .allowEmptyShould(true);
+
+    @ArchTest
+    static final ArchRule PLANS_CANNOT_BE_TAKEN_APART = classes()
+            .that()
+            .implement("io.quorate.result.Plan")
+            .and()
+            .doNotHaveSimpleName("AbstractPlan")
+            .should()
+            .beAssignableTo("io.quorate.result.AbstractPlan")
+            .andShould()
+            .haveModifier(JavaModifier.FINAL)
+            .andShould(ArchCondition.from(DescribedPredicate.describe(
+                    "have no public constructor",
+                    (JavaClass type) -> type.getConstructors().stream()
+                            .noneMatch(constructor -> constructor.getModifiers().contains(JavaModifier.PUBLIC)))))
+            .because("a copy would lack what the planner assumed")
+            .allowEmptyShould(true);
+
+    @ArchTest
+    static final ArchRule REQUESTS_AND_RESULTS_SAY_WHAT_THEY_ARE = classes()
+            .that(are(implement("io.quorate.result.OperationResult").or(nameMatching(".*(Request|Options|Update)"))))
+            .and()
+            .arePublic()
+            .and()
+            .areNotInterfaces()
+            .and()
+            .resideOutsideOfPackages("io.quorate..internal..", "io.quorate.testkit..", "io.quorate.examples..")
+            .should(ArchCondition.from(DescribedPredicate.describe(
+                    "declare toString()",
+                    (JavaClass type) -> type.tryGetMethod("toString").isPresent())))
             .allowEmptyShould(true);
 
     @ArchTest

@@ -37,6 +37,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -82,15 +83,14 @@ public abstract class ReleasedJsonKeys {
         known = Stream.concat(samples().stream(), SIMPLE.stream()).toList();
         Set<String> keys = new TreeSet<>();
         List<String> unwritten = new ArrayList<>();
-        for (Method writer : writers()) {
-            String name = writer.getDeclaringClass().getSimpleName() + (writer.getParameterCount() == 0 ? "" : "(all)");
+        for (Writer found : writers()) {
+            Method writer = found.method();
+            String name = found.type().getSimpleName() + (writer.getParameterCount() == 0 ? "" : "(all)");
             List<Throwable> refusals = new ArrayList<>();
             for (variant = 0; variant < VARIANTS; variant++) {
                 uses.clear();
                 try {
-                    Object value = Modifier.isStatic(writer.getModifiers())
-                            ? null
-                            : make(writer.getDeclaringClass(), Map.of());
+                    Object value = Modifier.isStatic(writer.getModifiers()) ? null : make(found.type(), Map.of());
                     Object json = writer.invoke(value, makeAll(writer.getGenericParameterTypes(), Map.of()));
                     collect(name, (String) json, keys);
                 } catch (InvocationTargetException e) {
@@ -117,18 +117,23 @@ public abstract class ReleasedJsonKeys {
         }
     }
 
-    private static List<Method> writers() throws IOException, ClassNotFoundException {
-        List<Method> writers = new ArrayList<>();
+    /** A public {@code toJson} that a type declares, or inherits from its superclass as a plan does. */
+    private record Writer(Class<?> type, Method method) {}
+
+    private static List<Writer> writers() throws IOException, ClassNotFoundException {
+        List<Writer> writers = new ArrayList<>();
         try (Stream<Path> files = Files.walk(CLASSES)) {
             for (Path file : files.toList()) {
                 String name = CLASSES.relativize(file).toString().replace(File.separatorChar, '.');
                 if (name.startsWith("io.quorate.") && name.endsWith(".class") && !name.contains(".internal.")) {
                     Class<?> type = Class.forName(
                             name.replaceFirst("\\.class$", ""), false, ReleasedJsonKeys.class.getClassLoader());
-                    Stream.of(type.getDeclaredMethods())
-                            .filter(method -> method.getName().equals("toJson") && !type.isInterface())
+                    Stream.of(type.getMethods())
+                            .filter(method -> method.getName().equals("toJson")
+                                    && !method.getDeclaringClass().isInterface()
+                                    && !Modifier.isAbstract(type.getModifiers()))
                             .filter(method -> Modifier.isPublic(method.getModifiers() & type.getModifiers()))
-                            .forEach(writers::add);
+                            .forEach(method -> writers.add(new Writer(type, method)));
                 }
             }
         }
@@ -188,6 +193,9 @@ public abstract class ReleasedJsonKeys {
         }
         if (type == EnumSet.class) {
             return EnumSet.class.getMethod("of", Enum.class).invoke(null, first);
+        }
+        if (type == Supplier.class) {
+            return (Supplier<Object>) () -> first;
         }
         if (type == Predicate.class) {
             return Predicate.isEqual(first);

@@ -252,4 +252,10 @@ public final class StartUpResult implements OperationResult {
                         "Topics with one replica although there are more brokers: " + Text.list(topics, Repeats.SHORT)
                                 + ". One disk failure loses their records. Add replicas, or declare replication factor 1 if that is intended.");
     }
+
+    /** {@return the same text as {@link #describe()}} */
+    @Override
+    public String toString() {
+        return describe();
+    }
 }

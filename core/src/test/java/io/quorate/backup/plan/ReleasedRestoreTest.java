@@ -45,7 +45,7 @@ class ReleasedRestoreTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final RestoreOptions CONSENTING = RestoreOptions.builder()
             .placement(Placement.AS_IN_BACKUP)
-            .consent("topic orders", Risk.ORDERING)
+            .consent("topic events", Risk.ORDERING)
             .acceptAccessRisks()
             .consent("configs of topic orders retention.ms", Risk.DATA_LOSS)
             .build();

@@ -3,12 +3,15 @@ package io.quorate.backup.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.architecture.EqualValues;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigScope;
 import io.quorate.backup.GroupBackup;
 import io.quorate.backup.TopicBackup;
 import io.quorate.cluster.Observed;
 import io.quorate.group.CommittedOffset;
+import io.quorate.problem.Subject;
+import io.quorate.result.Consent;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
 import java.util.ArrayList;
@@ -100,6 +103,35 @@ class RestoreProperties {
         Statistics.label("writes")
                 .collect(!plan.writes().isEmpty())
                 .coverage(cover -> cover.check(true).percentage(share -> share > 50));
+    }
+
+    @Property(tries = 500)
+    void theListedConsentsLeaveNoStepThatAsksForOne(@ForAll Random random) {
+        ClusterBackup backup = RandomClusters.cluster(random, "one", 3).backup();
+        SimulatedCluster target = RandomClusters.cluster(random, random.nextBoolean() ? "one" : "other", 3);
+        RestoreOptions options = RestoreOptions.builder()
+                .offsets(random.nextBoolean() ? OffsetRestore.EXACT : OffsetRestore.BY_TIMESTAMP)
+                .build();
+        RestorePlan filed = target.plan(backup, options);
+        List<Consent> answer = filed.requiredConsents().stream()
+                .map(Consent::text)
+                .map(Consent::parse)
+                .toList();
+
+        RestorePlan consented =
+                target.plan(backup, options.toBuilder().consent(answer).build());
+
+        consented.requireSameAs(filed.toJson());
+        assertThat(consented.requiredConsents()).isEmpty();
+        assertThat(consented.describe()).doesNotContain("Builder.consent(", "consent to that");
+        assertThat(consented.facts())
+                .isEqualTo(target.plan(backup, options.withEveryConsent()).facts());
+        assertThat(answer).noneMatch(consent -> consent.subject() instanceof Subject.Other);
+        filed.steps().forEach(EqualValues::assertCopyBehavesAlike);
+        EqualValues.assertCopyBehavesAlike(backup.groups());
+        Statistics.label("needs consents")
+                .collect(!answer.isEmpty())
+                .coverage(cases -> cases.check(true).percentage(share -> share > 20));
     }
 
     @Property(tries = 500)
