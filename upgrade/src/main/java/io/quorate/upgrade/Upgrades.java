@@ -18,6 +18,7 @@ import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
+import io.quorate.upgrade.plan.internal.UpgradePlanBuilder;
 import io.quorate.upgrade.progress.UpgradeListener;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -207,7 +208,9 @@ public final class Upgrades {
         request.target().ifPresent(observer::target);
         UpgradeSurvey survey = observer.build().observe(request);
         UpgradePlan plan = UpgradePlanner.targeting(request).plan(survey);
-        return plan.startingFrom(AdminGateway.previousSettings(plan, survey));
+        return UpgradePlanBuilder.copyOf(plan)
+                .previousSettings(AdminGateway.previousSettings(plan, survey))
+                .build();
     }
 
     /**

@@ -22,9 +22,8 @@ import io.quorate.reassignment.durability.DurabilityStep.ReplicaChange;
 import io.quorate.reassignment.durability.DurabilityStep.SpreadLeaders;
 import io.quorate.reassignment.durability.internal.VoterStatus;
 import io.quorate.reassignment.plan.PartitionMove;
+import io.quorate.result.AbstractPlan;
 import io.quorate.result.Finding;
-import io.quorate.result.Plan;
-import io.quorate.result.PlanChangedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,8 +42,11 @@ import org.apache.kafka.common.Uuid;
  * factor, {@code min.insync.replicas} and the number of controllers. Nothing has been changed yet.
  *
  * <p>Immutable. Made by {@link DurabilityPlanner}.
+ *
+ * <p>{@link #toJson()} adds {@code clusterId}, {@code steps}, {@code bytes}, {@code problems}, {@code advice} and any {@code notes}; see
+ * {@code docs/json.md}. {@code Reassignments.restoreDurabilityPlan} reads it back.
  */
-public final class DurabilityPlan implements Plan {
+public final class DurabilityPlan extends AbstractPlan {
     private final String clusterId;
     private final DurabilityPolicy policy;
     private final String policyText;
@@ -263,25 +265,20 @@ public final class DurabilityPlan implements Plan {
                 : advice.describe();
     }
 
-    /**
-     * {@return the plan as a JSON object with {@code clusterId}, {@code steps}, {@code bytes}, {@code problems}, {@code advice} and any
-     * {@code notes}} See {@code docs/json.md}. {@code Reassignments.restoreDurabilityPlan} reads the JSON back.
-     */
     @Override
-    public String toJson() {
-        return approval()
-                .writeTicket(StoredDurability.write(this, scope, PlanFacts.beginJson(isExecutable(), facts()))
-                        .put("clusterId", clusterId())
-                        .put("steps", JsonParts.array(steps(), DurabilityStep::describe))
-                        .put("bytes", bytesToCopy())
-                        .put(
-                                "problems",
-                                JsonParts.array(
-                                        problems(),
-                                        problem -> JsonObject.of("text", problem.describe())
-                                                .put("remedy", problem.remedy())))
-                        .put("advice", JsonParts.array(advice(), DurabilityAdvice::describe))
-                        .put("notes", Optional.of(notes).filter(all -> !all.isEmpty())));
+    protected JsonObject addDetails(JsonObject json) {
+        return StoredDurability.write(this, scope, json)
+                .put("clusterId", clusterId())
+                .put("steps", JsonParts.array(steps(), DurabilityStep::describe))
+                .put("bytes", bytesToCopy())
+                .put(
+                        "problems",
+                        JsonParts.array(
+                                problems(),
+                                problem -> JsonObject.of("text", problem.describe())
+                                        .put("remedy", problem.remedy())))
+                .put("advice", JsonParts.array(advice(), DurabilityAdvice::describe))
+                .put("notes", Optional.of(notes).filter(all -> !all.isEmpty()));
     }
 
     @Override
@@ -297,11 +294,7 @@ public final class DurabilityPlan implements Plan {
     }
 
     @Override
-    public void requireSameAs(String approvedJson) {
-        PlanChangedException.throwIfAny(approval().differences(facts(), approvedJson));
-    }
-
-    private Approval approval() {
+    protected Approval approval() {
         // The steps of a topic that was deleted since are no longer needed.
         return new Approval()
                 .addTerms(policy.dataLossAllowedOn().stream()
@@ -328,11 +321,5 @@ public final class DurabilityPlan implements Plan {
     @Override
     public SortedMap<String, String> facts() {
         return StoredDurability.facts(this);
-    }
-
-    @Override
-    public String toString() {
-        return "DurabilityPlan for " + clusterId + ": " + Text.count(steps.size(), "step") + ", "
-                + Text.count(problems.size(), "problem");
     }
 }

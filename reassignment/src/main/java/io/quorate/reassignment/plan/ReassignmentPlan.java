@@ -4,14 +4,11 @@ package io.quorate.reassignment.plan;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.planning.Approval;
-import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.text.ReadableTimes;
-import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.internal.stored.StoredMoves;
 import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
+import io.quorate.result.AbstractPlan;
 import io.quorate.result.Finding;
-import io.quorate.result.Plan;
-import io.quorate.result.PlanChangedException;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,8 +26,11 @@ import org.jspecify.annotations.Nullable;
  * constraints and balancing the brokers as evenly. If the goal cannot be reached, the plan lists the problems instead of moves.
  *
  * <p>Immutable. A plan keeps its data in arrays. The lists that it returns create their elements on access.
+ *
+ * <p>{@link #toJson()} adds {@code clusterId}, {@code moves}, {@code logDirMoves}, {@code bytes}, {@code warnings}, {@code problems} and
+ * {@code text}; see {@code docs/json.md}. {@code Reassignments.restorePlan} reads it back.
  */
-public final class ReassignmentPlan implements Plan {
+public final class ReassignmentPlan extends AbstractPlan {
     private final String clusterId;
     private final ReassignmentRequest request;
     private final ReplicaMap before;
@@ -214,24 +214,18 @@ public final class ReassignmentPlan implements Plan {
         return ReadableTimes.addTo(PlanDescription.describe(this));
     }
 
-    /**
-     * {@return the plan as a JSON object with {@code clusterId}, {@code moves}, {@code logDirMoves}, {@code bytes}, {@code warnings},
-     * {@code problems} and {@code text}} See {@code docs/json.md}. {@code Reassignments.restorePlan} reads it back.
-     */
     @Override
-    public String toJson() {
-        return approval()
-                .writeTicket(StoredPlan.addHeader(this, PlanFacts.beginJson(isExecutable(), facts()))
-                        .put("moves", JsonParts.array(moves(), StoredMoves::write))
-                        .put(
-                                "warnings",
-                                JsonParts.array(
-                                        warnings(),
-                                        warning -> JsonObject.of(
-                                                        "kind", warning.kind().name())
-                                                .put("text", warning.text())))
-                        .put("problems", JsonParts.array(problems(), PlanProblem::describe))
-                        .put("text", PlanDescription.describe(this)));
+    protected JsonObject addDetails(JsonObject json) {
+        return StoredPlan.addHeader(this, json)
+                .put("moves", JsonParts.array(moves(), StoredMoves::write))
+                .put(
+                        "warnings",
+                        JsonParts.array(
+                                warnings(),
+                                warning -> JsonObject.of("kind", warning.kind().name())
+                                        .put("text", warning.text())))
+                .put("problems", JsonParts.array(problems(), PlanProblem::describe))
+                .put("text", PlanDescription.describe(this));
     }
 
     @Override
@@ -245,11 +239,12 @@ public final class ReassignmentPlan implements Plan {
     }
 
     @Override
-    public void requireSameAs(String approvedJson) {
-        PlanChangedException.throwIfAny(approval().differences(MoveFacts.collect(this), approvedJson));
+    protected List<String> differencesFrom(String approvedJson) {
+        return approval().differences(MoveFacts.collect(this), approvedJson);
     }
 
-    private Approval approval() {
+    @Override
+    protected Approval approval() {
         return MoveFacts.approvalOf(this);
     }
 
@@ -264,12 +259,6 @@ public final class ReassignmentPlan implements Plan {
      */
     public List<String> copyAdvice() {
         return CopyAdvice.describe(this);
-    }
-
-    @Override
-    public String toString() {
-        return "ReassignmentPlan of " + Text.count(moves.size(), "partition") + ", "
-                + Text.count(bound().moves(), "replica") + " to copy";
     }
 
     /**

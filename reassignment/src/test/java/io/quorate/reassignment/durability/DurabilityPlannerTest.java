@@ -49,7 +49,7 @@ class DurabilityPlannerTest {
                 Total to copy between brokers: 3.00 KiB.
                 """.split("\n", -1)));
         assertThat(plan.bytesToCopy()).isEqualTo(3072);
-        assertThat(plan).hasToString("DurabilityPlan for cluster: 10 steps, 0 problems");
+        assertThat(plan).hasToString(plan.describe());
     }
 
     @Test

@@ -23,6 +23,7 @@ import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.Wave;
 import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.plan.internal.PinChange;
+import io.quorate.upgrade.plan.internal.UpgradePlanBuilder;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -48,7 +49,7 @@ final class PlanReader {
             roles = json.get("roles").fields(Integer::valueOf, "a node id", role -> role.enumConstant(NodeRole.class));
             addScopesToRequest(json, request, secrets);
         }
-        return UpgradePlan.builder(
+        return new UpgradePlanBuilder(
                         json.get("clusterId").text(), json.get("era").enumConstant(Era.class), request.build())
                 .versions(versions)
                 .roles(roles)
@@ -69,9 +70,9 @@ final class PlanReader {
                 .pinChanges(PinChange.toStoredForm(
                         PinChange.parse(json.optional("pinChanges", all -> all.fields(JsonTree::text))
                                 .orElse(Map.of()))))
-                .build()
-                .startingFrom(json.optional("previousSettings", all -> all.fields(JsonTree::text))
-                        .orElse(Map.of()));
+                .previousSettings(json.optional("previousSettings", all -> all.fields(JsonTree::text))
+                        .orElse(Map.of()))
+                .build();
     }
 
     private static void addScopesToRequest(JsonTree json, UpgradeRequest.Builder request, Map<String, String> secrets) {

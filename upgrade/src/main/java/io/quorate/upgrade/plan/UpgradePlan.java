@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
-import com.google.errorprone.annotations.CheckReturnValue;
 import io.quorate.internal.config.BrokerKeys;
+import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.text.ReadableTimes;
+import io.quorate.result.AbstractPlan;
 import io.quorate.result.Finding;
-import io.quorate.result.Plan;
-import io.quorate.result.PlanChangedException;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.plan.internal.FindingText;
 import io.quorate.upgrade.plan.internal.SafetyFacts;
+import io.quorate.upgrade.plan.internal.UpgradePlanBuilder;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.UpgradePath;
@@ -21,14 +22,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The steps of an upgrade or a rolling restart, and whether they can be started. Immutable; planning changes nothing in the cluster.
@@ -37,8 +36,15 @@ import org.jspecify.annotations.Nullable;
  * a time (controller, combined node or broker). The nodes of a role are divided into {@linkplain Wave waves} of nodes that restart
  * together. A run of the plan keeps the order of the roles, but the planned waves are only a forecast. Before every stop, the run decides
  * again which nodes restart next, and checks which controller is active, because that controller restarts last.
+ *
+ * <p>{@link #toJson()} adds {@code clusterId}, {@code nodes}, {@code preflight} and {@code text}; see {@code docs/json.md}. That form is for
+ * display and approval; {@code UpgradePlanJson} writes a form that can be read back and started.
  */
-public final class UpgradePlan implements Plan {
+public final class UpgradePlan extends AbstractPlan {
+    static {
+        UpgradePlanBuilder.registerConstructor(UpgradePlan::new);
+    }
+
     private final String clusterId;
     private final Era era;
     private final UpgradeRequest request;
@@ -55,36 +61,24 @@ public final class UpgradePlan implements Plan {
     private final Map<String, String> previousSettings;
     private final Map<String, String> pinChanges;
 
-    private UpgradePlan(Builder builder, Map<String, String> previousSettings) {
-        this.previousSettings = Collections.unmodifiableMap(new TreeMap<>(previousSettings));
-        this.pinChanges = Collections.unmodifiableMap(builder.pinChanges);
-        this.clusterId = builder.clusterId;
-        this.era = builder.era;
-        this.request = builder.request;
-        this.versions = Map.copyOf(builder.versions);
-        this.path = Objects.requireNonNull(builder.path, "path");
-        this.rolls = List.copyOf(builder.rolls);
-        Map<Integer, NodeRole> all = new TreeMap<>(builder.roles);
+    private UpgradePlan(UpgradePlanBuilder.Parts parts) {
+        this.previousSettings = Collections.unmodifiableMap(new TreeMap<>(parts.previousSettings()));
+        this.pinChanges = Collections.unmodifiableMap(new TreeMap<>(parts.pinChanges()));
+        this.clusterId = parts.clusterId();
+        this.era = parts.era();
+        this.request = parts.request();
+        this.versions = Map.copyOf(parts.versions());
+        this.path = parts.path();
+        this.rolls = List.copyOf(parts.rolls());
+        Map<Integer, NodeRole> all = new TreeMap<>(parts.roles());
         rolls.forEach(roll -> roll.steps().forEach(step -> all.put(step.nodeId(), step.role())));
         this.roles = Collections.unmodifiableMap(all);
-        this.finalization = List.copyOf(builder.finalization);
-        this.pointOfNoReturn = Objects.requireNonNull(builder.pointOfNoReturn, "pointOfNoReturn");
-        this.preflight = Objects.requireNonNull(builder.preflight, "preflight");
-        this.rounds = Objects.requireNonNull(builder.rounds, "rounds");
-        this.rollbackBefore = Objects.requireNonNull(builder.rollbackBefore, "rollbackBefore");
-        this.rollbackAfter = Objects.requireNonNull(builder.rollbackAfter, "rollbackAfter");
-    }
-
-    /**
-     * Returns a builder for a plan.
-     *
-     * @param clusterId the cluster id
-     * @param era whether the cluster uses ZooKeeper or KRaft
-     * @param request the request to plan
-     * @return the builder
-     */
-    public static Builder builder(String clusterId, Era era, UpgradeRequest request) {
-        return new Builder(clusterId, era, request);
+        this.finalization = List.copyOf(parts.finalization());
+        this.pointOfNoReturn = parts.pointOfNoReturn();
+        this.preflight = parts.preflight();
+        this.rounds = parts.rounds();
+        this.rollbackBefore = parts.rollbackBefore();
+        this.rollbackAfter = parts.rollbackAfter();
     }
 
     /** {@return the id of the cluster that the plan is for} */
@@ -214,18 +208,12 @@ public final class UpgradePlan implements Plan {
         return ReadableTimes.addTo(PlanText.describe(this, PreflightFinding::describe));
     }
 
-    /**
-     * {@return the plan as a JSON object with {@code clusterId}, {@code executable}, {@code nodes}, {@code preflight} and {@code text}} See
-     * {@code docs/json.md}. This form is for display; {@code UpgradePlanJson} writes a form that can be read back and started.
-     */
     @Override
-    public String toJson() {
-        return RollTerms.approvalOf(this)
-                .writeTicket(PlanFacts.beginJson(isExecutable(), facts())
-                        .put("clusterId", clusterId())
-                        .put("nodes", new TreeSet<>(nodeIds()))
-                        .put("preflight", JsonWriter.embedded(preflight().toJson()))
-                        .put("text", PlanText.describe(this, FindingText::asStored)));
+    protected JsonObject addDetails(JsonObject json) {
+        return json.put("clusterId", clusterId())
+                .put("nodes", new TreeSet<>(nodeIds()))
+                .put("preflight", JsonWriter.embedded(preflight().toJson()))
+                .put("text", PlanText.describe(this, FindingText::asStored));
     }
 
     @Override
@@ -242,7 +230,12 @@ public final class UpgradePlan implements Plan {
     }
 
     @Override
-    public void requireSameAs(String approvedJson) {
+    protected Approval approval() {
+        return RollTerms.approvalOf(this);
+    }
+
+    @Override
+    protected List<String> differencesFrom(String approvedJson) {
         Map<String, String> plain = new TreeMap<>(facts(settings -> settings));
         Map<String, String> hidden = new TreeMap<>(facts(Secrets::hideSecretsAndPluginValues));
         previousSettings.forEach((key, value) -> {
@@ -253,8 +246,7 @@ public final class UpgradePlan implements Plan {
                 hidden.put("previous value of " + key, Secrets.HIDDEN);
             }
         });
-        PlanChangedException.throwIfAny(
-                RollTerms.approvalOf(this).toleratingEarlierWording(hidden).differences(facts(), plain, approvedJson));
+        return approval().toleratingEarlierWording(hidden).differences(facts(), plain, approvedJson);
     }
 
     private SortedMap<String, String> facts(UnaryOperator<Map<String, String>> hide) {
@@ -325,27 +317,6 @@ public final class UpgradePlan implements Plan {
     }
 
     /**
-     * {@return a copy of this plan with the given {@link #previousSettings()}} A plan from {@code Upgrades.plan} already has these values.
-     * @param settings the values before the change, in the format of {@link #previousSettings()}
-     */
-    @CheckReturnValue
-    public UpgradePlan startingFrom(Map<String, String> settings) {
-        return new UpgradePlan(
-                builder(clusterId, era, request)
-                        .versions(versions)
-                        .roles(roles)
-                        .path(path)
-                        .rolls(rolls)
-                        .finalization(finalization)
-                        .pointOfNoReturn(pointOfNoReturn)
-                        .preflight(preflight)
-                        .pinChanges(pinChanges)
-                        .rounds(rounds)
-                        .rollback(rollbackBefore, rollbackAfter),
-                settings);
-    }
-
-    /**
      * {@return a single-line key for comparing plans} The key covers the cluster, its nodes, the nodes chosen for restart, the target,
      * config changes and feature levels. It omits the order of the nodes, which depends on the state of the cluster.
      */
@@ -365,155 +336,5 @@ public final class UpgradePlan implements Plan {
         }
         finalization.forEach(step -> parts.add(step.feature() + "=" + step.toLevel()));
         return String.join("|", parts);
-    }
-
-    @Override
-    public String toString() {
-        return "UpgradePlan " + identity();
-    }
-
-    /** Builds an {@link UpgradePlan}. Not thread-safe. */
-    public static final class Builder {
-        private final String clusterId;
-        private final Era era;
-        private final UpgradeRequest request;
-        private Map<Integer, DetectedVersion> versions = Map.of();
-        private Map<Integer, NodeRole> roles = Map.of();
-        private List<Roll> rolls = List.of();
-        private Map<String, String> pinChanges = Map.of();
-        private List<FinalizationStep> finalization = List.of();
-        private @Nullable UpgradePath path;
-        private @Nullable PointOfNoReturn pointOfNoReturn;
-        private @Nullable PreflightReport preflight;
-        private @Nullable RoundCount rounds;
-        private @Nullable Rollback rollbackBefore;
-        private @Nullable Rollback rollbackAfter;
-
-        private Builder(String clusterId, Era era, UpgradeRequest request) {
-            this.clusterId = Objects.requireNonNull(clusterId, "clusterId");
-            this.era = Objects.requireNonNull(era, "era");
-            this.request = Objects.requireNonNull(request, "request");
-        }
-
-        /**
-         * Sets the nodes and their releases. If not set, there are none.
-         *
-         * @param byNode versions by node id
-         * @return this builder
-         */
-        public Builder versions(Map<Integer, DetectedVersion> byNode) {
-            this.versions = new TreeMap<>(byNode);
-            return this;
-        }
-
-        /**
-         * Sets the roles of the nodes. If not set, the plan knows the roles only of the nodes that it restarts.
-         *
-         * @param byNode roles by node id
-         * @return this builder
-         */
-        public Builder roles(Map<Integer, NodeRole> byNode) {
-            this.roles = new TreeMap<>(byNode);
-            return this;
-        }
-
-        /**
-         * Sets the upgrade path. If not set, {@link #build} fails.
-         *
-         * @param value the path
-         * @return this builder
-         */
-        public Builder path(UpgradePath value) {
-            this.path = value;
-            return this;
-        }
-
-        /**
-         * Sets the rolling restarts. If not set, there are none.
-         *
-         * @param value the rolls, in order
-         * @return this builder
-         */
-        public Builder rolls(List<Roll> value) {
-            this.rolls = value;
-            return this;
-        }
-
-        /**
-         * Sets the feature levels to raise. If not set, there are none.
-         *
-         * @param value the steps, in order
-         * @return this builder
-         */
-        public Builder finalization(List<FinalizationStep> value) {
-            this.finalization = value;
-            return this;
-        }
-
-        /**
-         * Sets the point of no return. If not set, {@link #build} fails.
-         *
-         * @param value the point of no return
-         * @return this builder
-         */
-        public Builder pointOfNoReturn(PointOfNoReturn value) {
-            this.pointOfNoReturn = value;
-            return this;
-        }
-
-        /**
-         * Sets the preflight report. If not set, {@link #build} fails.
-         *
-         * @param value the report
-         * @return this builder
-         */
-        public Builder preflight(PreflightReport value) {
-            this.preflight = value;
-            return this;
-        }
-
-        /**
-         * Sets the dynamic configs to change. If not set, there are none.
-         *
-         * @param value the changes, in the format of {@link UpgradePlan#pinChanges()}
-         * @return this builder
-         */
-        public Builder pinChanges(Map<String, String> value) {
-            this.pinChanges = new TreeMap<>(value);
-            return this;
-        }
-
-        /**
-         * Sets how many waves a roll takes. If not set, {@link #build} fails.
-         *
-         * @param value the count
-         * @return this builder
-         */
-        public Builder rounds(RoundCount value) {
-            this.rounds = value;
-            return this;
-        }
-
-        /**
-         * Sets the rollbacks. If not set, {@link #build} fails.
-         *
-         * @param before the rollback before finalization
-         * @param after the rollback after finalization
-         * @return this builder
-         */
-        public Builder rollback(Rollback before, Rollback after) {
-            this.rollbackBefore = before;
-            this.rollbackAfter = after;
-            return this;
-        }
-
-        /**
-         * {@return an immutable plan}
-         *
-         * @throws NullPointerException if a required value was not set
-         */
-        public UpgradePlan build() {
-            return new UpgradePlan(this, Map.of());
-        }
     }
 }

@@ -9,6 +9,7 @@ import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.FinalizationStep.Reversibility;
 import io.quorate.upgrade.plan.Roll.Purpose;
 import io.quorate.upgrade.plan.internal.PinChange;
+import io.quorate.upgrade.plan.internal.UpgradePlanBuilder;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -80,7 +81,7 @@ public final class UpgradePlanner {
         RollOrder.OrderedWaves order = new RollOrder(withVersions, request, nodes).planWaves();
         List<Roll> rolls = path.isOpen() ? rolls(withVersions, order.waves()) : List.of();
         PreflightReport preflight = Preflight.check(withVersions, request, path, finalization, table);
-        return UpgradePlan.builder(survey.state().clusterId(), survey.era(), request)
+        return new UpgradePlanBuilder(survey.state().clusterId(), survey.era(), request)
                 .versions(versions)
                 .roles(rolls.isEmpty() ? Map.of() : nodes.roles())
                 .path(path)

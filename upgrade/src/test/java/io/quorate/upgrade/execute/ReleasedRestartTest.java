@@ -16,6 +16,7 @@ import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.plan.internal.UpgradePlanBuilder;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.io.ByteArrayInputStream;
@@ -136,8 +137,10 @@ class ReleasedRestartTest {
         UpgradePlanJson.read(savedPlan(release)).requireSameAs(ticket);
 
         assertThatThrownBy(() -> withFilter("").requireSameAs(ticket)).hasMessageContaining(FILTER);
-        assertThatThrownBy(() ->
-                        withFilter("kafka_server.*").startingFrom(Map.of()).requireSameAs(ticket))
+        assertThatThrownBy(() -> UpgradePlanBuilder.copyOf(withFilter("kafka_server.*"))
+                        .previousSettings(Map.of())
+                        .build()
+                        .requireSameAs(ticket))
                 .hasMessageContaining("previous value of 2/" + FILTER);
     }
 
@@ -210,11 +213,12 @@ class ReleasedRestartTest {
         set.put(FILTER, filter);
         Map<String, String> previous = new TreeMap<>();
         set.keySet().forEach(key -> previous.put("2/" + key, "not set"));
-        return UpgradePlanner.targeting(UpgradeRequest.restart()
-                        .change(ConfigChange.of(set, Set.of()))
-                        .build())
-                .plan(simulation.survey())
-                .startingFrom(Secrets.hide(previous));
+        return UpgradePlanBuilder.copyOf(UpgradePlanner.targeting(UpgradeRequest.restart()
+                                .change(ConfigChange.of(set, Set.of()))
+                                .build())
+                        .plan(simulation.survey()))
+                .previousSettings(Secrets.hide(previous))
+                .build();
     }
 
     /** Brings the cluster to the journal's state under the same run id, which names the saved configs. */

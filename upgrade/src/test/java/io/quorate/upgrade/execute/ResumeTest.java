@@ -12,6 +12,7 @@ import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.plan.internal.UpgradePlanBuilder;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.io.ByteArrayInputStream;
@@ -136,11 +137,12 @@ class ResumeTest {
 
     @Test
     void theFingerprintSurvivesSavingAndItsWordsAreAStoredFormat() throws IOException {
-        UpgradePlan plan = UpgradePlanner.targeting(UpgradeRequest.to(Simulation.NEW)
-                        .change(ConfigChange.setting("num.io.threads", "9"))
-                        .build())
-                .plan(simulation.survey())
-                .startingFrom(Map.of("1/num.io.threads", "8"));
+        UpgradePlan plan = UpgradePlanBuilder.copyOf(UpgradePlanner.targeting(UpgradeRequest.to(Simulation.NEW)
+                                .change(ConfigChange.setting("num.io.threads", "9"))
+                                .build())
+                        .plan(simulation.survey()))
+                .previousSettings(Map.of("1/num.io.threads", "8"))
+                .build();
         ByteArrayOutputStream saved = new ByteArrayOutputStream();
         UpgradePlanJson.write(plan, saved);
 

@@ -11,6 +11,7 @@ import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.plan.internal.UpgradePlanBuilder;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -221,9 +222,9 @@ class WayBackTest {
             node.files.putAll(settings);
             node.loaded.putAll(settings);
         });
-        UpgradePlan plan = simulation
-                .restart(key, protocols + ",SPARE:PLAINTEXT")
-                .startingFrom(Map.of("1/" + key, protocols, "2/" + key, protocols, "3/" + key, protocols));
+        UpgradePlan plan = UpgradePlanBuilder.copyOf(simulation.restart(key, protocols + ",SPARE:PLAINTEXT"))
+                .previousSettings(Map.of("1/" + key, protocols, "2/" + key, protocols, "3/" + key, protocols))
+                .build();
         removed.running = false;
         cluster.details = state -> state.brokers(Observed.present(state.build().brokers().orElse(List.of()).stream()
                 .filter(broker -> broker.nodeId() != removed.nodeId)

@@ -16,6 +16,7 @@ import io.quorate.upgrade.plan.RollbackStep;
 import io.quorate.upgrade.plan.SafetyLevel;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.plan.internal.UpgradePlanBuilder;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -134,7 +135,7 @@ class UpgradePlanJsonTest {
                 Optional.of(KafkaVersion.of("3.3.2")),
                 ConfigChange.NONE,
                 sample.rolls().getFirst().waves());
-        return UpgradePlan.builder("id", Era.ZOOKEEPER, request)
+        return new UpgradePlanBuilder("id", Era.ZOOKEEPER, request)
                 .versions(Map.of(
                         1, DetectedVersion.unknown(1, "it is down"),
                         2, DetectedVersion.ofExact(2, KafkaVersion.of("3.3.2"), "its lifecycle")))

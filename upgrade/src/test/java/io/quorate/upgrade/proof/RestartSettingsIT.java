@@ -23,6 +23,7 @@ import io.quorate.upgrade.plan.SafetyLevel;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.plan.internal.UpgradePlanBuilder;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.testcluster.TestClusterLifecycle;
@@ -163,7 +164,10 @@ class RestartSettingsIT {
             assertThat(filed.previousSettings()).containsOnlyKeys("1/log.retention.hours");
             approved.requireSameAs(filed.toJson());
             // Earlier releases filed a blocked plan without previous values.
-            approved.requireSameAs(filed.startingFrom(Map.of()).toJson());
+            approved.requireSameAs(UpgradePlanBuilder.copyOf(filed)
+                    .previousSettings(Map.of())
+                    .build()
+                    .toJson());
             upgrades.start(approved).await(Proof.ENOUGH).requireSuccess();
 
             Await.until(() -> assertThat(logStart(cluster)).isOne());

@@ -14,6 +14,7 @@ import io.quorate.upgrade.plan.RoundCount;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.Wave;
+import io.quorate.upgrade.plan.internal.UpgradePlanBuilder;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.UpgradePath;
@@ -109,7 +110,7 @@ public final class MigrationRolls {
         }
         UpgradeRequest.Builder request = UpgradeRequest.restart().policy(policy);
         plan.request().overrides().forEach(request::override);
-        return UpgradePlan.builder(plan.clusterId(), era, request.build())
+        return new UpgradePlanBuilder(plan.clusterId(), era, request.build())
                 .versions(versions)
                 .path(new UpgradePath.Unchanged())
                 // A plan knows its brokers from its rolls, so a roll of the brokers is added. It is never run.

@@ -21,6 +21,7 @@ import io.quorate.upgrade.plan.Rollback;
 import io.quorate.upgrade.plan.RollbackStep;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.Wave;
+import io.quorate.upgrade.plan.internal.UpgradePlanBuilder;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -285,30 +286,14 @@ record Membership(RunContext context) {
             Map<Integer, DetectedVersion> versions,
             Map<Integer, NodeRole> roles,
             UnaryOperator<Roll> rollFitter) {
-        return builderOf(plan)
+        return UpgradePlanBuilder.copyOf(plan)
                 .versions(versions)
                 .roles(roles)
                 .rolls(plan.rolls().stream().map(rollFitter).toList())
                 .rollback(
                         fitRollback(plan.rollbackBeforeFinalization(), rollFitter),
                         fitRollback(plan.rollbackAfterFinalization(), rollFitter))
-                .build()
-                .startingFrom(plan.previousSettings());
-    }
-
-    /** A builder with every part of the plan except its previous settings, which {@link UpgradePlan#startingFrom} must add again. */
-    static UpgradePlan.Builder builderOf(UpgradePlan plan) {
-        return UpgradePlan.builder(plan.clusterId(), plan.era(), plan.request())
-                .versions(plan.versions())
-                .roles(plan.roles())
-                .path(plan.path())
-                .rolls(plan.rolls())
-                .finalization(plan.finalization())
-                .pointOfNoReturn(plan.pointOfNoReturn())
-                .preflight(plan.preflight())
-                .pinChanges(plan.pinChanges())
-                .rounds(plan.rounds())
-                .rollback(plan.rollbackBeforeFinalization(), plan.rollbackAfterFinalization());
+                .build();
     }
 
     /** Drops the removed brokers from their waves, and appends a wave for each added broker. */

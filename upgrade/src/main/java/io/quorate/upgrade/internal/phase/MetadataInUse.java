@@ -13,6 +13,7 @@ import io.quorate.upgrade.plan.Rollback;
 import io.quorate.upgrade.plan.RollbackStep;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.internal.MetadataSupport;
+import io.quorate.upgrade.plan.internal.UpgradePlanBuilder;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -146,9 +147,7 @@ public record MetadataInUse(RunContext context) {
                         : roll)
                 .toList();
         return context.with(
-                Membership.builderOf(plan).rolls(rolls).build().startingFrom(plan.previousSettings()),
-                context.gateway(),
-                context.nodeUpdate());
+                UpgradePlanBuilder.copyOf(plan).rolls(rolls).build(), context.gateway(), context.nodeUpdate());
     }
 
     /** Describes a plan that pins an older protocol version than any broker uses now; empty for every other plan. */

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.plan;
 
+import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.text.ReadableTimes;
+import io.quorate.result.AbstractPlan;
 import io.quorate.result.Finding;
-import io.quorate.result.Plan;
-import io.quorate.result.PlanChangedException;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.plan.PreflightFinding;
@@ -25,17 +26,17 @@ import java.util.function.UnaryOperator;
  * The plan for migrating a cluster from ZooKeeper to KRaft, and for rolling back before finalization. Immutable; planning changes nothing.
  * Quorate observes the cluster again to choose each step. The plan therefore stays valid as the migration moves through its phases.
  *
- * @param survey the observed state of the cluster
- * @param request the new controllers and the migration settings
- * @param preflight the results of the checks that must pass before the migration starts
+ * <p>{@link #toJson()} adds {@code clusterId}, {@code nodes}, {@code preflight} and {@code text}; see {@code docs/json.md}.
  */
-public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, PreflightReport preflight)
-        implements Plan {
-    /** Validates the components. */
-    public MigrationPlan {
-        Objects.requireNonNull(survey, "survey");
-        Objects.requireNonNull(request, "request");
-        Objects.requireNonNull(preflight, "preflight");
+public final class MigrationPlan extends AbstractPlan {
+    private final MigrationSurvey survey;
+    private final MigrationRequest request;
+    private final PreflightReport preflight;
+
+    private MigrationPlan(MigrationSurvey survey, MigrationRequest request) {
+        this.survey = Objects.requireNonNull(survey, "survey");
+        this.request = Objects.requireNonNull(request, "request");
+        this.preflight = MigrationPreflight.check(survey, request);
     }
 
     /**
@@ -46,7 +47,22 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
      * @return the plan; if it is not executable, it reports why
      */
     public static MigrationPlan of(MigrationSurvey survey, MigrationRequest request) {
-        return new MigrationPlan(survey, request, MigrationPreflight.check(survey, request));
+        return new MigrationPlan(survey, request);
+    }
+
+    /** {@return the observed state of the cluster} */
+    public MigrationSurvey survey() {
+        return survey;
+    }
+
+    /** {@return the new controllers and the migration settings} */
+    public MigrationRequest request() {
+        return request;
+    }
+
+    /** {@return the results of the checks that must pass before the migration starts} */
+    public PreflightReport preflight() {
+        return preflight;
     }
 
     /** {@return the id of the cluster} */
@@ -88,18 +104,12 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
         return ReadableTimes.addTo(MigrationText.of(this, PreflightFinding::describe));
     }
 
-    /**
-     * {@return the plan as a JSON object with {@code clusterId}, {@code executable}, {@code nodes}, {@code preflight} and {@code text}} See
-     * {@code docs/json.md}.
-     */
     @Override
-    public String toJson() {
-        return SafetyFacts.approval(preflight)
-                .writeTicket(PlanFacts.beginJson(isExecutable(), facts())
-                        .put("clusterId", clusterId())
-                        .put("nodes", new TreeSet<>(brokerIds()))
-                        .put("preflight", JsonWriter.embedded(preflight().toJson()))
-                        .put("text", MigrationText.of(this, FindingText::asStored)));
+    protected JsonObject addDetails(JsonObject json) {
+        return json.put("clusterId", clusterId())
+                .put("nodes", new TreeSet<>(brokerIds()))
+                .put("preflight", JsonWriter.embedded(preflight().toJson()))
+                .put("text", MigrationText.of(this, FindingText::asStored));
     }
 
     @Override
@@ -116,10 +126,15 @@ public record MigrationPlan(MigrationSurvey survey, MigrationRequest request, Pr
     }
 
     @Override
-    public void requireSameAs(String approvedJson) {
-        PlanChangedException.throwIfAny(SafetyFacts.approval(preflight)
+    protected Approval approval() {
+        return SafetyFacts.approval(preflight);
+    }
+
+    @Override
+    protected List<String> differencesFrom(String approvedJson) {
+        return approval()
                 .toleratingEarlierWording(facts(Secrets::hideSecretsAndPluginValues))
-                .differences(facts(), facts(settings -> settings), approvedJson));
+                .differences(facts(), facts(settings -> settings), approvedJson);
     }
 
     private SortedMap<String, String> facts(UnaryOperator<Map<String, String>> hide) {
