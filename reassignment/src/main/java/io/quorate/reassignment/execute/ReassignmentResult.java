@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -27,8 +28,8 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * @param unfinished moves that are not done, at most 1,000 of them; {@link #progress()} has the total counts
  * @param facts observations of the cluster after the run, and warnings, for example that a broker has not confirmed a change to a throttle
  *     or a cordon ({@code cordoned.log.dirs})
- * @param pendingCleanup the cleanup that remains to be done, such as removing a throttle from a broker that is down. The next run with
- *     the same journal (the durable log of progress) does this cleanup, even if that run executes another plan
+ * @param ownCleanup the part of {@link #pendingCleanup()} that this run left. It keeps the run from being a success
+ * @param earlierCleanup the part of {@link #pendingCleanup()} that only earlier runs left
  * @param failure why the run failed or did not finish
  * @param timeline the progress over time, in at most 500 points
  * @param took how long the run took
@@ -38,7 +39,8 @@ public record ReassignmentResult(
         ReassignmentProgress progress,
         List<Unfinished> unfinished,
         List<String> facts,
-        List<String> pendingCleanup,
+        List<String> ownCleanup,
+        List<String> earlierCleanup,
         Optional<KafkaOperationException> failure,
         List<ReassignmentProgress> timeline,
         Duration took)
@@ -84,11 +86,14 @@ public record ReassignmentResult(
         }
     }
 
-    /** Copies the lists. */
+    /** Copies the lists, and drops from the earlier cleanup what is also the run's own. */
     public ReassignmentResult {
         unfinished = List.copyOf(unfinished);
         facts = List.copyOf(facts);
-        pendingCleanup = pendingCleanup instanceof PendingCleanup ? pendingCleanup : List.copyOf(pendingCleanup);
+        ownCleanup = List.copyOf(ownCleanup);
+        earlierCleanup = earlierCleanup.stream()
+                .filter(Predicate.not(ownCleanup::contains))
+                .toList();
         timeline = List.copyOf(timeline);
     }
 
@@ -101,11 +106,15 @@ public record ReassignmentResult(
      */
     @Override
     public boolean isSuccess() {
-        return outcome == Outcome.COMPLETED && !hasOwnCleanup();
+        return outcome == Outcome.COMPLETED && ownCleanup.isEmpty();
     }
 
-    boolean hasOwnCleanup() {
-        return !(pendingCleanup instanceof PendingCleanup all ? all.own : pendingCleanup).isEmpty();
+    /**
+     * {@return the cleanup that remains to be done, such as removing a throttle from a broker that is down} The run's own items come first.
+     * The next run with the same journal (the durable log of progress) does this cleanup, even if that run executes another plan.
+     */
+    public List<String> pendingCleanup() {
+        return Stream.concat(ownCleanup.stream(), earlierCleanup.stream()).toList();
     }
 
     /**
@@ -142,7 +151,7 @@ public record ReassignmentResult(
         failure.ifPresent(e -> text.append('\n').append(e.getMessage()));
         facts.forEach(fact -> text.append('\n').append(fact));
         Text.lines(unfinished, 10, "\nNot done: ").forEach(text::append);
-        pendingCleanup.forEach(item -> text.append("\nCleanup pending: ").append(item));
+        pendingCleanup().forEach(item -> text.append("\nCleanup pending: ").append(item));
         if (outcome == Outcome.DETACHED) {
             text.append("\nMoves in flight continue in Kafka, and any throttle stays set. To finish the run, call"
                     + " resume() with the same journal. Without a journal, plan again, and afterwards remove the"
@@ -173,7 +182,7 @@ public record ReassignmentResult(
                                         .put("state", move.state().name())
                                         .put("detail", move.detail())))
                 .put("facts", facts)
-                .put("owed", pendingCleanup)
+                .put("owed", pendingCleanup())
                 .put("failure", failure.map(Throwable::getMessage)));
     }
 }

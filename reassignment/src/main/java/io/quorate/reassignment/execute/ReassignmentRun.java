@@ -187,7 +187,8 @@ final class ReassignmentRun {
                 progress,
                 UnfinishedMoves.of(table),
                 facts,
-                new PendingCleanup(end.owed(), takeover.pending()),
+                end.owed(),
+                takeover.pending(),
                 end.failure(),
                 context.reporter().timeline(),
                 took);

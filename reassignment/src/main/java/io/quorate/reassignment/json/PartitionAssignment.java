@@ -7,7 +7,6 @@ import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReplicaMap;
 import io.quorate.reassignment.plan.ReplicaMapBuilder;
 import io.quorate.reassignment.plan.TargetReplicas;
-import io.quorate.reassignment.plan.internal.targeted.AssignmentBeforeProposal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -38,7 +37,7 @@ public final class PartitionAssignment {
     /** For each replica, 0 for any, else 1 + the index of its log dir; {@code null} if all are any. */
     private final int @Nullable [] logDirOf;
 
-    private final boolean beforeProposal;
+    private final TargetReplicas.Origin origin;
 
     PartitionAssignment(ReadEntries entries) {
         this.topics = entries.topics();
@@ -48,7 +47,7 @@ public final class PartitionAssignment {
         this.replicas = entries.replicas();
         this.logDirs = entries.logDirs();
         this.logDirOf = entries.logDirOf();
-        this.beforeProposal = false;
+        this.origin = TargetReplicas.Origin.CHOSEN;
     }
 
     /** Marks the current assignment of a text that goes on with a proposal. */
@@ -60,7 +59,7 @@ public final class PartitionAssignment {
         this.replicas = current.replicas;
         this.logDirs = current.logDirs;
         this.logDirOf = current.logDirOf;
-        this.beforeProposal = true;
+        this.origin = TargetReplicas.Origin.CURRENT_BEFORE_PROPOSAL;
     }
 
     /** Supplies partition sizes. */
@@ -129,14 +128,14 @@ public final class PartitionAssignment {
                 return partitions.length;
             }
         }
-        return beforeProposal ? new AssignmentBeforeProposal(new Targets()) : new Targets();
+        return new Targets();
     }
 
     private TargetReplicas target(int index) {
         List<Integer> nodes = Arrays.stream(replicas, starts[index], starts[index + 1])
                 .boxed()
                 .toList();
-        return new TargetReplicas(topics[topicOf[index]], partitions[index], nodes, logDirs(index));
+        return new TargetReplicas(topics[topicOf[index]], partitions[index], nodes, logDirs(index), origin);
     }
 
     private List<String> logDirs(int index) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-import io.quorate.reassignment.plan.internal.targeted.AssignmentBeforeProposal;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -284,7 +283,7 @@ public sealed interface ReassignmentGoal {
     record ExplicitTarget(List<TargetReplicas> placements) implements ReassignmentGoal {
         /** Copies the placements. */
         public ExplicitTarget {
-            placements = placements instanceof AssignmentBeforeProposal ? placements : List.copyOf(placements);
+            placements = List.copyOf(placements);
         }
     }
 

@@ -9,6 +9,7 @@ import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
+import io.quorate.reassignment.plan.TargetReplicas;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -83,6 +84,20 @@ class GeneratedAssignmentsTest {
     }
 
     @Test
+    void aCopyOfTheTargetsStillSaysThatTheProposalWasPassedOver() throws IOException {
+        List<TargetReplicas> passedOver =
+                PartitionAssignment.read(stream(GENERATED)).targets();
+        List<TargetReplicas> chosen =
+                GeneratedAssignments.read(stream(GENERATED)).current().targets();
+
+        assertThat(plan(CURRENT, List.copyOf(passedOver)).problems())
+                .singleElement()
+                .satisfies(problem -> assertThat(problem.describe()).contains("passed over"));
+        assertThat(new ReassignmentGoal.ExplicitTarget(passedOver))
+                .isNotEqualTo(new ReassignmentGoal.ExplicitTarget(chosen));
+    }
+
+    @Test
     void anAssignmentThatWasChosenIsPlannedWithoutARemark() throws IOException {
         GeneratedAssignments both = GeneratedAssignments.read(stream(GENERATED));
         PartitionAssignment proposal =
@@ -99,11 +114,15 @@ class GeneratedAssignmentsTest {
     }
 
     private static ReassignmentPlan plan(String cluster, PartitionAssignment target) throws IOException {
+        return plan(cluster, target.targets());
+    }
+
+    private static ReassignmentPlan plan(String cluster, List<TargetReplicas> targets) throws IOException {
         var brokers = List.of(PlacementBroker.available(1, null), PlacementBroker.available(2, null));
         return ReassignmentPlanner.plan(
                 "",
                 PartitionAssignment.read(stream(cluster)).toReplicaMap(brokers, PartitionAssignment.Sizes.UNKNOWN),
-                ReassignmentRequest.of(new ReassignmentGoal.ExplicitTarget(target.targets())));
+                ReassignmentRequest.of(new ReassignmentGoal.ExplicitTarget(targets)));
     }
 
     @Test

@@ -178,6 +178,7 @@ class RunReportTest {
                 unfinished,
                 facts,
                 owed,
+                List.of(),
                 failure,
                 timeline,
                 took);

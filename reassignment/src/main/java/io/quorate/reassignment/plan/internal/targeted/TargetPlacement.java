@@ -78,7 +78,8 @@ public final class TargetPlacement {
         }
         placement.spread.checkRacks(placement.problems, warnings);
         placement.spread.checkTopicLimit(after, warnings);
-        if (target.placements() instanceof AssignmentBeforeProposal) {
+        if (target.placements().stream()
+                .anyMatch(one -> one.origin() == TargetReplicas.Origin.CURRENT_BEFORE_PROPOSAL)) {
             warnings.addAll(placement.reportIgnoredProposal());
         }
         if (!placement.problems.isEmpty()) {

@@ -6,7 +6,7 @@
  * <ul>
  *   <li>{@code ExplicitTarget}: {@code TargetPlacement} checks the caller's placement, and searches for nothing.
  *       {@code TargetLogDirs} checks the log dirs that it names, and {@code TargetSpread} its racks and the limit per topic and broker.
- *       {@code AssignmentBeforeProposal} marks a target that may have been read from the wrong part of a file.
+ *       {@code TargetReplicas.Origin} marks a target that may have been read from the wrong part of a file.
  *   <li>{@code RelieveBrokers} and {@code RelieveDisks}: {@code Relief} moves the bytes above a limit to other brokers. Unless the strategy
  *       is {@code TOTALS_ONLY}, {@code SpreadPlacement} then improves the receivers and leaders of the moved replicas.
  *   <li>{@code EvenLogDirs}: {@code LogDirBalance} moves replicas between the log dirs of a broker, with one {@code LogDirShares} for each
