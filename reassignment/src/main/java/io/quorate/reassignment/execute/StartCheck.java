@@ -4,6 +4,7 @@ package io.quorate.reassignment.execute;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.internal.planning.ClusterMismatch;
 import io.quorate.internal.text.Reasons;
 import io.quorate.reassignment.internal.admission.Preflight;
 import io.quorate.reassignment.internal.ending.Leftovers;
@@ -60,10 +61,9 @@ record StartCheck(
     }
 
     static void refuseOtherCluster(String clusterId, ClusterState state) {
-        if (!state.clusterId().equals(clusterId)) {
-            throw new StalePlanException(
-                    List.of("expected cluster " + clusterId + ", found cluster " + state.clusterId()));
-        }
+        ClusterMismatch.find(clusterId, state.clusterId()).ifPresent(reason -> {
+            throw new StalePlanException(List.of(reason));
+        });
     }
 
     Result run(

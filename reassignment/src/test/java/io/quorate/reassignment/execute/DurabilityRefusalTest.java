@@ -18,6 +18,8 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.QuorumReplica;
 import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
+import io.quorate.error.OutdatedPlanException;
+import io.quorate.internal.planning.ClusterMismatch;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
@@ -274,7 +276,9 @@ class DurabilityRefusalTest {
                 .hasMessageContaining("Start 1 more");
         assertThatThrownBy(() -> executor.start(foreign))
                 .isInstanceOf(StalePlanException.class)
-                .hasMessageContaining("expected cluster elsewhere, found cluster cluster");
+                .hasMessageContaining(
+                        ClusterMismatch.find("elsewhere", "cluster").orElseThrow())
+                .hasCauseInstanceOf(OutdatedPlanException.class);
         assertThat(cluster.writes()).isZero();
     }
 

@@ -4,6 +4,8 @@ package io.quorate.upgrade.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.error.OutdatedPlanException;
+import io.quorate.internal.planning.ClusterMismatch;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.plan.NodeRole;
@@ -34,7 +36,9 @@ class WrongClusterTest {
                         coordinator, migration.plan(), RunJournal.Mode.ROLL, migration.access()))) {
             assertThatThrownBy(call::run)
                     .isInstanceOf(UpgradeRefusedException.class)
-                    .hasMessageContainingAll("simulated", "production");
+                    .hasMessageContaining(
+                            ClusterMismatch.find("simulated", "production").orElseThrow())
+                    .hasCauseInstanceOf(OutdatedPlanException.class);
         }
         assertThat(simulation.cluster().rounds).isEmpty();
     }

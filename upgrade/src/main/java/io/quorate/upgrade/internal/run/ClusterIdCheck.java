@@ -3,8 +3,7 @@ package io.quorate.upgrade.internal.run;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
-import io.quorate.error.OutdatedPlanException;
-import io.quorate.internal.text.Reasons;
+import io.quorate.internal.planning.ClusterMismatch;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
@@ -30,7 +29,7 @@ public final class ClusterIdCheck {
     public static Optional<String> findMismatch(UpgradePlan plan, ClusterGateway gateway, BrokerLifecycle lifecycle) {
         return RequiredReads.tryOnce(() -> Observed.present(gateway.observeBrokers()))
                 .value()
-                .flatMap(state -> findClientMismatch(plan, state))
+                .flatMap(state -> ClusterMismatch.find(plan.clusterId(), state.clusterId()))
                 .or(() -> findStorageMismatch(plan, lifecycle));
     }
 
@@ -56,18 +55,8 @@ public final class ClusterIdCheck {
 
     /** Ends the run as {@code BLOCKED} if the state was read from another cluster than the plan was made for. */
     public static void requireClusterOfPlan(UpgradePlan plan, ClusterState state) {
-        findClientMismatch(plan, state).ifPresent(reason -> {
+        ClusterMismatch.find(plan.clusterId(), state.clusterId()).ifPresent(reason -> {
             throw new RunStoppedException(Outcome.BLOCKED, reason);
         });
-    }
-
-    private static Optional<String> findClientMismatch(UpgradePlan plan, ClusterState state) {
-        return plan.clusterId().equals(state.clusterId())
-                ? Optional.empty()
-                : Optional.of(Reasons.typed(
-                        "The plan was made for cluster " + plan.clusterId()
-                                + ", but the client is connected to cluster " + state.clusterId()
-                                + ". Check bootstrap.servers, or make a plan for this cluster.",
-                        OutdatedPlanException::new));
     }
 }
