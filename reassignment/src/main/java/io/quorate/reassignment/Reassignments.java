@@ -4,7 +4,6 @@ package io.quorate.reassignment;
 import io.quorate.Quorate;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
-import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.poll.Poller;
 import io.quorate.reassignment.durability.DurabilityAdvice;
 import io.quorate.reassignment.durability.DurabilityPlan;
@@ -15,6 +14,7 @@ import io.quorate.reassignment.execute.DurabilityExecution;
 import io.quorate.reassignment.execute.DurabilityExecutor;
 import io.quorate.reassignment.execute.ReassignmentExecution;
 import io.quorate.reassignment.execute.ReassignmentExecutor;
+import io.quorate.reassignment.internal.context.FeatureContexts;
 import io.quorate.reassignment.internal.run.AdminGateway;
 import io.quorate.reassignment.journal.ReassignmentJournal;
 import io.quorate.reassignment.json.PartitionAssignment;
@@ -23,11 +23,11 @@ import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.StoredPlan;
+import io.quorate.reassignment.progress.DurabilityListener;
 import io.quorate.reassignment.progress.ReassignmentListener;
 import io.quorate.reassignment.throttle.DataRate;
 import io.quorate.reassignment.throttle.TimeWindow;
 import io.quorate.result.OperationResult;
-import io.quorate.time.Time;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -53,7 +53,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <p>Each method that changes a setting returns a new instance. The settings apply to reassignment plans. They also apply to
  * {@linkplain DurabilityPlan durability plans}, which make a cluster survive the loss of a broker. For timeouts and other settings, use
- * {@link ReassignmentExecutor#builder(Quorate)} or {@link DurabilityExecutor#builder(Quorate)}; they take the same plans.
+ * {@link #configure}.
  *
  * <p>Planning includes a retention check, because a topic without its own retention time, retention size or cleanup policy inherits the
  * defaults of each broker, and those defaults can differ. The check compares a partition's current leader with each broker that receives a
@@ -73,7 +73,14 @@ public final class Reassignments {
 
     private final PlanThrottle planThrottle;
 
-    private Reassignments(Quorate quorate, Consumer<ReassignmentExecutor.Builder> settings, PlanThrottle planThrottle) {
+    private final DurabilityListener durabilityListener;
+
+    private Reassignments(
+            Quorate quorate,
+            Consumer<ReassignmentExecutor.Builder> settings,
+            PlanThrottle planThrottle,
+            DurabilityListener durabilityListener) {
+        this.durabilityListener = durabilityListener;
         this.settings = settings;
         this.planThrottle = planThrottle;
         this.quorate = Objects.requireNonNull(quorate, "quorate");
@@ -86,7 +93,7 @@ public final class Reassignments {
      * @return an instance with default settings
      */
     public static Reassignments of(Quorate quorate) {
-        return new Reassignments(quorate, executor -> {}, PlanThrottle.NONE);
+        return new Reassignments(quorate, executor -> {}, PlanThrottle.NONE, event -> {});
     }
 
     /**
@@ -101,7 +108,10 @@ public final class Reassignments {
     public Reassignments throttle(DataRate rate) {
         Objects.requireNonNull(rate, "rate");
         return new Reassignments(
-                quorate, settings.andThen(executor -> executor.throttle(rate)), planThrottle.withRate(rate));
+                quorate,
+                settings.andThen(executor -> executor.throttle(rate)),
+                planThrottle.withRate(rate),
+                durabilityListener);
     }
 
     /**
@@ -114,7 +124,7 @@ public final class Reassignments {
      */
     public Reassignments journal(ReassignmentJournal journal) {
         Objects.requireNonNull(journal, "journal");
-        return new Reassignments(quorate, settings.andThen(executor -> executor.journal(journal)), planThrottle);
+        return configure(executor -> executor.journal(journal));
     }
 
     /**
@@ -126,7 +136,7 @@ public final class Reassignments {
      */
     public Reassignments listener(ReassignmentListener listener) {
         Objects.requireNonNull(listener, "listener");
-        return new Reassignments(quorate, settings.andThen(executor -> executor.listener(listener)), planThrottle);
+        return configure(executor -> executor.listener(listener));
     }
 
     /**
@@ -139,7 +149,10 @@ public final class Reassignments {
     public Reassignments window(TimeWindow window) {
         Objects.requireNonNull(window, "window");
         return new Reassignments(
-                quorate, settings.andThen(executor -> executor.window(window)), planThrottle.withWindow(window));
+                quorate,
+                settings.andThen(executor -> executor.window(window)),
+                planThrottle.withWindow(window),
+                durabilityListener);
     }
 
     /**
@@ -151,7 +164,29 @@ public final class Reassignments {
      */
     public Reassignments limits(AdmissionLimits limits) {
         Objects.requireNonNull(limits, "limits");
-        return new Reassignments(quorate, settings.andThen(executor -> executor.limits(limits)), planThrottle);
+        return configure(executor -> executor.limits(limits));
+    }
+
+    /**
+     * Sets the listener for the steps of durability plans, replacing any earlier one. By default, there is none.
+     *
+     * @param listener called on the thread of the run
+     * @return a copy with this setting
+     */
+    public Reassignments durabilityListener(DurabilityListener listener) {
+        return new Reassignments(quorate, settings, planThrottle, Objects.requireNonNull(listener, "listener"));
+    }
+
+    /**
+     * Adds settings for which this class has no method, such as {@link ReassignmentExecutor.Builder#stallTimeout}. They apply to
+     * reassignment plans and to durability plans. Set a throttle or a time window with {@link #throttle} or {@link #window} instead, so that
+     * the text of each plan names it.
+     *
+     * @param more configures the executor that moves the replicas; it is called again for each plan and each run
+     * @return a copy with these settings
+     */
+    public Reassignments configure(Consumer<ReassignmentExecutor.Builder> more) {
+        return new Reassignments(quorate, settings.andThen(more), planThrottle, durabilityListener);
     }
 
     /**
@@ -202,7 +237,7 @@ public final class Reassignments {
     }
 
     private Map<TopicPartition, Instant> oldestRecords(Set<TopicPartition> partitions) {
-        return new AdminGateway(quorate).oldestRecords(partitions);
+        return new AdminGateway(FeatureContexts.of(quorate), quorate.claims()).oldestRecords(partitions);
     }
 
     /**
@@ -219,7 +254,7 @@ public final class Reassignments {
      */
     public DurabilityPlan plan(DurabilityPolicy policy) {
         DurabilityPlanner planner = DurabilityPlanner.targeting(policy);
-        return withThrottle(Poller.every(Duration.ofMillis(500), Time.system())
+        return withThrottle(Poller.every(Duration.ofMillis(500), quorate.time())
                 .timeout(Duration.ofSeconds(10))
                 .until(
                         "retired nodes to be seen as stopped",
@@ -293,6 +328,10 @@ public final class Reassignments {
         return executor().start(plan);
     }
 
+    private DurabilityExecutor durabilityExecutor() {
+        return new DurabilityExecutor(FeatureContexts.of(quorate), quorate.claims(), settings, durabilityListener);
+    }
+
     private ReassignmentExecutor executor() {
         ReassignmentExecutor.Builder executor = ReassignmentExecutor.builder(quorate);
         settings.accept(executor);
@@ -313,7 +352,7 @@ public final class Reassignments {
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      */
     public DurabilityExecution start(DurabilityPlan plan) {
-        return DurabilityExecutor.builder(quorate).replicas(settings).build().start(plan);
+        return durabilityExecutor().start(plan);
     }
 
     /**
@@ -360,7 +399,7 @@ public final class Reassignments {
      * @throws io.quorate.reassignment.execute.StalePlanException if the policy now needs steps that the plan did not have
      */
     public Optional<DurabilityExecution> resumeDurability() {
-        return DurabilityExecutor.builder(quorate).replicas(settings).build().resume();
+        return durabilityExecutor().resume();
     }
 
     /**
@@ -380,7 +419,8 @@ public final class Reassignments {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public Observed<List<OngoingReassignment>> list() {
-        return new AdminCalls(quorate.admin(), quorate.callTimeout())
+        return FeatureContexts.of(quorate)
+                .calls()
                 .replicas()
                 .requestAllReassignments()
                 .get();

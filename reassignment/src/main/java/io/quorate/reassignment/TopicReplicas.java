@@ -10,6 +10,7 @@ import io.quorate.reassignment.execute.ReassignmentExecution;
 import io.quorate.reassignment.execute.ReassignmentExecutor;
 import io.quorate.reassignment.execute.ReassignmentResult;
 import io.quorate.reassignment.execute.StillRunningException;
+import io.quorate.reassignment.internal.context.FeatureContexts;
 import io.quorate.reassignment.internal.run.AdminGateway;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
@@ -80,7 +81,7 @@ public final class TopicReplicas implements TopicReassigner {
                 factors -> ReassignmentPlanner.plan(
                         state,
                         ReassignmentRequest.of(new ReassignmentGoal.ChangeReplicationFactor(0, factors)),
-                        new AdminGateway(quorate)::oldestRecords));
+                        new AdminGateway(FeatureContexts.of(quorate), claims)::oldestRecords));
         return selected.plan().isEmpty()
                 ? new AllRefused(selected.refused())
                 : new Run(settings.apply(executor).build().start(selected.plan().get()), selected.refused());

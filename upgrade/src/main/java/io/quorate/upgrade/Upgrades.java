@@ -3,16 +3,20 @@ package io.quorate.upgrade;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.Quorate;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.upgrade.execute.RollingUpgradeCoordinator;
 import io.quorate.upgrade.execute.UpgradeExecution;
 import io.quorate.upgrade.execute.UpgradeStatus;
 import io.quorate.upgrade.execute.ZooKeeperMigration;
+import io.quorate.upgrade.internal.context.FeatureContexts;
+import io.quorate.upgrade.internal.context.MigrationSources;
 import io.quorate.upgrade.internal.run.AdminGateway;
 import io.quorate.upgrade.journal.UpgradeJournal;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.migration.observe.MigrationObserver;
 import io.quorate.upgrade.migration.plan.MigrationRequest;
+import io.quorate.upgrade.migration.plan.WayToKafka4;
 import io.quorate.upgrade.observe.UpgradeObserver;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
@@ -375,16 +379,28 @@ public final class Upgrades {
      */
     public ZooKeeperMigration migration(
             MigrationRequest request, Supplier<Admin> controllers, ZooKeeperNodes zooKeeper) {
-        MigrationObserver.Builder observer = MigrationObserver.builder(quorate.admin(), request, controllers)
-                .lifecycle(lifecycle)
-                .zooKeeper(zooKeeper)
-                .sockets(sockets)
-                .callTimeout(quorate.callTimeout());
-        return ZooKeeperMigration.using(
-                coordinator(),
-                (quorate.assumesAllTopicsVisible() ? observer.assumeAllTopicsVisible() : observer).build(),
-                controllers,
-                zooKeeper);
+        FeatureContext context = FeatureContexts.of(quorate);
+        var sources = new MigrationSources(controllers, sockets, Optional.of(lifecycle), Optional.of(zooKeeper));
+        var observer = new MigrationObserver(context, quorate.claims(), request, sources);
+        return new ZooKeeperMigration(context, coordinator(), observer, controllers, zooKeeper);
+    }
+
+    /**
+     * Reads a cluster that uses ZooKeeper, and previews its way to a KRaft-only release. Changes nothing. It reads neither the hosts nor
+     * ZooKeeper, so the migration's plan is not executable; {@link #migration} makes one that is. Controllers are probed without TLS.
+     *
+     * @param quorate the cluster
+     * @param request the new controllers and the migration settings
+     * @param controllers creates a client with {@code bootstrap.controllers}; this method closes each client that it creates
+     * @param target the release to upgrade to
+     * @return the steps, starting from the cluster's current state
+     * @throws IllegalArgumentException if the target supports ZooKeeper
+     * @throws io.quorate.observe.ClusterObservationException if no broker responds
+     */
+    public static WayToKafka4 previewWayToKafka4(
+            Quorate quorate, MigrationRequest request, Supplier<Admin> controllers, KafkaVersion target) {
+        var sources = new MigrationSources(controllers, SocketFactory.getDefault(), Optional.empty(), Optional.empty());
+        return new MigrationObserver(FeatureContexts.of(quorate), quorate.claims(), request, sources).planTo(target);
     }
 
     /** {@return a builder with this instance's settings, for advanced options} The resulting coordinator accepts the same plans. */

@@ -1,49 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.execute;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.quorate.Quorate;
+import io.quorate.claim.Claims;
 import io.quorate.cluster.ClusterState;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.text.Reasons;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
-import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.ReceiverGuard;
 import io.quorate.reassignment.internal.run.RunClaims;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.internal.stored.StoredMoves;
 import io.quorate.reassignment.progress.DurabilityListener;
-import io.quorate.reassignment.throttle.DataRate;
-import io.quorate.reassignment.throttle.ThrottleGateway;
-import io.quorate.time.Time;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 
 /**
  * Executes durability plans. A durability plan lists the steps that give a cluster the required replication factor,
- * {@code min.insync.replicas} and number of controllers. A run is one execution of a plan.
- *
- * <pre>{@code
- * DurabilityExecutor durability = DurabilityExecutor.builder(quorate)
- *         .throttle(DataRate.ofMegabytesPerSecond(50))
- *         .replicas(moves -> moves.journal(FileJournal.in(Path.of("reassignments"))))
- *         .build();
- * try (DurabilityExecution run = durability.start(steps)) {
- *     run.await(Duration.ofDays(3)).requireSuccess();
- * }
- * }</pre>
+ * {@code min.insync.replicas} and number of controllers. A run is one execution of a plan. Users start one with
+ * {@link io.quorate.reassignment.Reassignments#start(DurabilityPlan)}.
  *
  * <p>A {@link ReassignmentExecutor} moves the replicas. It applies the concurrency limits and any throttle, and starts moves only while the
  * rest of the cluster is healthy. Each step observes the cluster first, skips completed changes, takes over the ongoing reassignments that
@@ -59,41 +43,33 @@ public final class DurabilityExecutor {
     private final ReassignmentExecutor executor;
     private final DurabilityListener listener;
 
+    /**
+     * For {@code Reassignments}, which users call instead.
+     *
+     * @param context the connection and its settings
+     * @param claims the claims that each run takes
+     * @param settings configures the executor that moves the replicas
+     * @param listener receives the events of each run
+     * @hidden
+     */
+    public DurabilityExecutor(
+            FeatureContext context,
+            Claims claims,
+            Consumer<ReassignmentExecutor.Builder> settings,
+            DurabilityListener listener) {
+        ReassignmentExecutor.Builder replicas = ReassignmentExecutor.builder(context, claims);
+        settings.accept(replicas);
+        this(replicas, listener);
+    }
+
+    /** Tests pass a builder whose gateways can inject faults. */
+    DurabilityExecutor(ReassignmentExecutor.Builder replicas, DurabilityListener listener) {
+        this(replicas.allReplicasAtOnce().reroutingExplicitTargets().build(), listener);
+    }
+
     private DurabilityExecutor(ReassignmentExecutor executor, DurabilityListener listener) {
         this.executor = executor;
         this.listener = listener;
-    }
-
-    /**
-     * {@return an executor with default settings}
-     *
-     * @param admin a client of the cluster; the caller closes it
-     */
-    public static DurabilityExecutor using(Admin admin) {
-        return builder(admin).build();
-    }
-
-    /**
-     * {@return a builder}
-     *
-     * @param admin a client of the cluster; the caller closes it
-     */
-    public static Builder builder(Admin admin) {
-        return new Builder(ReassignmentExecutor.builder(admin));
-    }
-
-    /**
-     * {@return a builder with the client, the timeout and the clock of a {@link Quorate}}
-     *
-     * @param quorate the cluster
-     */
-    public static Builder builder(Quorate quorate) {
-        return new Builder(ReassignmentExecutor.builder(quorate));
-    }
-
-    /** For tests, which pass gateways that can inject faults. */
-    static Builder builder(ClusterGateway gateway, ThrottleGateway throttles) {
-        return new Builder(ReassignmentExecutor.builder(gateway, throttles));
     }
 
     /**
@@ -227,102 +203,6 @@ public final class DurabilityExecutor {
         } catch (Throwable e) {
             claims.close();
             throw e;
-        }
-    }
-
-    /** Builds a {@link DurabilityExecutor}. Not thread-safe. */
-    @CanIgnoreReturnValue
-    public static final class Builder {
-
-        private final ReassignmentExecutor.Builder replicas;
-        private DurabilityListener listener = event -> {};
-
-        private Builder(ReassignmentExecutor.Builder replicas) {
-
-            this.replicas = replicas;
-        }
-
-        /**
-         * Sets a listener. If not set, there is none.
-         *
-         * @param events the listener
-         * @return this builder
-         */
-        public Builder listener(DurabilityListener events) {
-            this.listener = Objects.requireNonNull(events, "events");
-            return this;
-        }
-
-        /**
-         * Sets the clock. The default is {@link Time#system()}.
-         *
-         * @param clock the clock
-         * @return this builder
-         */
-        public Builder time(Time clock) {
-            replicas.time(clock);
-            return this;
-        }
-
-        /**
-         * Sets how long a run may make no progress before it fails. The default is 10 minutes.
-         *
-         * @param timeout the timeout; must be positive
-         * @return this builder
-         * @throws IllegalArgumentException if it is not positive
-         */
-        public Builder stallTimeout(Duration timeout) {
-            replicas.stallTimeout(timeout);
-            return this;
-        }
-
-        /**
-         * Sets how many partitions are reassigned at the same time. If not set, the limit is 2,000 partitions, of which at most 500 can be
-         * larger than 1 MiB. {@link AdmissionLimits} describes the further limits for each broker. This method keeps the other
-         * limits, also those of a resumed run.
-         *
-         * @param partitions the number of partitions; must be at least 1
-         * @return this builder
-         * @throws IllegalArgumentException if the number is less than 1
-         */
-        public Builder partitionsInFlight(int partitions) {
-            replicas.partitionsInFlight(partitions);
-            return this;
-        }
-
-        /**
-         * Sets the rate at which each broker may send and receive data for new replicas. If not set, nothing is throttled.
-         *
-         * @param rate the throttle rate. It must exceed the product of two values: the produce rate of the partitions that gain replicas,
-         *     and the new replication factor of those partitions. Otherwise, the new replicas may never catch up
-         * @return this builder
-         */
-        public Builder throttle(DataRate rate) {
-            replicas.throttle(rate);
-            return this;
-        }
-
-        /**
-         * Configures other settings of replica moves, such as the journal, the time window, the limits and a listener. A journal lets
-         * another process restore the throttle configs after a crash. A time window applies to every step of the plan, not only to replica
-         * moves. If this method is not called, the defaults of {@link ReassignmentExecutor} apply.
-         *
-         * @param more configures the builder of the executor that moves the replicas
-         * @return this builder
-         */
-        public Builder replicas(Consumer<ReassignmentExecutor.Builder> more) {
-            more.accept(replicas);
-            return this;
-        }
-
-        /**
-         * {@return the executor}
-         *
-         * @throws IllegalArgumentException if the throttle is below the executor's minimum
-         */
-        public DurabilityExecutor build() {
-            return new DurabilityExecutor(
-                    replicas.allReplicasAtOnce().reroutingExplicitTargets().build(), listener);
         }
     }
 }

@@ -3,12 +3,15 @@ package io.quorate.reassignment.execute;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.Quorate;
+import io.quorate.claim.Claims;
 import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.ClusterState;
 import io.quorate.internal.admin.ClusterPin;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.unit.Durations;
 import io.quorate.observe.Section;
+import io.quorate.reassignment.internal.context.FeatureContexts;
 import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.ending.Unregistration;
 import io.quorate.reassignment.internal.moves.Adoption;
@@ -34,6 +37,7 @@ import io.quorate.reassignment.journal.ReassignmentJournal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.StoredPlan;
 import io.quorate.reassignment.progress.ReassignmentListener;
+import io.quorate.reassignment.throttle.AdminThrottleGateway;
 import io.quorate.reassignment.throttle.DataRate;
 import io.quorate.reassignment.throttle.ThrottleGateway;
 import io.quorate.reassignment.throttle.TimeWindow;
@@ -46,7 +50,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 
 /**
@@ -168,33 +171,17 @@ public final class ReassignmentExecutor {
     }
 
     /**
-     * {@return an executor with default settings}
-     *
-     * @param admin a client of the cluster; the caller closes it
-     */
-    public static ReassignmentExecutor using(Admin admin) {
-        return builder(admin).build();
-    }
-
-    /**
-     * {@return a builder}
-     *
-     * @param admin a client of the cluster; the caller closes it
-     */
-    public static Builder builder(Admin admin) {
-        return builder(Quorate.using(admin));
-    }
-
-    /**
-     * {@return a builder with the client, the timeout and the clock of a {@link Quorate}}
+     * {@return a builder with the client and the settings of a {@link Quorate}}
      *
      * @param quorate the cluster
      */
     public static Builder builder(Quorate quorate) {
-        Admin admin = quorate.admin();
-        Duration timeout = quorate.callTimeout();
-        return builder(new AdminGateway(quorate), ThrottleGateway.using(admin, timeout))
-                .time(quorate.time());
+        return builder(FeatureContexts.of(quorate), quorate.claims());
+    }
+
+    static Builder builder(FeatureContext context, Claims claims) {
+        return builder(new AdminGateway(context, claims), new AdminThrottleGateway(context))
+                .time(context.time());
     }
 
     /** For tests, which pass gateways that can inject faults. */
@@ -491,8 +478,15 @@ public final class ReassignmentExecutor {
             return this;
         }
 
-        /** Sets this one limit, and keeps the others. */
-        Builder partitionsInFlight(int partitions) {
+        /**
+         * Sets how many partitions are reassigned at the same time. If not set, the limit is 2,000 partitions, of which at most 500 can be
+         * larger than 1 MiB. Unlike {@link #limits}, this method keeps the other limits, also those of a resumed run.
+         *
+         * @param partitions the number of partitions; must be at least 1
+         * @return this builder
+         * @throws IllegalArgumentException if the number is less than 1
+         */
+        public Builder partitionsInFlight(int partitions) {
             limits = limits.withPartitionsInFlight(AdmissionLimits.Builder.positive("partitionsInFlight", partitions));
             return this;
         }
@@ -520,7 +514,7 @@ public final class ReassignmentExecutor {
         }
 
         /**
-         * Sets the clock. The default is {@link Time#system()}.
+         * Sets the clock. The default is that of the {@link Quorate}.
          *
          * @param clock the clock
          * @return this builder

@@ -5,7 +5,7 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.VisibleConfigWrites;
-import java.time.Duration;
+import io.quorate.internal.context.FeatureContext;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -16,15 +16,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Reads and writes throttle configs through the Admin API. */
-final class AdminThrottleGateway implements ThrottleGateway {
+/** Reads and writes throttle configs through the Admin API; it is public only because another Quorate package uses it. */
+public final class AdminThrottleGateway implements ThrottleGateway {
     private static final Set<String> KEYS =
             Set.of(LEADER_REPLICAS, FOLLOWER_REPLICAS, LEADER_RATE, FOLLOWER_RATE, LOG_DIR_RATE);
 
@@ -33,8 +32,13 @@ final class AdminThrottleGateway implements ThrottleGateway {
     private final Consumer<String> warnings;
     private volatile boolean isKRaft;
 
-    AdminThrottleGateway(Admin admin, Duration callTimeout) {
-        this(new AdminCalls(admin, callTimeout), logged -> {});
+    /**
+     * Creates a gateway to a cluster.
+     *
+     * @param context the connection; a call to a broker that is down takes as long as its timeout
+     */
+    public AdminThrottleGateway(FeatureContext context) {
+        this(context.calls(), logged -> {});
     }
 
     private AdminThrottleGateway(AdminCalls calls, Consumer<String> warnings) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.throttle;
 
-import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -9,7 +8,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -88,16 +86,5 @@ public interface ThrottleGateway {
      */
     default ThrottleGateway reportingTo(Consumer<String> warnings) {
         return this;
-    }
-
-    /**
-     * Returns a gateway to a cluster.
-     *
-     * @param admin a client of the cluster; the caller closes the client
-     * @param callTimeout the timeout of each call; a call to a broker that is down takes this long
-     * @return the gateway
-     */
-    static ThrottleGateway using(Admin admin, Duration callTimeout) {
-        return new AdminThrottleGateway(admin, callTimeout);
     }
 }

@@ -2,6 +2,7 @@
 package io.quorate.reassignment.throttle;
 
 import io.quorate.Quorate;
+import io.quorate.claim.Claims;
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.Claim;
 import io.quorate.cluster.ClusterState;
@@ -11,13 +12,14 @@ import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.internal.text.Reasons;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
+import io.quorate.reassignment.internal.context.FeatureContexts;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.ReassignmentJournal;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -29,9 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
@@ -41,7 +41,7 @@ import org.apache.kafka.common.config.ConfigResource;
  * kafka-reassign-partitions} leaves its throttle until somebody runs the script with {@code --verify}.
  *
  * <pre>{@code
- * ThrottleJanitor janitor = ThrottleJanitor.using(admin);
+ * ThrottleJanitor janitor = ThrottleJanitor.of(quorate);
  * janitor.restore(journal).values().forEach(ThrottleStatus::requireSuccess); // pending cleanup of earlier runs
  * ThrottleReport report = janitor.observe();
  * LOGGER.info("Left behind:\n{}", report.describe());
@@ -51,41 +51,14 @@ import org.apache.kafka.common.config.ConfigResource;
  * <p>Thread-safe.
  */
 public final class ThrottleJanitor {
-    private final Admin admin;
-    private final Duration callTimeout;
+    private final FeatureContext context;
+    private final Claims claims;
     private final ThrottleGateway gateway;
 
-    private final boolean assumesVisible;
-    private final UnaryOperator<ClusterState> withClaims;
-
-    private ThrottleJanitor(
-            Admin admin, Duration callTimeout, boolean assumesVisible, UnaryOperator<ClusterState> withClaims) {
-        this.withClaims = withClaims;
-        this.assumesVisible = assumesVisible;
-        this.admin = admin;
-        this.callTimeout = callTimeout;
-        this.gateway = ThrottleGateway.using(admin, callTimeout);
-    }
-
-    /**
-     * Returns a janitor whose calls take at most 30 s each.
-     *
-     * @param admin a client of the cluster, which the caller closes
-     * @return the janitor
-     */
-    public static ThrottleJanitor using(Admin admin) {
-        return using(admin, Duration.ofSeconds(30));
-    }
-
-    /**
-     * Returns a janitor.
-     *
-     * @param admin a client of the cluster, which the caller closes
-     * @param callTimeout the timeout of each call
-     * @return the janitor
-     */
-    public static ThrottleJanitor using(Admin admin, Duration callTimeout) {
-        return new ThrottleJanitor(admin, callTimeout, false, state -> state);
+    private ThrottleJanitor(FeatureContext context, Claims claims) {
+        this.context = context;
+        this.claims = claims;
+        this.gateway = new AdminThrottleGateway(context);
     }
 
     /**
@@ -94,8 +67,7 @@ public final class ThrottleJanitor {
      * @param quorate the connection to the cluster
      */
     public static ThrottleJanitor of(Quorate quorate) {
-        return new ThrottleJanitor(
-                quorate.admin(), quorate.callTimeout(), quorate.assumesAllTopicsVisible(), quorate.claims()::addTo);
+        return new ThrottleJanitor(FeatureContexts.of(quorate), quorate.claims());
     }
 
     /**
@@ -108,7 +80,7 @@ public final class ThrottleJanitor {
      * @throws io.quorate.observe.ClusterObservationException if the cluster does not answer at all
      */
     public ThrottleReport observe() {
-        ClusterState state = withClaims.apply(observeCluster(Set.of(Section.TOPICS, Section.REASSIGNMENTS)));
+        ClusterState state = claims.addTo(observeCluster(Set.of(Section.TOPICS, Section.REASSIGNMENTS)));
         List<Gap> gaps = new ArrayList<>();
         gaps.addAll(state.brokers().gaps());
         gaps.addAll(state.topics().gaps());
@@ -150,7 +122,7 @@ public final class ThrottleJanitor {
             Set<Integer> online, Map<ConfigResource, Map<String, String>> found, List<Gap> gaps) {
         Set<Integer> moving = new HashSet<>(online);
         if (found.values().stream().anyMatch(values -> values.containsKey(ThrottleGateway.LOG_DIR_RATE))) {
-            var replies = new AdminCalls(admin, callTimeout).replicas().describeLogDirs(online, dirs -> dirs);
+            var replies = context.calls().replicas().describeLogDirs(online, dirs -> dirs);
             gaps.addAll(replies.forEachValueCollectingGaps(id -> "log dirs of broker " + id, (id, dirs) -> {
                 var replicas = dirs.values().stream().flatMap(dir -> dir.replicaInfos().values().stream());
                 if (replicas.noneMatch(ReplicaInfo::isFuture)) {
@@ -274,8 +246,10 @@ public final class ThrottleJanitor {
     }
 
     private ClusterState observeCluster(Set<Section> sections) {
-        var observer = ClusterObserver.builder(admin).callTimeout(callTimeout);
-        return (assumesVisible ? observer.assumeAllTopicsVisible() : observer)
+        var observer = ClusterObserver.builder(context.admin())
+                .callTimeout(context.callTimeout())
+                .time(context.time());
+        return (context.assumesAllTopicsVisible() ? observer.assumeAllTopicsVisible() : observer)
                 .sections(sections)
                 .build()
                 .observe();

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.bench;
 
+import io.quorate.Quorate;
 import io.quorate.fixture.Requests;
 import io.quorate.observe.ClusterConditions;
-import io.quorate.observe.ClusterObserver;
 import io.quorate.reassignment.Everywhere;
+import io.quorate.reassignment.Reassignments;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
@@ -137,7 +138,7 @@ public final class MoveBenchmark {
         }
         fill(cluster, what.partitions(), what.megabytes());
         ReassignmentPlan plan = ReassignmentPlanner.plan(
-                ClusterObserver.using(admin).observe(),
+                Quorate.using(admin).observe(),
                 ReassignmentRequest.of(new ReassignmentGoal.ExplicitTarget(away.entrySet().stream()
                         .map(move -> TargetReplicas.of(
                                 move.getKey().topic(), move.getKey().partition(), move.getValue()))
@@ -158,8 +159,8 @@ public final class MoveBenchmark {
                         } else if (way.equals("raw")) {
                             raw.reassign(away);
                         } else {
-                            ReassignmentExecutor.Builder ours =
-                                    ReassignmentExecutor.builder(admin).time(time);
+                            ReassignmentExecutor.Builder ours = ReassignmentExecutor.builder(Quorate.using(admin))
+                                    .time(time);
                             throttle.ifPresent(ours::throttle);
                             ours.build().start(plan).await(LONG_ENOUGH).throwIfFailed();
                         }
@@ -220,15 +221,14 @@ public final class MoveBenchmark {
                 new RawMoves(admin).awaitWrites("topic0", 10);
                 DurabilityPlan plan = DurabilityPlanner.targeting(
                                 DurabilityPolicy.builder().build())
-                        .plan(ClusterObserver.using(admin).observe());
+                        .plan(Quorate.using(admin).observe());
                 load.mark(way);
                 table.add(GROWTH, way, measure(admin, time -> {
                     if (way.equals("raw")) {
                         new RawMoves(admin).carryOut(plan);
                     } else {
-                        DurabilityExecutor.builder(admin)
-                                .time(time)
-                                .build()
+                        Reassignments.of(Quorate.using(admin))
+                                .configure(moves -> moves.time(time))
                                 .start(plan)
                                 .await(LONG_ENOUGH)
                                 .throwIfFailed();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.bench;
 
+import io.quorate.Quorate;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
@@ -133,8 +134,7 @@ record RawMoves(Admin admin) {
         }
         reassign(reordered);
         admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
-        until(() -> DurabilityChecklist.of(
-                        plan.policy(), ClusterObserver.using(admin).observe())
+        until(() -> DurabilityChecklist.of(plan.policy(), Quorate.using(admin).observe())
                 .isMet());
     }
 

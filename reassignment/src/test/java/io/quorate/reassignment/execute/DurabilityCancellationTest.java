@@ -47,7 +47,11 @@ class DurabilityCancellationTest {
         assertThat(cluster.truth().reassignments().orElse(List.of())).hasSize(1);
         cluster.unharmed().frozen();
 
-        assertThat(builder().build().resume().orElseThrow().await(PATIENCE).outcome())
+        assertThat(new DurabilityExecutor(builder(), event -> {})
+                        .resume()
+                        .orElseThrow()
+                        .await(PATIENCE)
+                        .outcome())
                 .isEqualTo(Outcome.CANCELLED);
         assertNothingIsLeft();
     }
@@ -62,7 +66,7 @@ class DurabilityCancellationTest {
     private void assertNothingIsLeft() {
         assertThat(cluster.truth().topic("orders").orElseThrow().partition(0).replicas())
                 .containsExactly(1);
-        assertThat(builder().build().resume()).isEmpty();
+        assertThat(new DurabilityExecutor(builder(), event -> {}).resume()).isEmpty();
     }
 
     private Outcome runUntilCopying(Consumer<DurabilityExecution> action) {
@@ -70,20 +74,24 @@ class DurabilityCancellationTest {
         AtomicBoolean done = new AtomicBoolean();
         var plan =
                 DurabilityPlanner.targeting(DurabilityPolicy.builder().build()).plan(cluster.truth());
-        run.complete(builder()
-                .replicas(moves -> moves.listener(event -> {
-                    if (!cluster.truth().reassignments().orElse(List.of()).isEmpty() && !done.getAndSet(true)) {
-                        action.accept(run.join());
-                    }
-                }))
-                .build()
+        run.complete(new DurabilityExecutor(
+                        builder().listener(event -> {
+                            if (!cluster.truth()
+                                            .reassignments()
+                                            .orElse(List.of())
+                                            .isEmpty()
+                                    && !done.getAndSet(true)) {
+                                action.accept(run.join());
+                            }
+                        }),
+                        event -> {})
                 .start(plan));
         return run.join().await(PATIENCE).outcome();
     }
 
-    private DurabilityExecutor.Builder builder() {
-        return DurabilityExecutor.builder(cluster, SimulatedCluster.NO_THROTTLES)
+    private ReassignmentExecutor.Builder builder() {
+        return ReassignmentExecutor.builder(cluster, SimulatedCluster.NO_THROTTLES)
                 .time(ManualTime.startingAt(States.NOW))
-                .replicas(moves -> moves.journal(journal));
+                .journal(journal);
     }
 }

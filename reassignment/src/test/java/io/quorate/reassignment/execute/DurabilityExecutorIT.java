@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ControllerEndpoint;
 import io.quorate.cluster.Endpoint;
@@ -14,6 +15,7 @@ import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.ClusterWatch;
 import io.quorate.reassignment.Brokers;
 import io.quorate.reassignment.Everywhere;
+import io.quorate.reassignment.Reassignments;
 import io.quorate.reassignment.durability.DurabilityAdvice;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
@@ -200,7 +202,7 @@ class DurabilityExecutorIT {
 
     /** Who is asked may have heard of less than who was asked before. */
     private static ClusterState awaitSteps(TestCluster cluster, DurabilityPolicy policy, List<String> steps) {
-        return ClusterWatch.using(ClusterObserver.using(cluster.admin()))
+        return ClusterWatch.using(ClusterObserver.builder(cluster.admin()).build())
                 .await(
                         state -> {
                             DurabilityPlan plan =
@@ -227,14 +229,13 @@ class DurabilityExecutorIT {
 
     private static DurabilityPlan plan(TestCluster cluster, DurabilityPolicy policy) {
         return DurabilityPlanner.targeting(policy)
-                .plan(ClusterObserver.using(cluster.admin()).observe());
+                .plan(Quorate.using(cluster.admin()).observe());
     }
 
     private static DurabilityResult run(TestCluster cluster, DurabilityPolicy policy) {
         List<DurabilityEvent> events = new ArrayList<>();
-        try (DurabilityExecution run = DurabilityExecutor.builder(cluster.admin())
-                .listener(events::add)
-                .build()
+        try (DurabilityExecution run = Reassignments.of(Quorate.using(cluster.admin()))
+                .durabilityListener(events::add)
                 .start(plan(cluster, policy))) {
             DurabilityResult result = run.await(Duration.ofMinutes(3));
             assertThat(events).isNotEmpty();

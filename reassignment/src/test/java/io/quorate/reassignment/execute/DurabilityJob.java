@@ -2,7 +2,8 @@
 package io.quorate.reassignment.execute;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.quorate.observe.ClusterObserver;
+import io.quorate.Quorate;
+import io.quorate.reassignment.Reassignments;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
@@ -71,11 +72,11 @@ final class DurabilityJob {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", arguments[0]))) {
             DurabilityPlan plan = DurabilityPlanner.targeting(
                             DurabilityPolicy.builder().build())
-                    .plan(ClusterObserver.using(admin).observe());
+                    .plan(Quorate.using(admin).observe());
             System.out.println(plan.describe());
-            try (DurabilityExecution run = DurabilityExecutor.builder(admin)
-                    .partitionsInFlight(1)
-                    .listener(event -> {
+            try (DurabilityExecution run = Reassignments.of(Quorate.using(admin))
+                    .configure(moves -> moves.partitionsInFlight(1))
+                    .durabilityListener(event -> {
                         System.out.println(event.describe());
                         if (event.getClass().getSimpleName().equals(arguments[1])
                                 && stepOf(event).equals(arguments[2])) {
@@ -83,7 +84,6 @@ final class DurabilityJob {
                             stayHere();
                         }
                     })
-                    .build()
                     .start(plan)) {
                 System.out.println(run.await(LONGEST).describe());
             }

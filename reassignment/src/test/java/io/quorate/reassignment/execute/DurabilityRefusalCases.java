@@ -3,12 +3,14 @@ package io.quorate.reassignment.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Partition;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.observe.ClusterCondition;
 import io.quorate.observe.ClusterConditions;
-import io.quorate.observe.ClusterObserver;
 import io.quorate.reassignment.Everywhere;
+import io.quorate.reassignment.Reassignments;
 import io.quorate.reassignment.durability.DurabilityAdvice.StaticQuorum;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
@@ -17,7 +19,7 @@ import io.quorate.reassignment.durability.DurabilityProblem;
 import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.execute.DurabilityResult.Outcome;
 import io.quorate.reassignment.progress.DurabilityEvent;
-import io.quorate.reassignment.throttle.ThrottleGateway;
+import io.quorate.reassignment.throttle.AdminThrottleGateway;
 import io.quorate.testkit.cluster.TestCluster;
 import java.time.Duration;
 import java.util.HashMap;
@@ -73,18 +75,17 @@ public abstract class DurabilityRefusalCases {
 
         Map<Integer, List<Integer>> before = replicas("cancelled");
         CompletableFuture<DurabilityExecution> running = new CompletableFuture<>();
-        try (DurabilityExecution run = DurabilityExecutor.builder(admin())
-                .partitionsInFlight(3)
+        try (DurabilityExecution run = Reassignments.of(Quorate.using(admin()))
+                .configure(moves -> moves.partitionsInFlight(3))
                 .throttle(LiveReassignments.CRAWL)
-                .replicas(moves -> moves.lowestThrottle(LiveReassignments.CRAWL))
-                .listener(event -> {
+                .configure(moves -> moves.lowestThrottle(LiveReassignments.CRAWL))
+                .durabilityListener(event -> {
                     if (event instanceof DurabilityEvent.StepAdvanced) {
                         Everywhere.await(admin(), state -> isThrottled() ? List.of() : List.of("no throttle is seen"));
                         // The first one comes right after the first request; at the next ones all may be copied.
                         running.join().cancel();
                     }
                 })
-                .build()
                 .start(plan("cancelled"))) {
             running.complete(run);
 
@@ -166,12 +167,12 @@ public abstract class DurabilityRefusalCases {
         var brokers = Stream.of("1", "2", "3")
                 .map(id -> new ConfigResource(ConfigResource.Type.BROKER, id))
                 .toList();
-        return ThrottleGateway.using(admin(), LONGEST).read(brokers).found().values().stream()
-                .anyMatch(rates -> !rates.isEmpty());
+        return new AdminThrottleGateway(FeatureContext.withDefaults(admin()).withCallTimeout(LONGEST))
+                .read(brokers).found().values().stream().anyMatch(rates -> !rates.isEmpty());
     }
 
     private ClusterState observe() {
-        return ClusterObserver.using(admin()).observe();
+        return Quorate.using(admin()).observe();
     }
 
     private List<Partition> partitions(String topic) {
@@ -198,7 +199,7 @@ public abstract class DurabilityRefusalCases {
 
     private DurabilityResult run(DurabilityPlan plan) {
         assertThat(plan.steps()).hasAtLeastOneElementOfType(DurabilityStep.GrowReplicas.class);
-        try (DurabilityExecution run = DurabilityExecutor.using(admin()).start(plan)) {
+        try (DurabilityExecution run = Reassignments.of(Quorate.using(admin())).start(plan)) {
             return run.await(LONGEST);
         }
     }

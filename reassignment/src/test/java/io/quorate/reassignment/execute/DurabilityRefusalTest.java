@@ -145,15 +145,17 @@ class DurabilityRefusalTest {
                 .minInSyncReplicas(1)
                 .build());
         AtomicBoolean killed = new AtomicBoolean();
-        DurabilityExecutor executor = DurabilityExecutor.builder(three, SimulatedCluster.NO_THROTTLES)
-                .time(ManualTime.startingAt(States.NOW))
-                .partitionsInFlight(1)
-                .replicas(copies -> copies.journal(new MemoryJournal()).listener(event -> {
-                    if (event instanceof ReassignmentEvent.MovesStarted && !killed.getAndSet(true)) {
-                        three.failing(1, CallFault.after(CallFault.kill()));
-                    }
-                }))
-                .build();
+        DurabilityExecutor executor = new DurabilityExecutor(
+                ReassignmentExecutor.builder(three, SimulatedCluster.NO_THROTTLES)
+                        .time(ManualTime.startingAt(States.NOW))
+                        .partitionsInFlight(1)
+                        .journal(new MemoryJournal())
+                        .listener(event -> {
+                            if (event instanceof ReassignmentEvent.MovesStarted && !killed.getAndSet(true)) {
+                                three.failing(1, CallFault.after(CallFault.kill()));
+                            }
+                        }),
+                event -> {});
         three.spreading(true);
         assertThat(executor.start(planner.plan(three.truth())).completion()).failsWithin(Duration.ofMinutes(1));
         int receiver = three.truth()
@@ -303,8 +305,8 @@ class DurabilityRefusalTest {
 
     @Test
     void tellsThatItStillRunsAndHasEndedWhenItIsClosed() {
-        DurabilityExecution run = DurabilityExecutor.builder(cluster.frozen(), SimulatedCluster.NO_THROTTLES)
-                .build()
+        DurabilityExecution run = new DurabilityExecutor(
+                        ReassignmentExecutor.builder(cluster.frozen(), SimulatedCluster.NO_THROTTLES), event -> {})
                 .start(plan(cluster.truth()));
         try (run) {
             assertThatThrownBy(() -> run.await(Duration.ZERO))
@@ -317,7 +319,7 @@ class DurabilityRefusalTest {
 
     @Test
     void checksItsSettings() {
-        DurabilityExecutor.Builder builder = DurabilityExecutor.builder(cluster, SimulatedCluster.NO_THROTTLES);
+        ReassignmentExecutor.Builder builder = ReassignmentExecutor.builder(cluster, SimulatedCluster.NO_THROTTLES);
 
         assertThatThrownBy(() -> builder.stallTimeout(Duration.ZERO)).hasMessageContaining("PT0S");
         assertThatThrownBy(() -> builder.stallTimeout(Duration.ofSeconds(-1))).hasMessageContaining("PT-1S");
@@ -383,12 +385,12 @@ class DurabilityRefusalTest {
     }
 
     private DurabilityExecutor executor(DurabilityListener listener) {
-        return DurabilityExecutor.builder(cluster, SimulatedCluster.NO_THROTTLES)
-                .listener(listener)
-                .time(ManualTime.startingAt(States.NOW))
-                .stallTimeout(Duration.ofMinutes(1))
-                .partitionsInFlight(2)
-                .build();
+        return new DurabilityExecutor(
+                ReassignmentExecutor.builder(cluster, SimulatedCluster.NO_THROTTLES)
+                        .time(ManualTime.startingAt(States.NOW))
+                        .stallTimeout(Duration.ofMinutes(1))
+                        .partitionsInFlight(2),
+                listener);
     }
 
     private static DurabilityPlan plan(ClusterState state) {

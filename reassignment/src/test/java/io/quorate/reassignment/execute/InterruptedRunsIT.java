@@ -4,7 +4,9 @@ package io.quorate.reassignment.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.Quorate;
 import io.quorate.reassignment.Everywhere;
+import io.quorate.reassignment.Reassignments;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
@@ -184,9 +186,9 @@ class InterruptedRunsIT extends LiveReassignments {
 
         LocalTime now = LocalTime.now(ZoneOffset.UTC);
         TimeWindow night = TimeWindow.daily(now.plusHours(10), now.plusHours(11), ZoneOffset.UTC);
-        for (DurabilityExecutor resumer : List.of(durability(moves -> moves.window(night)), durability(moves -> {}))) {
+        for (Reassignments resumer : List.of(durability(moves -> moves.window(night)), durability(moves -> {}))) {
             events.clear();
-            try (DurabilityExecution run = resumer.resume().orElseThrow()) {
+            try (DurabilityExecution run = resumer.resumeDurability().orElseThrow()) {
                 await(() -> run.moving().isPresent());
                 assertThat(events).anyMatch(event -> event.describe().contains("outside the time window " + night));
                 assertThat(throttles(topic)).containsEntry("1 " + ThrottleGateway.LEADER_RATE, "100000");
@@ -239,10 +241,9 @@ class InterruptedRunsIT extends LiveReassignments {
         return builder().journal(journal).brokerGrace(Duration.ofSeconds(1)).listener(events::add);
     }
 
-    private DurabilityExecutor durability(Consumer<ReassignmentExecutor.Builder> settings) {
-        return DurabilityExecutor.builder(admin())
-                .replicas(settings.andThen(moves -> moves.journal(journal).listener(events::add)))
-                .build();
+    private Reassignments durability(Consumer<ReassignmentExecutor.Builder> settings) {
+        return Reassignments.of(Quorate.using(admin()))
+                .configure(settings.andThen(moves -> moves.journal(journal).listener(events::add)));
     }
 
     private ReassignmentPlan plan(ReassignmentGoal goal) {

@@ -140,7 +140,9 @@ class JournaledCancellationTest {
                 });
         assertThatThrownBy(() -> run.await(PATIENCE)).hasCauseInstanceOf(CallFault.Killed.class);
 
-        var resumed = durability(rig.journal).build().resume().orElseThrow();
+        var resumed = new DurabilityExecutor(durability(rig.journal), event -> {})
+                .resume()
+                .orElseThrow();
 
         assertThat(resumed.await(PATIENCE).outcome()).isEqualTo(DurabilityResult.Outcome.CANCELLED);
         assertThat(cluster.replicas()).containsEntry(ORDERS, List.of(1, 2));
@@ -187,21 +189,22 @@ class JournaledCancellationTest {
                 .topics(seen.topics())
                 .topicConfigs(seen.topicConfigs())
                 .build();
-        run.complete(durability(journal)
-                .replicas(moves -> moves.listener(event -> {
-                    if (!cluster.ongoing().isEmpty() && !done.getAndSet(true)) {
-                        whileCopying.accept(run.join());
-                    }
-                }))
-                .build()
+        run.complete(new DurabilityExecutor(
+                        durability(journal).listener(event -> {
+                            if (!cluster.ongoing().isEmpty() && !done.getAndSet(true)) {
+                                whileCopying.accept(run.join());
+                            }
+                        }),
+                        event -> {})
                 .start(DurabilityPlanner.targeting(policy).plan(state)));
         return run.join();
     }
 
-    private DurabilityExecutor.Builder durability(ReassignmentJournal journal) {
-        return DurabilityExecutor.builder(cluster, cluster.throttles)
+    private ReassignmentExecutor.Builder durability(ReassignmentJournal journal) {
+        return ReassignmentExecutor.builder(cluster, cluster.throttles)
                 .time(rig.time)
-                .replicas(moves -> moves.journal(journal).throttle(DataRate.ofMegabytesPerSecond(10)));
+                .journal(journal)
+                .throttle(DataRate.ofMegabytesPerSecond(10));
     }
 
     private ReassignmentJournal beforeEachWrite(Consumer<List<? extends JournalRecord>> action) {

@@ -108,25 +108,28 @@ class KeptLimitsTest {
                         States.cluster(1, 2, 3), "orders", List.of(1), List.of(1), List.of(1), List.of(1)))
                 .frozen();
         CompletableFuture<DurabilityExecution> run = new CompletableFuture<>();
-        run.complete(durability(growing)
-                .replicas(moves -> moves.limits(ONE_IN).listener(event -> {
-                    if (copies(growing) > 0) {
-                        run.join().close();
-                    }
-                }))
-                .partitionsInFlight(4)
-                .build()
+        run.complete(new DurabilityExecutor(
+                        durability(growing)
+                                .limits(ONE_IN)
+                                .listener(event -> {
+                                    if (copies(growing) > 0) {
+                                        run.join().close();
+                                    }
+                                })
+                                .partitionsInFlight(4),
+                        event -> {})
                 .start(DurabilityPlanner.targeting(DurabilityPolicy.builder().build())
                         .plan(growing.truth())));
         assertThat(run.join().await(PATIENCE).outcome()).isEqualTo(DurabilityResult.Outcome.DETACHED);
         assertThat(copies(growing)).isEqualTo(1);
 
         AtomicInteger most = new AtomicInteger();
-        DurabilityResult resumed = durability(growing)
-                .stallTimeout(Duration.ofSeconds(30))
-                .replicas(moves -> moves.listener(event -> most.accumulateAndGet(copies(growing), Math::max)))
-                .partitionsInFlight(3)
-                .build()
+        DurabilityResult resumed = new DurabilityExecutor(
+                        durability(growing)
+                                .stallTimeout(Duration.ofSeconds(30))
+                                .listener(event -> most.accumulateAndGet(copies(growing), Math::max))
+                                .partitionsInFlight(3),
+                        event -> {})
                 .resume()
                 .orElseThrow()
                 .await(PATIENCE);
@@ -135,10 +138,10 @@ class KeptLimitsTest {
         assertThat(most).hasValue(1);
     }
 
-    private DurabilityExecutor.Builder durability(SimulatedCluster simulated) {
-        return DurabilityExecutor.builder(simulated, SimulatedCluster.NO_THROTTLES)
+    private ReassignmentExecutor.Builder durability(SimulatedCluster simulated) {
+        return ReassignmentExecutor.builder(simulated, SimulatedCluster.NO_THROTTLES)
                 .time(ManualTime.startingAt(States.NOW))
-                .replicas(moves -> moves.journal(journal));
+                .journal(journal);
     }
 
     private static int copies(SimulatedCluster simulated) {

@@ -5,7 +5,6 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Partition;
-import io.quorate.observe.ClusterObserver;
 import io.quorate.reassignment.Everywhere;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.progress.ReassignmentEvent;
@@ -99,7 +98,7 @@ abstract class LiveReassignments {
     }
 
     final ClusterState state() {
-        return ClusterObserver.using(admin()).observe();
+        return Quorate.using(admin()).observe();
     }
 
     final List<List<Integer>> replicas(String topic) {

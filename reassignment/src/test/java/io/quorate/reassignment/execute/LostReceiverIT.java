@@ -120,8 +120,9 @@ class LostReceiverIT extends LiveReassignments {
                 .replicationFactor(2)
                 .minInSyncReplicas(1)
                 .build();
-        DurabilityExecution first =
-                durability(CRAWL).partitionsInFlight(2).build().start(moves.plan(policy));
+        DurabilityExecution first = durability(CRAWL)
+                .configure(copies -> copies.partitionsInFlight(2))
+                .start(moves.plan(policy));
         try (first) {
             Await.until(() -> assertThat(receivers()).isNotEmpty());
         }
@@ -134,9 +135,9 @@ class LostReceiverIT extends LiveReassignments {
                     state -> state.onlineBrokers().contains(dead)
                             ? List.of("broker " + dead + " is online")
                             : List.of());
-            DurabilityExecutor next = durability(FAST).build();
+            Reassignments next = durability(FAST);
             if (recovery == Recovery.DECOMMISSION) {
-                assertThatThrownBy(next::resume).hasMessageContaining("ReassignmentGoal.decommission");
+                assertThatThrownBy(next::resumeDurability).hasMessageContaining("ReassignmentGoal.decommission");
                 run(impatient().journal(journal), moves.plan(ReassignmentGoal.decommission(dead)))
                         .throwIfFailed();
                 Everywhere.await(admin(), ClusterConditions.everyIsrFull(name -> true));
@@ -144,7 +145,7 @@ class LostReceiverIT extends LiveReassignments {
             }
 
             DurabilityResult result = (recovery == Recovery.RESUME
-                            ? next.resume().orElseThrow()
+                            ? next.resumeDurability().orElseThrow()
                             : next.start(moves.plan(policy)))
                     .await(LONGEST);
 
@@ -165,12 +166,13 @@ class LostReceiverIT extends LiveReassignments {
         assertThat(journal.unfinished(state().clusterId())).isEmpty();
     }
 
-    private DurabilityExecutor.Builder durability(DataRate rate) {
-        return DurabilityExecutor.builder(admin())
+    private Reassignments durability(DataRate rate) {
+        return Reassignments.of(Quorate.using(admin()))
                 .throttle(rate)
-                .stallTimeout(Duration.ofSeconds(40))
-                .replicas(
-                        copies -> copies.journal(journal).lowestThrottle(CRAWL).brokerGrace(Duration.ofSeconds(2)));
+                .journal(journal)
+                .configure(copies -> copies.stallTimeout(Duration.ofSeconds(40))
+                        .lowestThrottle(CRAWL)
+                        .brokerGrace(Duration.ofSeconds(2)));
     }
 
     private List<Integer> receivers() {

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.Quorate;
 import io.quorate.availability.ElrImpact;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.reassignment.Brokers;
 import io.quorate.reassignment.Everywhere;
+import io.quorate.reassignment.Reassignments;
 import io.quorate.reassignment.durability.DurabilityAdvice;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
@@ -151,7 +153,7 @@ class OlderBrokersIT extends LiveReassignments {
                 .plan(state());
         assertThat(plan.advice()).contains(new DurabilityAdvice.OwnMinIsr(1, 1, 2));
 
-        try (DurabilityExecution run = DurabilityExecutor.using(admin()).start(plan)) {
+        try (DurabilityExecution run = Reassignments.of(Quorate.using(admin())).start(plan)) {
             DurabilityResult result = run.await(LONGEST);
             assertThat(result.isSuccess()).as(result.describe()).isTrue();
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.Quorate;
 import io.quorate.reassignment.Brokers;
 import io.quorate.reassignment.Everywhere;
 import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
@@ -164,7 +165,7 @@ class ReassignmentExecutorIT extends LiveReassignments {
         WatchedAdmin watched = new WatchedAdmin(admin());
 
         ReassignmentResult result = run(
-                ReassignmentExecutor.builder(watched.admin())
+                ReassignmentExecutor.builder(Quorate.using(watched.admin()))
                         .pollInterval(Duration.ofMillis(250))
                         .throttle(DataRate.ofMegabytesPerSecond(50))
                         .limits(AdmissionLimits.builder()
@@ -323,7 +324,8 @@ class ReassignmentExecutorIT extends LiveReassignments {
                 .build();
         TopicPolicies three = declared(3, 2);
 
-        assertThat(TopicReconciler.using(admin())
+        assertThat(Quorate.using(admin())
+                        .topics()
                         .start(three, Mode.REASSIGN, StartUpPolicy.failFast())
                         .result())
                 .get()

@@ -2,6 +2,7 @@
 package io.quorate.reassignment.execute;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.Quorate;
 import io.quorate.reassignment.journal.FileJournal;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.throttle.DataRate;
@@ -64,7 +65,7 @@ final class ReassignmentJob {
 
     public static void main(String[] arguments) {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", arguments[0]));
-                ReassignmentExecution run = ReassignmentExecutor.builder(admin)
+                ReassignmentExecution run = ReassignmentExecutor.builder(Quorate.using(admin))
                         .journal(FileJournal.in(Path.of(arguments[1])))
                         .throttle(DataRate.parse(arguments[2]))
                         .pollInterval(Duration.ofMillis(200))

@@ -197,9 +197,10 @@ class ReceiverGuardTest {
                 "log.retention.hours",
                 "720");
         SimulatedCluster small = new SimulatedCluster(state);
-        DurabilityExecutor executor = DurabilityExecutor.builder(small, SimulatedCluster.NO_THROTTLES)
-                .time(ManualTime.startingAt(States.NOW))
-                .build();
+        DurabilityExecutor executor = new DurabilityExecutor(
+                ReassignmentExecutor.builder(small, SimulatedCluster.NO_THROTTLES)
+                        .time(ManualTime.startingAt(States.NOW)),
+                event -> {});
         DurabilityPolicy.Builder policy = DurabilityPolicy.builder();
         DurabilityPlan unasked = DurabilityPlanner.targeting(policy.build()).plan(state);
 

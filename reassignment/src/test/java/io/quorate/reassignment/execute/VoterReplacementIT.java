@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.Quorate;
 import io.quorate.cluster.ControllerEndpoint;
 import io.quorate.cluster.Endpoint;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.ClusterWatch;
 import io.quorate.reassignment.Brokers;
+import io.quorate.reassignment.Reassignments;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
@@ -134,13 +136,12 @@ class VoterReplacementIT {
         move(cluster, 103, port);
         DurabilityPlan plan = awaitPlan(cluster, policy(), "Controller 103 is added at its old address");
         CountDownLatch advised = new CountDownLatch(1);
-        try (DurabilityExecution run = DurabilityExecutor.builder(cluster.admin())
-                .listener(event -> {
+        try (DurabilityExecution run = Reassignments.of(Quorate.using(cluster.admin()))
+                .durabilityListener(event -> {
                     if (event.describe().contains("controllerEndpoint(103")) {
                         advised.countDown();
                     }
                 })
-                .build()
                 .start(plan)) {
             assertThat(advised.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
             run.cancel();
@@ -201,7 +202,8 @@ class VoterReplacementIT {
     @CanIgnoreReturnValue
     private static DurabilityPlan awaitPlan(TestCluster cluster, DurabilityPolicy.Builder policy, String text) {
         DurabilityPlanner planner = DurabilityPlanner.targeting(policy.build());
-        return planner.plan(ClusterWatch.using(ClusterObserver.using(cluster.admin()))
+        return planner.plan(ClusterWatch.using(
+                        ClusterObserver.builder(cluster.admin()).build())
                 .await(
                         state -> {
                             DurabilityPlan plan = planner.plan(state);
@@ -213,7 +215,8 @@ class VoterReplacementIT {
     }
 
     private static DurabilityResult run(TestCluster cluster, DurabilityPlan plan) {
-        try (DurabilityExecution run = DurabilityExecutor.using(cluster.admin()).start(plan)) {
+        try (DurabilityExecution run =
+                Reassignments.of(Quorate.using(cluster.admin())).start(plan)) {
             return run.await(PATIENCE);
         }
     }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.OngoingReassignment;
-import io.quorate.observe.ClusterObserver;
 import io.quorate.reassignment.CancellationResult;
 import io.quorate.reassignment.Everywhere;
 import io.quorate.reassignment.Reassignments;
@@ -242,7 +241,7 @@ public abstract class KafkaReassignPartitionsCases {
     }
 
     private ClusterState observe() {
-        return ClusterObserver.using(cluster().admin()).observe();
+        return Quorate.using(cluster().admin()).observe();
     }
 
     @SafeVarargs

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.Quorate;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.reassignment.Brokers;
 import io.quorate.reassignment.Everywhere;
 import io.quorate.reassignment.internal.run.AdminGateway;
@@ -104,7 +105,8 @@ public abstract class LaggingBrokerCases {
     @Test
     void aRunDoesNotRestoreTheRateOfTheRunBeforeIt() {
         try (LaggingAdmin admin = new LaggingAdmin(cluster(), ThrottleGateway.LOG_DIR_RATE)) {
-            ThrottleGateway gateway = ThrottleGateway.using(admin, Duration.ofSeconds(30));
+            ThrottleGateway gateway = new AdminThrottleGateway(
+                    FeatureContext.withDefaults(admin).withCallTimeout(Duration.ofSeconds(30)));
             for (int megabytes : List.of(200, 1)) {
                 try (JournalSession session = new MemoryJournal().open("cluster", "plan")) {
                     ThrottleLease lease = ThrottleLease.builder(
@@ -146,7 +148,8 @@ public abstract class LaggingBrokerCases {
                 throw new ClusterAuthorizationException("denied");
             }
         }) {
-            assertThat(ThrottleGateway.using(admin, Duration.ofSeconds(30))
+            assertThat(new AdminThrottleGateway(
+                                    FeatureContext.withDefaults(admin).withCallTimeout(Duration.ofSeconds(30)))
                             .reportingTo(warnings::add)
                             .alter(Map.of(BROKER, Map.of(ThrottleGateway.LEADER_RATE, ConfigChange.delete()))))
                     .isEmpty();

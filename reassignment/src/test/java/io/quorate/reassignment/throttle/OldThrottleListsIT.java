@@ -3,6 +3,7 @@ package io.quorate.reassignment.throttle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.testkit.cluster.TestCluster;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +39,8 @@ class OldThrottleListsIT {
     }
 
     private static void assertChange(Admin admin, ConfigChange change, String expected) throws Exception {
-        assertThat(ThrottleGateway.using(admin, Duration.ofSeconds(30)).alter(Map.of(ORDERS, Map.of(KEY, change))))
+        assertThat(new AdminThrottleGateway(FeatureContext.withDefaults(admin).withCallTimeout(Duration.ofSeconds(30)))
+                        .alter(Map.of(ORDERS, Map.of(KEY, change))))
                 .isEmpty();
         assertThat(admin.describeConfigs(List.of(ORDERS)).all().get().values())
                 .map(config -> config.get(KEY).value())

@@ -9,7 +9,9 @@ import static io.quorate.reassignment.throttle.ThrottleGateway.LEADER_RATE;
 import static io.quorate.reassignment.throttle.ThrottleGateway.LEADER_REPLICAS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.architecture.ReleasedFile;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.reassignment.Everywhere;
 import io.quorate.reassignment.journal.FileJournal;
 import io.quorate.reassignment.journal.ReassignmentJournal;
@@ -83,12 +85,15 @@ public abstract class ReleasedRunCases {
         Map<ConfigResource, Map<String, ConfigChange>> changes = new HashMap<>();
         left.forEach((resource, configs) -> configs.forEach((key, value) ->
                 changes.computeIfAbsent(resource, _ -> new HashMap<>()).put(key, ConfigChange.set(value))));
-        ThrottleGateway gateway = ThrottleGateway.using(cluster.admin(), Duration.ofSeconds(30));
+        ThrottleGateway gateway = new AdminThrottleGateway(
+                FeatureContext.withDefaults(cluster.admin()).withCallTimeout(Duration.ofSeconds(30)));
         assertThat(gateway.alter(changes)).isEmpty();
         await(cluster, gateway, left);
 
-        Map<String, ThrottleStatus> restored =
-                ThrottleJanitor.using(cluster.admin()).restore(journal);
+        Map<String, ThrottleStatus> restored = ThrottleJanitor.of(Quorate.builder(cluster.admin())
+                        .callTimeout(Duration.ofSeconds(30))
+                        .build())
+                .restore(journal);
 
         assertThat(restored).containsOnlyKeys(PLAN);
         assertThat(restored.values()).allMatch(ThrottleStatus::isComplete);

@@ -12,8 +12,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Partition;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.observe.ClusterCondition;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.reassignment.Everywhere;
@@ -124,7 +126,10 @@ public abstract class ThrottleLeaseCases {
                     .all()
                     .get();
 
-            ThrottleReport meanwhile = ThrottleJanitor.using(admin()).observe();
+            ThrottleReport meanwhile = ThrottleJanitor.of(Quorate.builder(admin())
+                            .callTimeout(Duration.ofSeconds(30))
+                            .build())
+                    .observe();
 
             assertThat(reassigned("slow")).as("200 s at that rate").isFalse();
             assertThat(meanwhile.describe()).isEqualTo("No throttle was left behind.");
@@ -157,7 +162,8 @@ public abstract class ThrottleLeaseCases {
         try (JournalSession session = topicJournal.open("c", "p")) {
             cluster().kill(dead);
             ThrottleLease lease = ThrottleLease.builder(
-                            ThrottleGateway.using(admin(), Duration.ofSeconds(3)),
+                            new AdminThrottleGateway(
+                                    FeatureContext.withDefaults(admin()).withCallTimeout(Duration.ofSeconds(3))),
                             session,
                             DataRate.ofMegabytesPerSecond(50))
                     .build();
@@ -176,7 +182,10 @@ public abstract class ThrottleLeaseCases {
         }
         assertThat(topicJournal.unfinished("c")).containsExactly("p");
 
-        Map<String, ThrottleStatus> restored = ThrottleJanitor.using(admin()).restore(new Renamed(topicJournal, "c"));
+        Map<String, ThrottleStatus> restored = ThrottleJanitor.of(Quorate.builder(admin())
+                        .callTimeout(Duration.ofSeconds(30))
+                        .build())
+                .restore(new Renamed(topicJournal, "c"));
 
         assertThat(restored).containsOnlyKeys("p");
         assertThat(restored.values()).allMatch(ThrottleStatus::isComplete);
@@ -231,7 +240,8 @@ public abstract class ThrottleLeaseCases {
                 broker(2), Map.of(LEADER_RATE, "1000000", FOLLOWER_RATE, "1000000"));
         set(left);
         awaitConfigs(left);
-        ThrottleJanitor janitor = ThrottleJanitor.using(admin());
+        ThrottleJanitor janitor = ThrottleJanitor.of(
+                Quorate.builder(admin()).callTimeout(Duration.ofSeconds(30)).build());
 
         ThrottleReport report = janitor.observe();
 
@@ -269,7 +279,7 @@ public abstract class ThrottleLeaseCases {
     }
 
     private ThrottleGateway gateway() {
-        return ThrottleGateway.using(admin(), Duration.ofSeconds(30));
+        return new AdminThrottleGateway(FeatureContext.withDefaults(admin()).withCallTimeout(Duration.ofSeconds(30)));
     }
 
     private ClusterState watch(ClusterCondition condition) {

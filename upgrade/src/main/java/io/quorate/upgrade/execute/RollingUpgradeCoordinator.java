@@ -3,7 +3,7 @@ package io.quorate.upgrade.execute;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.Quorate;
-import io.quorate.claim.Claims;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.unit.Durations;
 import io.quorate.time.Time;
 import io.quorate.upgrade.internal.phase.UpgradeRun;
@@ -25,8 +25,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
-import org.apache.kafka.clients.admin.Admin;
 
 /**
  * Coordinates a run, which executes the plan of a rolling upgrade or restart. {@link io.quorate.upgrade.Upgrades} is the simpler entry
@@ -61,25 +59,6 @@ public final class RollingUpgradeCoordinator {
     }
 
     /**
-     * Returns a builder.
-     *
-     * @param admin a client of the cluster; the caller closes it
-     * @param lifecycle stops, updates and starts the nodes
-     * @param journal records progress, so that a run can resume after a crash; it must not be stored in this cluster
-     * @return the builder
-     */
-    public static Builder builder(Admin admin, BrokerLifecycle lifecycle, UpgradeJournal journal) {
-        Objects.requireNonNull(admin, "admin");
-        return new Builder(lifecycle, journal, settings -> {
-            Quorate.Builder client = Quorate.builder(admin).callTimeout(settings.callTimeout);
-            Quorate quorate = (settings.assumeVisible ? client.assumeAllTopicsVisible() : client)
-                    .build()
-                    .withClaims(settings.claims);
-            return plan -> new AdminGateway(quorate, lifecycle, plan);
-        });
-    }
-
-    /**
      * Returns a builder with the client and the settings of a {@link Quorate}.
      *
      * @param quorate the instance that provides the client and the settings
@@ -88,10 +67,12 @@ public final class RollingUpgradeCoordinator {
      * @return the builder
      */
     public static Builder builder(Quorate quorate, BrokerLifecycle lifecycle, UpgradeJournal journal) {
-        Builder builder = builder(quorate.admin(), lifecycle, journal)
-                .callTimeout(quorate.callTimeout())
-                .time(quorate.time());
-        builder.claims = own -> quorate.claims();
+        Builder builder = new Builder(lifecycle, journal, settings -> {
+            var context =
+                    new FeatureContext(quorate.admin(), settings.callTimeout, quorate.time(), settings.assumeVisible);
+            return plan -> new AdminGateway(context, quorate.claims(), lifecycle, plan);
+        });
+        builder.callTimeout(quorate.callTimeout()).time(quorate.time());
         return quorate.assumesAllTopicsVisible() ? builder.assumeAllTopicsVisible() : builder;
     }
 
@@ -217,9 +198,8 @@ public final class RollingUpgradeCoordinator {
         private Duration nodeTimeout = Duration.ofMinutes(10);
         private Duration gateTimeout = Duration.ofMinutes(30);
         private Duration leadersTimeout = Duration.ofMinutes(1);
-        private Duration callTimeout = Duration.ofSeconds(10);
+        private Duration callTimeout = FeatureContext.DEFAULT_CALL_TIMEOUT;
         private boolean assumeVisible;
-        private UnaryOperator<Claims> claims = own -> own;
         private PollSettings polling = PollSettings.DEFAULT;
         private Duration coolDown = Duration.ZERO;
         private Optional<Duration> canarySoak = Optional.empty();
@@ -295,7 +275,7 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets the timeout of each call to Kafka. The default is 10 s.
+         * Sets the timeout of each call to Kafka. The default is that of the {@link Quorate}.
          *
          * @param value a positive duration
          * @return this builder
@@ -420,7 +400,7 @@ public final class RollingUpgradeCoordinator {
         }
 
         /**
-         * Sets the clock. The default is {@link Time#system()}.
+         * Sets the clock. The default is that of the {@link Quorate}.
          *
          * @param clock the clock
          * @return this builder

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.execute;
 
 import io.quorate.cluster.Observed;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.upgrade.internal.QuorumClient;
 import io.quorate.upgrade.internal.migration.MigrationAccess;
 import io.quorate.upgrade.internal.migration.MigrationJournal;
@@ -55,18 +56,29 @@ import org.apache.kafka.common.config.ConfigResource;
  * cluster, the run ends as {@link Outcome#BLOCKED} before it changes anything. Thread-safe.
  */
 public final class ZooKeeperMigration {
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
-
+    private final Duration callTimeout;
     private final RollingUpgradeCoordinator coordinator;
     private final MigrationObserver observer;
     private final Supplier<Admin> controllers;
     private final ZooKeeperNodes zooKeeper;
 
-    private ZooKeeperMigration(
+    /**
+     * For {@code Upgrades.migration}, which users call instead.
+     *
+     * @param context the settings of the connection, whose timeout also applies to the controllers
+     * @param coordinator runs the migration. Its {@code BrokerLifecycle} must also be able to manage the new controllers
+     * @param observer observes the cluster, using the same {@code BrokerLifecycle} as the coordinator
+     * @param controllers creates a client with {@code bootstrap.controllers}; the migration closes each client that it creates
+     * @param zooKeeper how to reach ZooKeeper
+     * @hidden
+     */
+    public ZooKeeperMigration(
+            FeatureContext context,
             RollingUpgradeCoordinator coordinator,
             MigrationObserver observer,
             Supplier<Admin> controllers,
             ZooKeeperNodes zooKeeper) {
+        this.callTimeout = context.callTimeout();
         this.coordinator = Objects.requireNonNull(coordinator, "coordinator");
         this.observer = Objects.requireNonNull(observer, "observer");
         this.controllers = Objects.requireNonNull(controllers, "controllers");
@@ -74,25 +86,7 @@ public final class ZooKeeperMigration {
     }
 
     /**
-     * Returns a migration.
-     *
-     * @param coordinator runs the migration. Its {@code BrokerLifecycle}, which stops and starts nodes, must also be able to manage the new
-     *     controllers
-     * @param observer observes the cluster, using the same {@code BrokerLifecycle} as the coordinator
-     * @param controllers creates a client with {@code bootstrap.controllers}; the migration closes each client that it creates
-     * @param zooKeeper how to reach ZooKeeper
-     * @return the migration
-     */
-    public static ZooKeeperMigration using(
-            RollingUpgradeCoordinator coordinator,
-            MigrationObserver observer,
-            Supplier<Admin> controllers,
-            ZooKeeperNodes zooKeeper) {
-        return new ZooKeeperMigration(coordinator, observer, controllers, zooKeeper);
-    }
-
-    /**
-     * Observes the cluster, and plans the migration that you requested when you built the {@link MigrationObserver}. Changes nothing.
+     * Observes the cluster, and plans the migration that you requested from {@code Upgrades.migration}. Changes nothing.
      *
      * <p>The check {@code ANONYMOUS_ACCESS} fails if a broker listener needs no login, and the controllers would give {@code
      * User:ANONYMOUS} more than the brokers do. It only warns once the controllers run. It also only warns if the brokers' {@code
@@ -246,7 +240,7 @@ public final class ZooKeeperMigration {
                     List.of("The plan is for controllers " + plan.request().voters() + ", but the observer is for "
                             + observer.request().voters() + ". Use the same request for both."));
         }
-        QuorumClient quorum = new QuorumClient(controllers, CALL_TIMEOUT);
+        QuorumClient quorum = new QuorumClient(controllers, callTimeout);
         MigrationAccess.Details details = new MigrationAccess.Details() {
             @Override
             public Optional<MigrationSurvey> survey() {

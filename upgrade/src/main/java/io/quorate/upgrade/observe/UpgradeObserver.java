@@ -2,6 +2,7 @@
 package io.quorate.upgrade.observe;
 
 import io.quorate.Quorate;
+import io.quorate.claim.Claims;
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
@@ -22,11 +23,14 @@ import io.quorate.internal.bugs.ThreadCounts;
 import io.quorate.internal.config.BrokerRelease;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.unit.Durations;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.KafkaVersionProbe;
 import io.quorate.observe.Section;
+import io.quorate.time.Time;
 import io.quorate.upgrade.internal.FormerControllers;
+import io.quorate.upgrade.internal.context.FeatureContexts;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.NextStart;
@@ -57,7 +61,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.net.SocketFactory;
 import org.apache.kafka.clients.admin.Admin;
@@ -79,10 +82,11 @@ public final class UpgradeObserver {
     private final Map<Integer, Endpoint> controllers;
     private final SocketFactory sockets;
     private final boolean assumeVisible;
-    private final UnaryOperator<ClusterState> withClaims;
+    private final Claims claims;
+    private final Time time;
 
     private UpgradeObserver(Builder builder) {
-        this.admin = builder.admin;
+        this.admin = builder.context.admin();
         this.lifecycle = builder.lifecycle;
         this.target = builder.target;
         this.table = builder.table;
@@ -90,17 +94,8 @@ public final class UpgradeObserver {
         this.controllers = new TreeMap<>(builder.controllers);
         this.sockets = builder.sockets;
         this.assumeVisible = builder.assumeVisible;
-        this.withClaims = builder.withClaims;
-    }
-
-    /**
-     * Returns a builder.
-     *
-     * @param admin a client of the cluster; the caller closes it
-     * @return the builder
-     */
-    public static Builder builder(Admin admin) {
-        return new Builder(admin);
+        this.claims = builder.claims;
+        this.time = builder.context.time();
     }
 
     /**
@@ -110,9 +105,7 @@ public final class UpgradeObserver {
      * @return the builder
      */
     public static Builder builder(Quorate quorate) {
-        Builder builder = new Builder(quorate.admin()).callTimeout(quorate.callTimeout());
-        builder.withClaims = quorate.claims()::addTo;
-        return quorate.assumesAllTopicsVisible() ? builder.assumeAllTopicsVisible() : builder;
+        return new Builder(FeatureContexts.of(quorate), quorate.claims());
     }
 
     /**
@@ -125,7 +118,8 @@ public final class UpgradeObserver {
      */
     public UpgradeSurvey observe() {
         AdminCalls calls = new AdminCalls(admin, callTimeout);
-        ClusterObserver.Builder observer = ClusterObserver.builder(admin).callTimeout(callTimeout);
+        ClusterObserver.Builder observer =
+                ClusterObserver.builder(admin).callTimeout(callTimeout).time(time);
         ClusterState state = (assumeVisible ? observer.assumeAllTopicsVisible() : observer)
                 .build()
                 .observe();
@@ -139,7 +133,7 @@ public final class UpgradeObserver {
                 (node, observed) -> observed.protocol().value().ifPresent(found -> protocols.put(node, found)));
         TrafficReader traffic =
                 new TrafficReader(calls.leaders(state.topics().orElse(Map.of()).values()));
-        UpgradeSurvey.Builder survey = UpgradeSurvey.builder(withClaims.apply(state), era)
+        UpgradeSurvey.Builder survey = UpgradeSurvey.builder(claims.addTo(state), era)
                 .versions(versions)
                 .protocols(protocols)
                 .migratingControllers(
@@ -284,6 +278,7 @@ public final class UpgradeObserver {
     public Map<Integer, DetectedVersion> observeBrokerVersions() {
         ClusterState state = ClusterObserver.builder(admin)
                 .callTimeout(callTimeout)
+                .time(time)
                 .sections(EnumSet.noneOf(Section.class))
                 .build()
                 .observe();
@@ -410,18 +405,28 @@ public final class UpgradeObserver {
 
     /** Builds an {@link UpgradeObserver}. Not thread-safe. */
     public static final class Builder {
-        private final Admin admin;
+        private final FeatureContext context;
+        private final Claims claims;
         private final Map<Integer, Endpoint> controllers = new TreeMap<>();
         private @Nullable BrokerLifecycle lifecycle;
         private Optional<KafkaVersion> target = Optional.empty();
         private ReleaseTable table = ReleaseTable.builtIn();
-        private Duration callTimeout = Duration.ofSeconds(10);
+        private Duration callTimeout;
         private SocketFactory sockets = SocketFactory.getDefault();
         private boolean assumeVisible;
-        private UnaryOperator<ClusterState> withClaims = UnaryOperator.identity();
 
-        private Builder(Admin admin) {
-            this.admin = Objects.requireNonNull(admin, "admin");
+        /**
+         * For Quorate's own classes. Users call {@link UpgradeObserver#builder(Quorate)}.
+         *
+         * @param context the connection and its settings
+         * @param claims the claims that a survey lists
+         * @hidden
+         */
+        public Builder(FeatureContext context, Claims claims) {
+            this.context = context;
+            this.claims = claims;
+            this.callTimeout = context.callTimeout();
+            this.assumeVisible = context.assumesAllTopicsVisible();
         }
 
         /**
@@ -460,7 +465,7 @@ public final class UpgradeObserver {
         }
 
         /**
-         * Sets the timeout of each call. The default is 10 s.
+         * Sets the timeout of each call. The default is that of the {@link Quorate}.
          *
          * @param value a positive duration
          * @return this builder

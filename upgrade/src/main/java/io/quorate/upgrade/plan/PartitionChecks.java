@@ -150,7 +150,7 @@ final class PartitionChecks {
             findings.addImpossible(
                     PreflightCheck.AVAILABILITY,
                     observations,
-                    "If UpgradeObserver, MigrationObserver or RollingUpgradeCoordinator is built from an Admin, call assumeAllTopicsVisible() on its builder. Then plan again.");
+                    "If this principal may describe every topic, call assumeAllTopicsVisible() on the builder of Quorate. Then plan again.");
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.testcluster;
 
+import io.quorate.Quorate;
 import io.quorate.cluster.Endpoint;
 import io.quorate.internal.admin.KafkaClients;
 import io.quorate.observe.ClientSockets;
@@ -10,6 +11,8 @@ import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.execute.RollingUpgradeCoordinator;
 import io.quorate.upgrade.execute.ZooKeeperMigration;
+import io.quorate.upgrade.internal.context.FeatureContexts;
+import io.quorate.upgrade.internal.context.MigrationSources;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.CommandZooKeeper;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
@@ -154,10 +157,16 @@ public final class TestClusterMigration {
         };
     }
 
-    private MigrationObserver.Builder observer() {
-        return MigrationObserver.builder(cluster.admin(), request, controllers())
-                .sockets(ClientSockets.of(cluster.clientConfig()))
-                .callTimeout(Duration.ofSeconds(30));
+    private Quorate quorate() {
+        return Quorate.builder(cluster.admin())
+                .callTimeout(Duration.ofSeconds(30))
+                .build();
+    }
+
+    private MigrationObserver observer(Optional<BrokerLifecycle> hosts, Optional<ZooKeeperNodes> znodes) {
+        Quorate quorate = quorate();
+        var sources = new MigrationSources(controllers(), ClientSockets.of(cluster.clientConfig()), hosts, znodes);
+        return new MigrationObserver(FeatureContexts.of(quorate), quorate.claims(), request, sources);
     }
 
     /**
@@ -167,7 +176,7 @@ public final class TestClusterMigration {
      * @throws IllegalStateException if nodes contradict each other, or do not respond
      */
     public MigrationPhase phaseByAdmin() {
-        var signs = observer().build().signs(brokers);
+        var signs = observer(Optional.empty(), Optional.empty()).signs(brokers);
         return signs.phase()
                 .orElseThrow(() -> new IllegalStateException(signs.doubts().toString()));
     }
@@ -175,7 +184,7 @@ public final class TestClusterMigration {
     /** {@return the migration plan, made from a fresh observation of the cluster} */
     public MigrationPlan plan() {
         return MigrationPlan.of(
-                observer().lifecycle(lifecycle).zooKeeper(zooKeeper).build().observe(), request);
+                observer(Optional.of(lifecycle), Optional.of(zooKeeper)).observe(), request);
     }
 
     /**
@@ -196,9 +205,10 @@ public final class TestClusterMigration {
      * @return the migration
      */
     public ZooKeeperMigration using(RollingUpgradeCoordinator coordinator) {
-        return ZooKeeperMigration.using(
+        return new ZooKeeperMigration(
+                FeatureContexts.of(quorate()),
                 coordinator,
-                observer().lifecycle(lifecycle).zooKeeper(zooKeeper).build(),
+                observer(Optional.of(lifecycle), Optional.of(zooKeeper)),
                 controllers(),
                 zooKeeper);
     }

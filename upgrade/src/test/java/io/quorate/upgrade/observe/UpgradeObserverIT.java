@@ -4,6 +4,7 @@ package io.quorate.upgrade.observe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
+import io.quorate.Quorate;
 import io.quorate.cluster.Observed;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.observe.ClusterObserver;
@@ -61,8 +62,9 @@ class UpgradeObserverIT {
                 .timeouts(Timeouts.KAFKA_DEFAULTS) // a session of 2 s does not outlive a busy machine
                 .property("inter.broker.protocol.version", "2.1")
                 .start()) {
-            UpgradeSurvey survey =
-                    UpgradeObserver.builder(cluster.admin()).build().observe();
+            UpgradeSurvey survey = UpgradeObserver.builder(Quorate.using(cluster.admin()))
+                    .build()
+                    .observe();
             int node = cluster.nodes().getFirst().nodeId();
 
             UpgradePlan plan = UpgradePlanner.targeting(
@@ -77,7 +79,7 @@ class UpgradeObserverIT {
             assertThat(plan.rolls().stream().map(roll -> roll.change().describe()))
                     .containsExactly("set inter.broker.protocol.version=2.1", "remove inter.broker.protocol.version");
 
-            UpgradeSurvey withLifecycle = UpgradeObserver.builder(cluster.admin())
+            UpgradeSurvey withLifecycle = UpgradeObserver.builder(Quorate.using(cluster.admin()))
                     .lifecycle(refusingEveryChange())
                     .build()
                     .observe(plan.request());
@@ -115,8 +117,9 @@ class UpgradeObserverIT {
                 .controllers(1)
                 .brokers(1)
                 .start()) {
-            UpgradeSurvey survey =
-                    UpgradeObserver.builder(cluster.admin()).build().observe();
+            UpgradeSurvey survey = UpgradeObserver.builder(Quorate.using(cluster.admin()))
+                    .build()
+                    .observe();
 
             UpgradePlan plan =
                     UpgradePlanner.targeting(UpgradeRequest.to(TARGET).build()).plan(survey);
@@ -148,7 +151,7 @@ class UpgradeObserverIT {
                     .all()
                     .get(30, java.util.concurrent.TimeUnit.SECONDS);
             // Any broker may be asked, and each hears of the topic in its own time.
-            ClusterWatch.using(ClusterObserver.using(cluster.admin()))
+            ClusterWatch.using(ClusterObserver.builder(cluster.admin()).build())
                     .inARow(4)
                     .await(
                             ClusterConditions.topicsExist(Set.of("alone"))
@@ -157,7 +160,7 @@ class UpgradeObserverIT {
                             Duration.ofMinutes(1));
             transactional(cluster, "idle").close();
             askAsAnOldClient(cluster.node(1).clientEndpoint().orElseThrow());
-            UpgradeSurvey survey = UpgradeObserver.builder(cluster.admin())
+            UpgradeSurvey survey = UpgradeObserver.builder(Quorate.using(cluster.admin()))
                     .lifecycle(new TestClusterLifecycle(cluster))
                     .target(TARGET)
                     .build()
@@ -205,7 +208,7 @@ class UpgradeObserverIT {
 
     private static void assertCommitCannotReachTheOlderBroker(TestCluster cluster, String id) throws Exception {
         commit(cluster, id);
-        ClusterWatch.using(ClusterObserver.using(cluster.admin()))
+        ClusterWatch.using(ClusterObserver.builder(cluster.admin()).build())
                 .await(
                         state -> contentOf(cluster.node(1).logFile().toFile(), StandardCharsets.UTF_8)
                                         .contains("WRITE_TXN_MARKERS")

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.Quorate;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.ClusterWatch;
 import io.quorate.testkit.cluster.TestCluster;
@@ -151,11 +152,11 @@ final class PreflightProof {
 
     /** Brokers learn of a change a moment after it is acknowledged. */
     private void await(PreflightCheck check, Predicate<PreflightFinding> expected) {
-        UpgradeObserver observer = UpgradeObserver.builder(admin)
+        UpgradeObserver observer = UpgradeObserver.builder(Quorate.using(admin))
                 .lifecycle(new TestClusterLifecycle(cluster))
                 .callTimeout(Duration.ofSeconds(3))
                 .build();
-        ClusterWatch.using(ClusterObserver.using(admin))
+        ClusterWatch.using(ClusterObserver.builder(admin).build())
                 .await(
                         state -> {
                             PreflightFinding finding =

@@ -4,6 +4,7 @@ package io.quorate.upgrade.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Quorate;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.security.Security;
@@ -78,7 +79,9 @@ class SettingChecksIT {
 
             UpgradePlan plan = plan(cluster, ConfigChange.setting("remote.log.manager.copier.thread.pool.size", "1"));
             UpgradeResult result = RollingUpgradeCoordinator.builder(
-                            cluster.admin(), new TestClusterLifecycle(cluster), new MemoryUpgradeJournal())
+                            Quorate.using(cluster.admin()),
+                            new TestClusterLifecycle(cluster),
+                            new MemoryUpgradeJournal())
                     .build()
                     .start(plan)
                     .await(Duration.ofMinutes(4));
@@ -132,7 +135,7 @@ class SettingChecksIT {
             request.override(check, "nobody uses this cluster");
         }
         return UpgradePlanner.targeting(request.build())
-                .plan(UpgradeObserver.builder(cluster.admin())
+                .plan(UpgradeObserver.builder(Quorate.using(cluster.admin()))
                         .lifecycle(new TestClusterLifecycle(cluster))
                         .target(TARGET)
                         .build()

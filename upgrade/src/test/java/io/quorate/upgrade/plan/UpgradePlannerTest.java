@@ -383,7 +383,9 @@ class UpgradePlannerTest {
         assertThat(plan(sketch, "4.2.2", request).describe())
                 .isEqualTo(plan(sketch, "4.2.2", request).describe());
         assertThat(plan(sketch, "4.2.2", request))
-                .hasToString("UpgradePlan " + plan(sketch, "4.2.2", request).identity());
+                .hasToString(plan(sketch, "4.2.2", request).describe());
+        assertThat(plan(sketch, "4.2.2", request).identity())
+                .isEqualTo(plan(sketch, "4.2.2", request).identity());
     }
 
     @Test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.proof;
 
+import io.quorate.Quorate;
 import io.quorate.upgrade.execute.RollingUpgradeCoordinator;
 import io.quorate.upgrade.execute.UpgradeExecution;
 import io.quorate.upgrade.journal.FileUpgradeJournal;
@@ -38,14 +39,14 @@ public final class CoordinatorProcess {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", arguments[1]))) {
             UpgradePlan plan = UpgradePlanner.targeting(
                             UpgradeRequest.to(target).build())
-                    .plan(UpgradeObserver.builder(admin)
+                    .plan(UpgradeObserver.builder(Quorate.using(admin))
                             .lifecycle(lifecycle)
                             .target(target)
                             .callTimeout(Duration.ofMinutes(1))
                             .build()
                             .observe());
             RollingUpgradeCoordinator coordinator = RollingUpgradeCoordinator.builder(
-                            admin, lifecycle, FileUpgradeJournal.in(Path.of(arguments[5])))
+                            Quorate.using(admin), lifecycle, FileUpgradeJournal.in(Path.of(arguments[5])))
                     .callTimeout(Duration.ofSeconds(30))
                     .gateTimeout(Duration.ofMinutes(2))
                     .nodeTimeout(Duration.ofMinutes(2))

@@ -135,8 +135,9 @@ class HandsBehindTheBackIT {
                 : UpgradeRequest.to(TARGET)
                         .override(PreflightCheck.CONFIGS, "a test")
                         .build();
-        UpgradeObserver.Builder observer =
-                UpgradeObserver.builder(cluster.admin()).lifecycle(lifecycle).callTimeout(Duration.ofMinutes(1));
+        UpgradeObserver.Builder observer = UpgradeObserver.builder(Quorate.using(cluster.admin()))
+                .lifecycle(lifecycle)
+                .callTimeout(Duration.ofMinutes(1));
         request.target().ifPresent(observer::target);
         cluster.nodes()
                 .forEach(node -> node.controllerEndpoint()
@@ -147,7 +148,8 @@ class HandsBehindTheBackIT {
 
     private static RollingUpgradeCoordinator coordinator(
             TestCluster cluster, TestClusterLifecycle lifecycle, Path journal) {
-        return RollingUpgradeCoordinator.builder(cluster.admin(), lifecycle, FileUpgradeJournal.in(journal))
+        return RollingUpgradeCoordinator.builder(
+                        Quorate.using(cluster.admin()), lifecycle, FileUpgradeJournal.in(journal))
                 .gateTimeout(Duration.ofMinutes(1))
                 .nodeTimeout(Duration.ofMinutes(2))
                 .build();

@@ -4,6 +4,7 @@ package io.quorate.upgrade.proof;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.testkit.cluster.NodeSpec;
@@ -158,7 +159,7 @@ class MetadataLevelsIT {
                 request.override(check, "nobody uses this cluster");
             }
             return UpgradePlanner.targeting(request.build())
-                    .plan(UpgradeObserver.builder(cluster.admin())
+                    .plan(UpgradeObserver.builder(Quorate.using(cluster.admin()))
                             .lifecycle(lifecycle)
                             .target(KafkaVersion.of(to))
                             .callTimeout(Duration.ofMinutes(1))
@@ -167,7 +168,8 @@ class MetadataLevelsIT {
         }
 
         RollingUpgradeCoordinator coordinator() {
-            return RollingUpgradeCoordinator.builder(cluster.admin(), lifecycle, FileUpgradeJournal.in(journal))
+            return RollingUpgradeCoordinator.builder(
+                            Quorate.using(cluster.admin()), lifecycle, FileUpgradeJournal.in(journal))
                     .gateTimeout(Duration.ofMinutes(1))
                     .nodeTimeout(Duration.ofMinutes(2))
                     .listener(event -> events.add(event.describe()))

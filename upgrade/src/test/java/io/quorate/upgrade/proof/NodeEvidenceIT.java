@@ -320,7 +320,7 @@ class NodeEvidenceIT {
 
     @BeforeEach
     void awaitHealth() {
-        ClusterWatch.using(ClusterObserver.using(cluster.admin()))
+        ClusterWatch.using(ClusterObserver.builder(cluster.admin()).build())
                 .inARow(4)
                 .await(ClusterConditions.everyIsrFull(topic -> true), LIMIT);
     }

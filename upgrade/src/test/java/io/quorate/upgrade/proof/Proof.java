@@ -3,6 +3,7 @@ package io.quorate.upgrade.proof;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.fault.Recovery;
 import io.quorate.testkit.load.ProducerSpec;
@@ -95,8 +96,9 @@ final class Proof implements AutoCloseable {
 
     UpgradePlan plan(UpgradeRequest request) {
         awaitWhole(cluster);
-        UpgradeObserver.Builder observer =
-                UpgradeObserver.builder(cluster.admin()).lifecycle(lifecycle).callTimeout(Duration.ofMinutes(1));
+        UpgradeObserver.Builder observer = UpgradeObserver.builder(Quorate.using(cluster.admin()))
+                .lifecycle(lifecycle)
+                .callTimeout(Duration.ofMinutes(1));
         request.target().ifPresent(observer::target);
         return UpgradePlanner.targeting(request).plan(observer.build().observe());
     }
@@ -110,8 +112,8 @@ final class Proof implements AutoCloseable {
     }
 
     RollingUpgradeCoordinator.Builder coordinator(BrokerLifecycle nodes) {
-        RollingUpgradeCoordinator.Builder builder =
-                RollingUpgradeCoordinator.builder(cluster.admin(), nodes, FileUpgradeJournal.in(journal));
+        RollingUpgradeCoordinator.Builder builder = RollingUpgradeCoordinator.builder(
+                Quorate.using(cluster.admin()), nodes, FileUpgradeJournal.in(journal));
         if (cluster.zooKeeper().isPresent()) {
             builder.canarySoak(Duration.ZERO); // else a minute for each change of the protocol
         }

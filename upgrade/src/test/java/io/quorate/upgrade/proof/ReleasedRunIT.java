@@ -3,6 +3,7 @@ package io.quorate.upgrade.proof;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.architecture.ReleasedFile;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.upgrade.execute.RollingUpgradeCoordinator;
@@ -42,7 +43,7 @@ class ReleasedRunIT {
             TestClusterLifecycle hands = new TestClusterLifecycle(cluster);
             Map<Integer, String> before = startIds(hands);
             RollingUpgradeCoordinator coordinator = RollingUpgradeCoordinator.builder(
-                            cluster.admin(), hands, FileUpgradeJournal.in(journal))
+                            Quorate.using(cluster.admin()), hands, FileUpgradeJournal.in(journal))
                     .gateTimeout(ENOUGH)
                     .nodeTimeout(ENOUGH)
                     .build();
@@ -60,7 +61,7 @@ class ReleasedRunIT {
     }
 
     private static UpgradePlan restart(TestCluster cluster, TestClusterLifecycle hands) {
-        UpgradeSurvey survey = UpgradeObserver.builder(cluster.admin())
+        UpgradeSurvey survey = UpgradeObserver.builder(Quorate.using(cluster.admin()))
                 .lifecycle(hands)
                 .build()
                 .observe();

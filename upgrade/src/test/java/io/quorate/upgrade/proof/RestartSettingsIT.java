@@ -150,7 +150,9 @@ class RestartSettingsIT {
                     .withMessageContainingAll("data-loss FAILED", "Topics: orders");
             // A survey that was read without the request has no ages, so the run reads them.
             UpgradePlan blind = UpgradePlanner.targeting(shorter.build())
-                    .plan(UpgradeObserver.builder(cluster.admin()).build().observe());
+                    .plan(UpgradeObserver.builder(Quorate.using(cluster.admin()))
+                            .build()
+                            .observe());
             assertThat(upgrades.start(blind).await(Proof.ENOUGH).describe()).contains("BLOCKED", "data-loss FAILED");
             assertThat(logStart(cluster)).isZero();
 

@@ -72,7 +72,7 @@ public final class VisibilityGuard {
             // It has stayed inconclusive, so only the operator can say that nothing is hidden.
             throw refusal(
                     gap,
-                    "If the RollingUpgradeCoordinator is built from an Admin, call assumeAllTopicsVisible() on its builder. Then repeat the call to continue.");
+                    "If this principal may describe every topic, call assumeAllTopicsVisible() on the builder of Quorate. Then repeat the call to continue.");
         }
         return List.of(gap.cause());
     }

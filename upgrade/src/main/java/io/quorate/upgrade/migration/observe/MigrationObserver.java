@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.observe;
 
+import io.quorate.claim.Claims;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
@@ -9,8 +10,9 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.OldestRecords;
 import io.quorate.internal.config.InheritedConfigs;
-import io.quorate.internal.unit.Durations;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.upgrade.internal.QuorumClient;
+import io.quorate.upgrade.internal.context.MigrationSources;
 import io.quorate.upgrade.internal.zookeeper.ZooKeeperIdentity;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.HostLimits;
@@ -26,7 +28,6 @@ import io.quorate.upgrade.observe.UpgradeObserver;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.version.KafkaVersion;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -36,36 +37,38 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import javax.net.SocketFactory;
-import org.apache.kafka.clients.admin.Admin;
 
 /**
  * Reads everything that is needed to plan a migration from ZooKeeper to KRaft, in any phase. It changes nothing, and is thread-safe. The
  * caller must close the {@code Admin} client for the brokers. The observer opens and closes its own clients for the controllers.
  */
 public final class MigrationObserver {
-    private final Builder settings;
-
-    private MigrationObserver(Builder settings) {
-        this.settings = settings.copy();
-    }
+    private final FeatureContext context;
+    private final Claims claims;
+    private final MigrationRequest request;
+    private final MigrationSources sources;
 
     /**
-     * Returns a builder.
+     * For {@code Upgrades}, which users call instead.
      *
-     * @param admin an admin client for the brokers; the caller closes it
+     * @param context the connection to the brokers, and its settings
+     * @param claims the claims that a survey lists
      * @param request the new controllers and the migration settings
-     * @param controllers creates a client with {@code bootstrap.controllers}; the observer closes each client that it creates
-     * @return the builder
+     * @param sources the access to the controllers, the hosts and ZooKeeper
+     * @hidden
      */
-    public static Builder builder(Admin admin, MigrationRequest request, Supplier<Admin> controllers) {
-        return new Builder(admin, request, controllers);
+    public MigrationObserver(
+            FeatureContext context, Claims claims, MigrationRequest request, MigrationSources sources) {
+        this.context = context;
+        this.claims = claims;
+        this.request = Objects.requireNonNull(request, "request");
+        this.sources = sources;
     }
 
     /**
      * Reads the brokers, the controllers and ZooKeeper. This method normally blocks for at most a few times the
-     * {@linkplain Builder#callTimeout call timeout}. It can take longer if nodes do not respond.
+     * call timeout. It can take longer if nodes do not respond.
      *
      * @return the observed state. Data that could not be read is reported as a {@link io.quorate.cluster.Gap}, which gives the cause
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
@@ -85,25 +88,20 @@ public final class MigrationObserver {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public WayToKafka4 planTo(KafkaVersion target) {
-        WayToKafka4 way = WayToKafka4.of(observe(), settings.request, target);
+        WayToKafka4 way = WayToKafka4.of(observe(), request, target);
         // The hosts can be asked about a release only once it is known which one is next, so observe a second time.
-        return way.next().isEmpty() ? way : WayToKafka4.of(observe(way.next()), settings.request, target);
+        return way.next().isEmpty() ? way : WayToKafka4.of(observe(way.next()), request, target);
     }
 
     private MigrationSurvey observe(Optional<KafkaVersion> next) {
-        UpgradeObserver.Builder observer = UpgradeObserver.builder(settings.admin)
-                .callTimeout(settings.callTimeout)
-                .sockets(settings.sockets);
-        settings.lifecycle.ifPresent(observer::lifecycle);
+        UpgradeObserver.Builder observer = new UpgradeObserver.Builder(context, claims).sockets(sources.sockets());
+        sources.lifecycle().ifPresent(observer::lifecycle);
         next.ifPresent(observer::target);
-        if (settings.assumeVisible) {
-            observer.assumeAllTopicsVisible();
-        }
         UpgradeSurvey observed =
                 observer.build().observe(UpgradeRequest.restart().build());
         Map<Integer, NodeSettings> files = new TreeMap<>();
         Map<Integer, Map<String, List<ConfigValue>>> bySource = new TreeMap<>(observed.brokerSettings());
-        new SettingsReader(settings.admin, settings.callTimeout)
+        new SettingsReader(context.admin(), context.callTimeout())
                 .read(observed.state().onlineBrokers(), config -> config)
                 .orElse(Map.of())
                 .forEach((node, config) -> {
@@ -127,13 +125,13 @@ public final class MigrationObserver {
 
     /** Reads the oldest records if the request gives the brokers a new default for topics, and the survey has not read them yet. */
     private Observed<Map<String, Instant>> oldestRecords(UpgradeSurvey observed) {
-        boolean changesTopicDefault = settings.request.brokerSettings().keySet().stream()
+        boolean changesTopicDefault = request.brokerSettings().keySet().stream()
                 .anyMatch(key -> InheritedConfigs.topicKeyOf(key).isPresent());
         if (!changesTopicDefault || observed.oldestRecords().isComplete()) {
             return observed.oldestRecords();
         }
         Collection<Topic> topics = observed.state().topics().orElse(Map.of()).values();
-        AdminCalls calls = new AdminCalls(settings.admin, settings.callTimeout);
+        AdminCalls calls = context.calls();
         return Observed.present(OldestRecords.readByTopic(calls.leaders(topics), topics));
     }
 
@@ -148,7 +146,7 @@ public final class MigrationObserver {
             return reported;
         }
         Map<String, String> values = new TreeMap<>(reported.values());
-        settings.lifecycle
+        sources.lifecycle()
                 .flatMap(lifecycle -> lifecycle.nextStart(node, keys).value())
                 .ifPresent(file -> file.settings().forEach((key, value) -> {
                     if (keys.contains(key)) {
@@ -161,10 +159,11 @@ public final class MigrationObserver {
     /** Adds the limits of the controllers' hosts, which a survey of the cluster lacks until the controllers are part of it. */
     private Map<Integer, Observed<HostLimits>> withLimitsOfControllers(Map<Integer, Observed<HostLimits>> known) {
         Map<Integer, Observed<HostLimits>> limits = new TreeMap<>(known);
-        settings.lifecycle.ifPresent(lifecycle -> settings.request
-                .controllers()
-                .keySet()
-                .forEach(controller -> limits.computeIfAbsent(controller, node -> readHostLimits(lifecycle, node))));
+        sources.lifecycle()
+                .ifPresent(lifecycle -> request.controllers()
+                        .keySet()
+                        .forEach(controller ->
+                                limits.computeIfAbsent(controller, node -> readHostLimits(lifecycle, node))));
         return limits;
     }
 
@@ -183,10 +182,10 @@ public final class MigrationObserver {
             return Optional.empty(); // reported as a gap
         }
         Set<Integer> candidates = ZooKeeperIdentity.controllerCandidates(
-                survey, settings.request.controllers().keySet());
+                survey, request.controllers().keySet());
         try {
             return ZooKeeperIdentity.findMismatch(
-                    settings.zooKeeper.orElseThrow(),
+                    sources.zooKeeper().orElseThrow(),
                     survey.cluster().state().clusterId(),
                     () -> candidates.size() == 1 ? reportedController().orElse(candidates) : candidates);
         } catch (ZooKeeperException e) {
@@ -195,7 +194,7 @@ public final class MigrationObserver {
     }
 
     private Optional<Set<Integer>> reportedController() {
-        return new AdminCalls(settings.admin, settings.callTimeout)
+        return context.calls()
                 .cluster()
                 .readControllerId()
                 .observed("the controller")
@@ -204,27 +203,27 @@ public final class MigrationObserver {
     }
 
     private Optional<String> findQuorumMismatch(MigrationSurvey survey) {
-        try (QuorumClient quorum = new QuorumClient(settings.controllers, settings.callTimeout)) {
+        try (QuorumClient quorum = new QuorumClient(sources.controllers(), context.callTimeout())) {
             return quorum.findClusterMismatch(survey.cluster().state().clusterId());
         }
     }
 
     /** {@return the request that this observer was built for} */
     public MigrationRequest request() {
-        return settings.request;
+        return request;
     }
 
     /** Finds a problem of the observer's or the lifecycle's set-up that would otherwise show only when the first controllers run. */
     private Optional<String> findSetupObstacle() {
-        if (settings.lifecycle.isEmpty()) {
+        if (sources.lifecycle().isEmpty()) {
             return Optional.of("no lifecycle is configured, so nodes cannot be restarted");
         }
-        if (settings.request.protocol().endsWith("SSL") && settings.sockets.equals(SocketFactory.getDefault())) {
-            return Optional.of("controllers will listen with " + settings.request.protocol()
+        if (request.protocol().endsWith("SSL") && sources.sockets().equals(SocketFactory.getDefault())) {
+            return Optional.of("controllers will listen with " + request.protocol()
                     + ", but no TLS socket factory is configured: call"
-                    + " sockets(ClientSockets.of(clientConfig)) on Upgrades or on MigrationObserver.Builder");
+                    + " sockets(ClientSockets.of(clientConfig)) on Upgrades");
         }
-        return settings.lifecycle.flatMap(BrokerLifecycle::migrationObstacle);
+        return sources.lifecycle().flatMap(BrokerLifecycle::migrationObstacle);
     }
 
     /**
@@ -235,113 +234,21 @@ public final class MigrationObserver {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public MigrationSigns signs(Set<Integer> brokers) {
-        try (QuorumClient quorum = new QuorumClient(settings.controllers, settings.callTimeout)) {
-            return new SignReader(settings, quorum).read(brokers);
+        try (QuorumClient quorum = new QuorumClient(sources.controllers(), context.callTimeout())) {
+            return new SignReader(context, request, sources, quorum).read(brokers);
         }
     }
 
     private Observed<Optional<String>> readMigrationZnode() {
-        if (settings.zooKeeper.isEmpty()) {
+        if (sources.zooKeeper().isEmpty()) {
             return Observed.unavailable(
                     new Gap("/migration in ZooKeeper", Gap.Kind.NOT_ASKED, "no ZooKeeper access is configured"));
         }
         try {
-            return Observed.present(settings.zooKeeper.get().read(ZooKeeperNodes.Place.MIGRATION));
+            return Observed.present(sources.zooKeeper().get().read(ZooKeeperNodes.Place.MIGRATION));
         } catch (ZooKeeperException e) {
             return Observed.unavailable(
                     new Gap("/migration in ZooKeeper", Gap.Kind.FAILED, String.valueOf(e.getMessage())));
-        }
-    }
-
-    /** Builds a {@link MigrationObserver}. Not thread-safe. */
-    public static final class Builder {
-        final Admin admin;
-        final MigrationRequest request;
-        final Supplier<Admin> controllers;
-        Optional<BrokerLifecycle> lifecycle = Optional.empty();
-        Optional<ZooKeeperNodes> zooKeeper = Optional.empty();
-        Duration callTimeout = Duration.ofSeconds(10);
-        SocketFactory sockets = SocketFactory.getDefault();
-        private boolean assumeVisible;
-
-        private Builder(Admin admin, MigrationRequest request, Supplier<Admin> controllers) {
-            this.admin = Objects.requireNonNull(admin, "admin");
-            this.request = Objects.requireNonNull(request, "request");
-            this.controllers = Objects.requireNonNull(controllers, "controllers");
-        }
-
-        private Builder copy() {
-            Builder copy = new Builder(admin, request, controllers);
-            copy.lifecycle = lifecycle;
-            copy.zooKeeper = zooKeeper;
-            copy.callTimeout = callTimeout;
-            copy.sockets = sockets;
-            copy.assumeVisible = assumeVisible;
-            return copy;
-        }
-
-        /**
-         * Sets the adapter that starts, stops and configures the nodes. If not set, the migration phase is still reported, but plans are
-         * not executable.
-         *
-         * @param value the adapter for brokers and controllers; the observer calls only its read-only methods
-         * @return this builder
-         */
-        public Builder lifecycle(BrokerLifecycle value) {
-            this.lifecycle = Optional.of(value);
-            return this;
-        }
-
-        /**
-         * Sets the ZooKeeper client. If not set, znodes left over from an earlier migration are not detected, and the migration cannot be
-         * started.
-         *
-         * @param value the client; used only for reading
-         * @return this builder
-         */
-        public Builder zooKeeper(ZooKeeperNodes value) {
-            this.zooKeeper = Optional.of(value);
-            return this;
-        }
-
-        /**
-         * Sets how long each call may take. The default is 10 s.
-         *
-         * @param value a positive duration
-         * @return this builder
-         * @throws IllegalArgumentException if the duration is not positive
-         */
-        public Builder callTimeout(Duration value) {
-            this.callTimeout = Durations.requirePositive("callTimeout", value);
-            return this;
-        }
-
-        /**
-         * Sets the socket factory for controller connections. For TLS, use {@link io.quorate.observe.ClientSockets#of}. The default is
-         * plain sockets.
-         *
-         * @param value a factory that creates unconnected sockets
-         * @return this builder
-         */
-        public Builder sockets(SocketFactory value) {
-            this.sockets = Objects.requireNonNull(value, "sockets");
-            return this;
-        }
-
-        /**
-         * Assumes that the principal is authorized to describe every topic. The assumption applies only if Quorate cannot verify the
-         * authorization. A migration is still refused if topics are known to be hidden from the principal.
-         *
-         * @return this builder
-         */
-        public Builder assumeAllTopicsVisible() {
-            this.assumeVisible = true;
-            return this;
-        }
-
-        /** {@return the observer} */
-        public MigrationObserver build() {
-            return new MigrationObserver(this);
         }
     }
 }

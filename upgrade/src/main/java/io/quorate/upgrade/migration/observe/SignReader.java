@@ -6,9 +6,12 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.observe.KafkaVersionProbe;
 import io.quorate.upgrade.internal.QuorumClient;
+import io.quorate.upgrade.internal.context.MigrationSources;
 import io.quorate.upgrade.lifecycle.NodeStatus;
+import io.quorate.upgrade.migration.plan.MigrationRequest;
 import io.quorate.upgrade.migration.plan.MigrationSettings;
 import io.quorate.upgrade.migration.plan.NodeSettings;
 import io.quorate.upgrade.migration.state.BrokerMode;
@@ -30,18 +33,22 @@ import org.apache.kafka.common.KafkaException;
 final class SignReader {
     private static final String MIGRATION_STATE_METRIC = "kafka.controller:type=KafkaController,name=ZkMigrationState";
 
-    private final MigrationObserver.Builder settings;
+    private final FeatureContext context;
+    private final MigrationRequest request;
+    private final MigrationSources sources;
     private final QuorumClient quorum;
 
-    SignReader(MigrationObserver.Builder settings, QuorumClient quorum) {
-        this.settings = settings;
+    SignReader(FeatureContext context, MigrationRequest request, MigrationSources sources, QuorumClient quorum) {
+        this.context = context;
+        this.request = request;
+        this.sources = sources;
         this.quorum = quorum;
     }
 
     MigrationSigns read(Set<Integer> expected) {
         List<String> unobserved = new ArrayList<>();
         Observed<Map<Integer, NodeSettings>> files =
-                new SettingsReader(settings.admin, settings.callTimeout).read(expected);
+                new SettingsReader(context.admin(), context.callTimeout()).read(expected);
         Map<Integer, BrokerMode> modes = new TreeMap<>();
         files.orElse(Map.of()).forEach((node, file) -> modes.put(node, mode(file)));
         new TreeSet<>(expected)
@@ -56,7 +63,7 @@ final class SignReader {
         // A minority without the flag has not finalized anything, and the stopped controllers may still have it.
         if (modes.containsValue(BrokerMode.KRAFT)
                 && !controllers.isEmpty()
-                && controllers.size() <= settings.request.controllers().size() / 2) {
+                && controllers.size() <= request.controllers().size() / 2) {
             unobserved.add("only controllers " + controllers.keySet() + " respond, which is not a majority");
         }
         // Probe for the metadata copy only while every broker that answered is in migration mode. A failed probe is
@@ -84,13 +91,13 @@ final class SignReader {
      * added to {@code unobserved} unless it counts as down.
      */
     private Map<Integer, Boolean> readMigrationFlags(List<String> unobserved) {
-        KafkaVersionProbe.Builder builder = KafkaVersionProbe.builder(settings.admin)
-                .callTimeout(settings.callTimeout)
-                .sockets(settings.sockets);
-        settings.request.controllers().forEach(builder::endpoint);
+        KafkaVersionProbe.Builder builder = KafkaVersionProbe.builder(context.admin())
+                .callTimeout(context.callTimeout())
+                .sockets(sources.sockets());
+        request.controllers().forEach(builder::endpoint);
         KafkaVersionProbe probe = builder.build();
         Map<Integer, Boolean> flags = new TreeMap<>();
-        for (int node : settings.request.controllers().keySet()) {
+        for (int node : request.controllers().keySet()) {
             Observed<Boolean> flag = probe.isMigratingFromZooKeeper(node);
             if (flag.value().isPresent()) {
                 flags.put(node, flag.value().get());
@@ -105,7 +112,7 @@ final class SignReader {
     private boolean countsAsDown(int node, List<String> unobserved) {
         try {
             // Without a lifecycle, a controller that is not started yet looks like one that hangs.
-            return settings.lifecycle
+            return sources.lifecycle()
                     .map(one -> one.status(node))
                     .map(NodeStatus::isStopped)
                     .orElse(true);
@@ -118,8 +125,8 @@ final class SignReader {
     private OptionalInt readMigrationState(Set<Integer> controllers) {
         return controllers.stream()
                 .flatMap(node ->
-                        settings
-                                .lifecycle
+                        sources
+                                .lifecycle()
                                 .flatMap(one -> one.metric(node, MIGRATION_STATE_METRIC, "Value")
                                         .value())
                                 .stream())
@@ -130,10 +137,7 @@ final class SignReader {
     /** Tests for the metadata copy by asking the controllers about one of the brokers' topics. Empty if there is no topic. */
     private Observed<Optional<Boolean>> readWhetherCopied() {
         try {
-            Set<String> topics = new AdminCalls(settings.admin, settings.callTimeout)
-                    .topics()
-                    .listNames()
-                    .get();
+            Set<String> topics = context.calls().topics().listNames().get();
             Optional<String> any = topics.stream().sorted().findFirst();
             return Observed.present(any.map(this::controllersKnowTopic));
         } catch (KafkaException e) {
@@ -144,7 +148,7 @@ final class SignReader {
     private boolean controllersKnowTopic(String topic) {
 
         try {
-            quorum.call(admin -> new AdminCalls(admin, settings.callTimeout)
+            quorum.call(admin -> new AdminCalls(admin, context.callTimeout())
                     .configs()
                     .describe(ConfigCalls.topicResource(topic))
                     .get());

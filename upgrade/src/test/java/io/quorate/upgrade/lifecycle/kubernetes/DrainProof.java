@@ -104,7 +104,8 @@ record DrainProof(ControlPlane plane, KubernetesClient client, KubernetesManifes
     }
 
     private void run(BudgetProof budgets) throws Exception {
-        ClusterWatch watch = ClusterWatch.using(ClusterObserver.using(admin)).inARow(4);
+        ClusterWatch watch =
+                ClusterWatch.using(ClusterObserver.builder(admin).build()).inARow(4);
         watch.await(ClusterConditions.brokersOnline(NODES), PATIENCE);
         admin.createTopics(List.of(new NewTopic("load", 3, (short) 3))).all().get();
         watch.await(ClusterConditions.topicsExist(Set.of("load")), PATIENCE);

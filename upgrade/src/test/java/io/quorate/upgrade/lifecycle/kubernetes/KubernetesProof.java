@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.quorate.Quorate;
 import io.quorate.deploy.KubernetesManifests;
 import io.quorate.observe.ClusterCondition;
 import io.quorate.observe.ClusterConditions;
@@ -213,7 +214,7 @@ final class KubernetesProof {
             assertThat(plan.describe()).doesNotContain("next-start");
             assertThat(end(coordinator.start(plan), Outcome.ROLLED)).doesNotContain("next-start", "could not see");
             assertBrokersRun(NEW);
-            assertThat(ClusterObserver.using(admin)
+            assertThat(Quorate.using(admin)
                             .observe()
                             .brokerConfigs()
                             .orElse(Map.of())
@@ -309,7 +310,11 @@ final class KubernetesProof {
 
     /** By what the brokers say, without the lifecycle. */
     private void assertBrokersRun(KafkaVersion version) {
-        assertThat(UpgradeObserver.builder(admin).build().observe().versions().values())
+        assertThat(UpgradeObserver.builder(Quorate.using(admin))
+                        .build()
+                        .observe()
+                        .versions()
+                        .values())
                 .hasSize(NODES.size())
                 .allSatisfy(found -> assertThat(found.line()).contains(version.line()));
     }
@@ -317,7 +322,7 @@ final class KubernetesProof {
     private UpgradePlan plan(UpgradeRequest.Builder request) {
         await(ClusterConditions.everyIsrFull(topic -> true));
         return UpgradePlanner.targeting(request.build())
-                .plan(UpgradeObserver.builder(admin)
+                .plan(UpgradeObserver.builder(Quorate.using(admin))
                         .lifecycle(lifecycle)
                         .target(NEW)
                         .build()
@@ -325,7 +330,7 @@ final class KubernetesProof {
     }
 
     private RollingUpgradeCoordinator coordinator(UpgradeJournal journal) {
-        return RollingUpgradeCoordinator.builder(admin, lifecycle, journal)
+        return RollingUpgradeCoordinator.builder(Quorate.using(admin), lifecycle, journal)
                 .polling(Duration.ofMillis(500), 3)
                 .coolDown(Duration.ZERO)
                 .canarySoak(Duration.ZERO)
@@ -340,7 +345,7 @@ final class KubernetesProof {
     }
 
     private void await(ClusterCondition condition) {
-        ClusterWatch.using(ClusterObserver.using(admin)).inARow(4).await(condition, PATIENCE);
+        ClusterWatch.using(ClusterObserver.builder(admin).build()).inARow(4).await(condition, PATIENCE);
     }
 
     private List<PodSpec> templates() {
