@@ -50,6 +50,9 @@ class DurabilityPlannerTest {
                 """.split("\n", -1)));
         assertThat(plan.bytesToCopy()).isEqualTo(3072);
         assertThat(plan).hasToString(plan.describe());
+        assertThat(plan.steps()).hasSize(10);
+        assertThat(plan.problems()).isEmpty();
+        assertThat(plan.policy().toString()).contains("replication factor 3");
     }
 
     @Test

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.lifecycle;
 
 import io.quorate.result.Finding;
+import io.quorate.upgrade.internal.secret.Secrets;
 
 /**
  * A node setting that a Kafka release rejects at startup or ignores.
@@ -19,7 +20,12 @@ public record ConfigProblem(String key, String value, String reason) implements 
 
     @Override
     public String message() {
-        return key + "=" + value + ": " + reason;
+        return key + "=" + (Secrets.isSecret(key, value) ? Secrets.HIDDEN : value) + ": " + reason;
+    }
+
+    @Override
+    public String toString() {
+        return "ConfigProblem[" + message() + "]";
     }
 
     @Override

@@ -176,6 +176,14 @@ public final class UpgradeRequest {
         NONE
     }
 
+    /** {@return the target, the chosen nodes and the config changes, without the values of secrets} */
+    @Override
+    public String toString() {
+        return "UpgradeRequest to " + target.map(KafkaVersion::toString).orElse("restart")
+                + (chosenNodes.isEmpty() ? "" : ", only nodes " + chosenNodes)
+                + ": " + Changes.allWithScopePrefixes(this).describe();
+    }
+
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof UpgradeRequest that && values().equals(that.values());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.plan;
 
+import io.quorate.upgrade.internal.secret.Secrets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -30,5 +31,10 @@ public record NodeSettings(Map<String, String> values, Set<String> inFile) {
      */
     public Optional<String> value(String key) {
         return Optional.ofNullable(values.get(key)).filter(value -> !value.isEmpty());
+    }
+
+    @Override
+    public String toString() {
+        return "NodeSettings[values=" + Secrets.hide(values) + ", inFile=" + inFile + "]";
     }
 }
