@@ -179,8 +179,8 @@ public final class Reassignments {
 
     /**
      * Adds settings for which this class has no method, such as {@link ReassignmentExecutor.Builder#stallTimeout}. They apply to
-     * reassignment plans and to durability plans. Set a throttle or a time window with {@link #throttle} or {@link #window} instead, so that
-     * the text of each plan names it.
+     * reassignment plans and to durability plans. Set a throttle or a time window with {@link #throttle} or {@link #window} instead, so
+     * that the text of each plan names it.
      *
      * @param more configures the executor that moves the replicas; it is called again for each plan and each run
      * @return a copy with these settings

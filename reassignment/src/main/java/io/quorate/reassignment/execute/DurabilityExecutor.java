@@ -50,7 +50,6 @@ public final class DurabilityExecutor {
      * @param claims the claims that each run takes
      * @param settings configures the executor that moves the replicas
      * @param listener receives the events of each run
-     * @hidden
      */
     public DurabilityExecutor(
             FeatureContext context,

@@ -7,6 +7,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.LogDir;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.reassignment.Brokers;
 import io.quorate.reassignment.Everywhere;
 import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
@@ -222,8 +223,9 @@ class ReassignmentTroubleIT extends LiveReassignments {
                 ReassignmentRequest.builder(new ReassignmentGoal.EvenLogDirs(Set.of(2)))
                         .topics("direct"::equals)
                         .build());
-        ClusterGateway gateway =
-                new AdminGateway(Quorate.builder(admin()).callTimeout(LONGEST).build());
+        ClusterGateway gateway = new AdminGateway(
+                FeatureContext.withDefaults(admin()).withCallTimeout(LONGEST),
+                Quorate.using(admin()).claims());
         try (ReassignmentExecution run = builder().throttle(CRAWL).build().start(even)) {
             Everywhere.awaitOnce(
                     admin(),

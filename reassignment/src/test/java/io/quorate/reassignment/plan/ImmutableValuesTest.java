@@ -3,6 +3,7 @@ package io.quorate.reassignment.plan;
 
 import io.quorate.Quorate;
 import io.quorate.architecture.ImmutableValues;
+import io.quorate.reassignment.internal.context.FeatureContexts;
 import io.quorate.reassignment.throttle.TimeWindow;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
@@ -16,8 +17,11 @@ import org.apache.kafka.common.Uuid;
 class ImmutableValuesTest extends ImmutableValues {
     @Override
     protected List<Object> samples() {
+        Quorate quorate = Quorate.using(standIn(Admin.class));
         return List.of(
-                Quorate.using(standIn(Admin.class)),
+                quorate,
+                quorate.claims(),
+                FeatureContexts.of(quorate),
                 TimeWindow.daily(LocalTime.MIDNIGHT, LocalTime.NOON, ZoneOffset.UTC),
                 TrafficRates.of(Map.of()));
     }

@@ -127,7 +127,8 @@ public abstract class LaggingBrokerCases {
     void aRunDoesNotReadTheCordonOfTheRunBeforeIt() {
         assumeTrue(Brokers.areAtLeast("4.3"), "cordons need Kafka 4.3");
         try (LaggingAdmin admin = new LaggingAdmin(cluster(), CORDONED)) {
-            AdminGateway gateway = new AdminGateway(Quorate.using(admin));
+            AdminGateway gateway = new AdminGateway(
+                    FeatureContext.withDefaults(admin), Quorate.using(admin).claims());
 
             gateway.cordon(1, Optional.of("*"), warning -> {});
             assertThat(value(cluster().admin(), CORDONED)).contains("*");
@@ -156,7 +157,10 @@ public abstract class LaggingBrokerCases {
             assertThat(warnings).singleElement().asString().contains("Broker 1 ", "leader.replication.throttled.rate");
 
             assumeTrue(Brokers.areAtLeast("4.3"), "cordons need Kafka 4.3");
-            new AdminGateway(Quorate.using(admin)).cordon(2, Optional.empty(), warnings::add);
+            new AdminGateway(
+                            FeatureContext.withDefaults(admin),
+                            Quorate.using(admin).claims())
+                    .cordon(2, Optional.empty(), warnings::add);
             assertThat(warnings).hasSize(2).last().asString().contains("Broker 2 ", CORDONED);
         }
     }

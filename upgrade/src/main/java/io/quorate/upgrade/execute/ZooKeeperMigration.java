@@ -70,7 +70,6 @@ public final class ZooKeeperMigration {
      * @param observer observes the cluster, using the same {@code BrokerLifecycle} as the coordinator
      * @param controllers creates a client with {@code bootstrap.controllers}; the migration closes each client that it creates
      * @param zooKeeper how to reach ZooKeeper
-     * @hidden
      */
     public ZooKeeperMigration(
             FeatureContext context,

@@ -420,7 +420,6 @@ public final class UpgradeObserver {
          *
          * @param context the connection and its settings
          * @param claims the claims that a survey lists
-         * @hidden
          */
         public Builder(FeatureContext context, Claims claims) {
             this.context = context;

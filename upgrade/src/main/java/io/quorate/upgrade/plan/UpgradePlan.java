@@ -37,8 +37,8 @@ import java.util.stream.Stream;
  * together. A run of the plan keeps the order of the roles, but the planned waves are only a forecast. Before every stop, the run decides
  * again which nodes restart next, and checks which controller is active, because that controller restarts last.
  *
- * <p>{@link #toJson()} adds {@code clusterId}, {@code nodes}, {@code preflight} and {@code text}; see {@code docs/json.md}. That form is for
- * display and approval; {@code UpgradePlanJson} writes a form that can be read back and started.
+ * <p>{@link #toJson()} adds {@code clusterId}, {@code nodes}, {@code preflight} and {@code text}; see {@code docs/json.md}. That form is
+ * for display and approval; {@code UpgradePlanJson} writes a form that can be read back and started.
  */
 public final class UpgradePlan extends AbstractPlan {
     static {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.cluster.Endpoint;
+import io.quorate.internal.context.FeatureContext;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.upgrade.internal.run.AdminGateway;
 import io.quorate.upgrade.testcluster.TestClusterLifecycle;
@@ -31,7 +32,10 @@ class MutualTlsControllerIT {
                 .property("ssl.truststore.location", pems.trusting("ours"))
                 .start()) {
             var gateway = new AdminGateway(
-                    Quorate.using(cluster.admin()), new TestClusterLifecycle(cluster), Optional.empty());
+                    FeatureContext.withDefaults(cluster.admin()),
+                    Quorate.using(cluster.admin()).claims(),
+                    new TestClusterLifecycle(cluster),
+                    Optional.empty());
             int port = cluster.node(1).controllerEndpoint().orElseThrow().port();
 
             assertThat(List.of("127.0.0.1", "localhost"))

@@ -5,8 +5,12 @@ import io.quorate.Quorate;
 import io.quorate.architecture.ImmutableValues;
 import io.quorate.cluster.ClusterState;
 import io.quorate.topology.ClusterTopology;
+import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.plan.internal.UpgradePlanBuilder;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 
 class ImmutableValuesTest extends ImmutableValues {
@@ -18,5 +22,13 @@ class ImmutableValuesTest extends ImmutableValues {
                 one.toBuilder().property("num.io.threads", "9").build().changeFrom(one),
                 Quorate.using(standIn(Admin.class)),
                 ClusterState.builder("a", Instant.EPOCH).build());
+    }
+
+    @Override
+    protected Map<Class<?>, Supplier<Object>> recipes() {
+        return Map.of(
+                UpgradePlanBuilder.class,
+                () -> new UpgradePlanBuilder(
+                        "a", Era.KRAFT, UpgradeRequest.restart().build()));
     }
 }

@@ -56,7 +56,6 @@ public final class MigrationObserver {
      * @param claims the claims that a survey lists
      * @param request the new controllers and the migration settings
      * @param sources the access to the controllers, the hosts and ZooKeeper
-     * @hidden
      */
     public MigrationObserver(
             FeatureContext context, Claims claims, MigrationRequest request, MigrationSources sources) {

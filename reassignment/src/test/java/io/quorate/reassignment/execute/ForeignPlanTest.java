@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.reassignment.execute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.cluster.ClusterState;
+import io.quorate.error.OutdatedPlanException;
+import io.quorate.internal.planning.ClusterMismatch;
+import io.quorate.reassignment.plan.ReassignmentGoal;
+import io.quorate.reassignment.plan.ReassignmentPlan;
+import io.quorate.reassignment.plan.ReassignmentPlanner;
+import io.quorate.reassignment.plan.ReassignmentRequest;
+import io.quorate.reassignment.plan.States;
+import io.quorate.reassignment.plan.TargetReplicas;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ForeignPlanTest {
+    @Test
+    void aMoveForAnotherClusterIsRefusedAsOutdated() {
+        ClusterState state = States.withTopic(States.cluster(1, 2, 3), "orders", List.of(List.of(1, 2)));
+        var request =
+                ReassignmentRequest.of(ReassignmentGoal.explicitTarget(TargetReplicas.of("orders", 0, List.of(1, 3))));
+        ReassignmentPlan foreign = ReassignmentPlanner.plan(
+                "elsewhere", ReassignmentPlanner.plan(state, request).before(), request);
+        SimulatedCluster cluster = new SimulatedCluster(state);
+        ReassignmentExecutor executor = ReassignmentExecutor.builder(cluster, SimulatedCluster.NO_THROTTLES)
+                .build();
+
+        assertThatThrownBy(() -> executor.start(foreign))
+                .isInstanceOf(StalePlanException.class)
+                .hasMessageContaining(
+                        ClusterMismatch.find("elsewhere", state.clusterId()).orElseThrow())
+                .hasCauseInstanceOf(OutdatedPlanException.class);
+        assertThat(cluster.writes()).isZero();
+    }
+}
