@@ -82,11 +82,7 @@ public final class Claims implements AutoCloseable {
         this.ignoresUnreadable = ignoresUnreadable;
     }
 
-    /**
-     * For Quorate's own use. Call {@code quorate.claims()} instead.
-     *
-     * @hidden
-     */
+    /** For Quorate's own use. Call {@code quorate.claims()} instead. */
     public Claims(FeatureContext context, @Nullable Map<String, ?> settings) {
         this(
                 context.calls(),

@@ -85,11 +85,7 @@ public final class Configs {
     private final ConfigReads reads;
     private final Time time;
 
-    /**
-     * For Quorate's own use. Call {@code quorate.configs()} instead.
-     *
-     * @hidden
-     */
+    /** For Quorate's own use. Call {@code quorate.configs()} instead. */
     public Configs(FeatureContext context) {
         this.calls = context.calls();
         this.time = context.time();

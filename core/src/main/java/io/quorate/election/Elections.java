@@ -39,11 +39,7 @@ import org.apache.kafka.common.TopicPartition;
 public final class Elections {
     private final ElectionReader reader;
 
-    /**
-     * For Quorate's own use. Call {@code quorate.elections()} instead.
-     *
-     * @hidden
-     */
+    /** For Quorate's own use. Call {@code quorate.elections()} instead. */
     public Elections(FeatureContext context) {
         this.reader = new ElectionReader(context.calls(), context.time(), context.assumesAllTopicsVisible());
     }

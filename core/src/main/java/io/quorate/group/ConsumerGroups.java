@@ -217,11 +217,7 @@ public final class ConsumerGroups {
         private boolean everyType;
         private UnaryOperator<GroupObservation> selection = group -> group;
 
-        /**
-         * For Quorate's own use. Call {@code ConsumerGroups.builder(admin)} instead.
-         *
-         * @hidden
-         */
+        /** For Quorate's own use. Call {@code ConsumerGroups.builder(admin)} instead. */
         public Builder(FeatureContext context) {
             this.admin = context.admin();
             this.callTimeout = context.callTimeout();

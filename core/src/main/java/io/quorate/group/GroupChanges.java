@@ -58,11 +58,7 @@ public final class GroupChanges {
     private final ResetReader resets;
     private final ResetRun run;
 
-    /**
-     * For Quorate's own use. Call {@code quorate.groupChanges()} instead.
-     *
-     * @hidden
-     */
+    /** For Quorate's own use. Call {@code quorate.groupChanges()} instead. */
     public GroupChanges(FeatureContext context, Optional<Records> records) {
         this.calls = context.calls();
         this.resets = new ResetReader(calls, context);

@@ -101,11 +101,7 @@ public final class ClusterObserver {
         private boolean assumeVisible;
         private Set<String> topicConfigKeys = Set.of();
 
-        /**
-         * For Quorate's own use. Call {@code ClusterObserver.builder(admin)} instead.
-         *
-         * @hidden
-         */
+        /** For Quorate's own use. Call {@code ClusterObserver.builder(admin)} instead. */
         public Builder(FeatureContext context) {
             this.admin = context.admin();
             this.callTimeout = context.callTimeout();

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.observe;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Gap;
@@ -13,20 +12,16 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ClusterCalls;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.client.ClientFeature;
-import io.quorate.internal.unit.Durations;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import javax.net.SocketFactory;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.FeatureMetadata;
@@ -38,11 +33,11 @@ import org.apache.kafka.common.KafkaException;
  *
  * <p>The probe asks brokers for their supported features through {@code Admin}. If those features do not include {@code metadata.version},
  * the probe also reads the broker's {@code inter.broker.protocol.version}. If neither response identifies the broker's release and the
- * broker's {@linkplain Builder#endpoint endpoint} is known, the probe sends an {@code ApiVersions} request on a separate connection. This
- * request needs no authorization. It is the only way for the probe to query a dedicated controller, so set the endpoint of each dedicated
- * controller on the builder.
+ * broker's endpoint is known, the probe sends an {@code ApiVersions} request on a separate connection. This
+ * request needs no authorization. It is the only way for the probe to query a dedicated controller, so it needs the endpoint of each
+ * dedicated controller.
  *
- * <p>The probe is thread-safe, changes nothing in the cluster, and was tested on Kafka 2.1 to 4.3. The caller closes {@code Admin}.
+ * <p>The probe is thread-safe, changes nothing in the cluster, and was tested on Kafka 2.1 to 4.3.
  */
 public final class KafkaVersionProbe {
     private static final String METADATA_VERSION = "metadata.version";
@@ -53,19 +48,11 @@ public final class KafkaVersionProbe {
     private final Map<Integer, Endpoint> endpoints;
     private final ApiVersionsExchange exchange;
 
-    private KafkaVersionProbe(Builder builder) {
-        this.calls = new AdminCalls(builder.admin, builder.callTimeout);
-        this.endpoints = Map.copyOf(builder.endpoints);
-        this.exchange = new ApiVersionsExchange(builder.sockets, builder.callTimeout);
-    }
-
-    /**
-     * {@return a builder}
-     *
-     * @param admin a client of the cluster; the caller closes it
-     */
-    public static Builder builder(Admin admin) {
-        return new Builder(admin);
+    /** For Quorate's own use. Call {@code Upgrades.brokerVersions} instead. */
+    public KafkaVersionProbe(AdminCalls calls, Map<Integer, Endpoint> endpoints, SocketFactory sockets) {
+        this.calls = calls;
+        this.endpoints = Map.copyOf(endpoints);
+        this.exchange = new ApiVersionsExchange(sockets, calls.callTimeout());
     }
 
     /**
@@ -257,61 +244,5 @@ public final class KafkaVersionProbe {
     private static <T> Observed<T> notAsked(int node) {
         return Observed.unavailable(
                 new Gap("ApiVersions of node " + node, Gap.Kind.NOT_ASKED, "the Admin API was sufficient"));
-    }
-
-    /** Builds a {@link KafkaVersionProbe}. Not thread-safe. */
-    @CanIgnoreReturnValue
-    public static final class Builder {
-        private final Admin admin;
-        private final Map<Integer, Endpoint> endpoints = new HashMap<>();
-        private Duration callTimeout = Duration.ofSeconds(10);
-        private SocketFactory sockets = SocketFactory.getDefault();
-
-        private Builder(Admin admin) {
-            this.admin = Objects.requireNonNull(admin, "admin");
-        }
-
-        /**
-         * Sets the endpoint of a node, for the {@code ApiVersions} request that {@code Admin} does not expose. If a dedicated controller
-         * has no endpoint, the probe does not query that controller. If a broker has no endpoint, the behavior depends on the version of
-         * kafka-clients. With 4.2 or later, the probe queries that broker only through {@code Admin}. With an older version, it uses the
-         * broker's advertised address as the endpoint.
-         *
-         * @param nodeId the node
-         * @param endpoint the address of one of the node's listeners. If the node is a controller, use a controller listener
-         * @return this builder
-         */
-        public Builder endpoint(int nodeId, Endpoint endpoint) {
-            endpoints.put(nodeId, endpoint);
-            return this;
-        }
-
-        /**
-         * Sets the timeout of each call. The default is 10 s.
-         *
-         * @param value the timeout; must be positive
-         * @return this builder
-         * @throws IllegalArgumentException if the timeout is not positive
-         */
-        public Builder callTimeout(Duration value) {
-            this.callTimeout = Durations.requirePositive("callTimeout", value);
-            return this;
-        }
-
-        /**
-         * Sets the socket factory for the endpoints; use {@link ClientSockets#of} for TLS. The default is plaintext sockets.
-         *
-         * @param value a factory that can create unconnected sockets
-         * @return this builder
-         */
-        public Builder sockets(SocketFactory value) {
-            this.sockets = Objects.requireNonNull(value, "sockets");
-            return this;
-        }
-
-        /** {@return the probe} */
-        public KafkaVersionProbe build() {
-            return new KafkaVersionProbe(this);
-        }
     }
 }

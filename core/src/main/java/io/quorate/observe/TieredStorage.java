@@ -61,11 +61,7 @@ public final class TieredStorage {
     private final Duration callTimeout;
     private final Time time;
 
-    /**
-     * For Quorate's own use. Call {@code quorate.tieredStorage()} instead.
-     *
-     * @hidden
-     */
+    /** For Quorate's own use. Call {@code quorate.tieredStorage()} instead. */
     public TieredStorage(FeatureContext context) {
         this.callTimeout = context.callTimeout();
         this.calls = context.calls();

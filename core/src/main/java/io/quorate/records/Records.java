@@ -65,11 +65,7 @@ public final class Records {
 
     private final ClusterAccess cluster;
 
-    /**
-     * For Quorate's own use. Call {@code quorate.records()} instead.
-     *
-     * @hidden
-     */
+    /** For Quorate's own use. Call {@code quorate.records()} instead. */
     public Records(FeatureContext context, Map<String, ?> clientSettings, BooleanSupplier closed) {
         this.cluster = new ClusterAccess(context.calls(), new ClientSettings(clientSettings), closed);
     }

@@ -17,11 +17,7 @@ import java.util.SortedMap;
  * Quorate's own plans extend this class.
  */
 public abstract class AbstractPlan implements Plan {
-    /**
-     * For Quorate's plans.
-     *
-     * @hidden
-     */
+    /** For Quorate's own plans. */
     protected AbstractPlan() {}
 
     @Override

@@ -11,7 +11,6 @@ import io.quorate.reassignment.Reassignments;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPolicy;
 import io.quorate.reassignment.execute.DurabilityExecution;
-import io.quorate.reassignment.execute.DurabilityExecutor;
 import io.quorate.reassignment.execute.ReassignmentExecution;
 import io.quorate.reassignment.execute.ReassignmentExecutor;
 import io.quorate.reassignment.journal.FileJournal;
@@ -78,7 +77,7 @@ final class ReassignmentRows {
                         .given(f -> registerStoppedBroker(f, running -> {}))
                         .calls(user -> Result.done(() -> executor(user).build().unregister(SPARE)))
                         .achieves(f -> assertThat(f.oracle.registeredBrokers()).containsExactlyInAnyOrder(1, 2, 3)),
-                new Operation("durability", "DurabilityExecutor")
+                new Operation("durability", "start(durabilityPlan)")
                         .needsToObserve()
                         .needs(Acl.Scope.ALL_TOPICS, ALTER_CONFIGS)
                         .needs(Acl.Scope.CLUSTER, ALTER_CONFIGS, ALTER)
@@ -134,10 +133,9 @@ final class ReassignmentRows {
         DurabilityPlan plan = Reassignments.of(planner.quorate())
                 .plan(DurabilityPolicy.builder().controllers(1).build());
         return user -> {
-            try (DurabilityExecution run = DurabilityExecutor.builder(user.quorate())
-                    .replicas(moves ->
+            try (DurabilityExecution run = Reassignments.of(user.quorate())
+                    .configure(moves ->
                             moves.journal(FileJournal.in(user.directory)).pollInterval(POLL))
-                    .build()
                     .start(plan)) {
                 return Result.of(run.await(Await.LIMIT));
             }

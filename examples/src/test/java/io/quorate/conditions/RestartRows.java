@@ -15,6 +15,7 @@ import io.quorate.upgrade.plan.RestartPolicy;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.plan.internal.UpgradePlanBuilder;
 import io.quorate.upgrade.testcluster.TestClusterLifecycle;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.lang.reflect.InvocationHandler;
@@ -90,9 +91,7 @@ final class RestartRows {
     }
 
     private static UpgradePlan onlyBrokerThree(UpgradePlan plan) {
-        return UpgradePlan.builder(plan.clusterId(), plan.era(), plan.request())
-                .versions(plan.versions())
-                .path(plan.path())
+        return UpgradePlanBuilder.copyOf(plan)
                 .rolls(plan.rolls().stream()
                         .map(roll -> new Roll(
                                 roll.purpose(),
@@ -102,10 +101,6 @@ final class RestartRows {
                                         .filter(wave -> wave.nodeIds().contains(3))
                                         .toList()))
                         .toList())
-                .pointOfNoReturn(plan.pointOfNoReturn())
-                .preflight(plan.preflight())
-                .rounds(plan.rounds())
-                .rollback(plan.rollbackBeforeFinalization(), plan.rollbackAfterFinalization())
                 .build();
     }
 

@@ -12,9 +12,9 @@ import io.quorate.health.metrics.ClusterMetrics;
 import io.quorate.health.monitor.HealthMonitor;
 import io.quorate.health.probe.BrokerProbe;
 import io.quorate.observe.ClusterObserver;
+import io.quorate.reassignment.Reassignments;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
-import io.quorate.reassignment.execute.ReassignmentExecutor;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
@@ -130,14 +130,16 @@ final class ClientTour {
             var plan = ReassignmentPlanner.plan(
                     observe(),
                     ReassignmentRequest.of(new ReassignmentGoal.ChangeReplicationFactor(0, Map.of(topic, 3))));
-            try (var run = ReassignmentExecutor.using(admin).start(plan)) {
+            try (var run = Reassignments.of(Quorate.using(admin)).start(plan)) {
                 return run.await(WAIT).throwIfFailed().describe();
             }
         });
         step(
                 "upgrade plan",
                 () -> UpgradePlanner.targeting(UpgradeRequest.restart().build())
-                        .plan(UpgradeObserver.builder(admin).build().observe())
+                        .plan(UpgradeObserver.builder(Quorate.using(admin))
+                                .build()
+                                .observe())
                         .describe());
         step("workload", () -> {
             try (TestCluster cluster = TestCluster.connect(client);

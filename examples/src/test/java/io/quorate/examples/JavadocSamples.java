@@ -22,8 +22,6 @@ import io.quorate.observe.ClusterWatch;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.Reassignments;
 import io.quorate.reassignment.durability.DurabilityPlan;
-import io.quorate.reassignment.execute.DurabilityExecution;
-import io.quorate.reassignment.execute.DurabilityExecutor;
 import io.quorate.reassignment.execute.ReassignmentExecution;
 import io.quorate.reassignment.execute.ReassignmentExecutor;
 import io.quorate.reassignment.journal.FileJournal;
@@ -167,16 +165,6 @@ final class JavadocSamples {
             run.await(Duration.ofDays(3)).requireSuccess();
         }
         // ReassignmentExecutor end
-
-        // DurabilityExecutor begin
-        DurabilityExecutor durability = DurabilityExecutor.builder(quorate)
-                .throttle(DataRate.ofMegabytesPerSecond(50))
-                .replicas(moves -> moves.journal(FileJournal.in(Path.of("reassignments"))))
-                .build();
-        try (DurabilityExecution run = durability.start(steps)) {
-            run.await(Duration.ofDays(3)).requireSuccess();
-        }
-        // DurabilityExecutor end
     }
 
     static void reassignmentPlanner(Quorate quorate) {

@@ -68,9 +68,10 @@ public final class TopicReplicas implements TopicReassigner {
 
     @Override
     public TopicReassignment start(Request request, Claims claims) {
-        Quorate quorate = Quorate.builder(request.admin())
+        Quorate.Builder connection = Quorate.builder(request.admin())
                 .callTimeout(request.callTimeout())
-                .time(request.time())
+                .time(request.time());
+        Quorate quorate = (request.assumesAllTopicsVisible() ? connection.assumeAllTopicsVisible() : connection)
                 .build()
                 .withClaims(own -> claims);
         ReassignmentExecutor.Builder executor = ReassignmentExecutor.builder(quorate);

@@ -67,11 +67,7 @@ public final class AccessOperations {
         this.brokerUsers = brokerUsers;
     }
 
-    /**
-     * For Quorate's own use. Call {@code quorate.access()} instead.
-     *
-     * @hidden
-     */
+    /** For Quorate's own use. Call {@code quorate.access()} instead. */
     public AccessOperations(FeatureContext context) {
         this(context, Caller.unknown(), Set.of());
     }

@@ -114,11 +114,7 @@ public final class AccessReconciler {
         return new AccessReconciler(FeatureContext.withDefaults(admin));
     }
 
-    /**
-     * For Quorate's own use. Call {@code quorate.policy()} instead.
-     *
-     * @hidden
-     */
+    /** For Quorate's own use. Call {@code quorate.policy()} instead. */
     public AccessReconciler(FeatureContext context) {
         this(context, Caller.unknown());
     }

@@ -67,11 +67,7 @@ public final class ClusterRestore {
     private final RestoreObserver observer;
     private final boolean assumeVisible;
 
-    /**
-     * For Quorate's own use. Call {@code quorate.restore()} instead.
-     *
-     * @hidden
-     */
+    /** For Quorate's own use. Call {@code quorate.restore()} instead. */
     public ClusterRestore(FeatureContext context, Optional<Records> records) {
         this.calls = context.calls();
         this.assumeVisible = context.assumesAllTopicsVisible();

@@ -62,11 +62,7 @@ public final class ClusterExport {
     private final boolean assumeVisible;
     private final @Nullable Records records;
 
-    /**
-     * For Quorate's own use. Call {@code quorate.backup()} instead.
-     *
-     * @hidden
-     */
+    /** For Quorate's own use. Call {@code quorate.backup()} instead. */
     public ClusterExport(FeatureContext context, Optional<Records> records, Duration recordTimes) {
         this.calls = context.calls();
         this.callTimeout = context.callTimeout();

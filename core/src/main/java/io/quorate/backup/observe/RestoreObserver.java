@@ -41,11 +41,7 @@ public final class RestoreObserver {
     private final Time time;
     private final @Nullable Records records;
 
-    /**
-     * For Quorate's own use. Call {@code quorate.restore()} instead.
-     *
-     * @hidden
-     */
+    /** For Quorate's own use. Call {@code quorate.restore()} instead. */
     public RestoreObserver(FeatureContext context, Optional<Records> records) {
         this.export = new ClusterExport(context, Optional.empty(), Duration.ZERO);
         this.calls = context.calls();

@@ -16,11 +16,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 /** Reads ACLs, quotas and SCRAM users in backup form. This class is internal; it is public only for use by another Quorate package. */
 public final class SeenAccess {
     private final AdminCalls calls;
-    /**
-     * For Quorate's own use. Call {@code quorate.backup().access()} instead.
-     *
-     * @hidden
-     */
+    /** For Quorate's own use. Call {@code quorate.backup().access()} instead. */
     public SeenAccess(AdminCalls calls) {
         this.calls = calls;
     }

@@ -201,11 +201,7 @@ public final class OpenTransactions {
         private Time time;
         private final boolean assumeVisible;
 
-        /**
-         * For Quorate's own use. Call {@code OpenTransactions.builder(admin)} instead.
-         *
-         * @hidden
-         */
+        /** For Quorate's own use. Call {@code OpenTransactions.builder(admin)} instead. */
         public Builder(FeatureContext context) {
             this.admin = context.admin();
             this.callTimeout = context.callTimeout();

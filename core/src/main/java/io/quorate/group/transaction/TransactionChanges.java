@@ -42,11 +42,7 @@ import org.apache.kafka.common.KafkaException;
 public final class TransactionChanges {
     private final AdminCalls calls;
 
-    /**
-     * For Quorate's own use. Call {@code quorate.transactionChanges()} instead.
-     *
-     * @hidden
-     */
+    /** For Quorate's own use. Call {@code quorate.transactionChanges()} instead. */
     public TransactionChanges(FeatureContext context) {
         this.calls = context.calls();
     }

@@ -63,11 +63,7 @@ public final class RecordDeletion {
     private final PrecedingRecords preceding;
     private final GroupChanges groupChanges;
 
-    /**
-     * For Quorate's own use. Call {@code quorate.recordDeletion()} instead.
-     *
-     * @hidden
-     */
+    /** For Quorate's own use. Call {@code quorate.recordDeletion()} instead. */
     public RecordDeletion(FeatureContext context, Optional<Records> records) {
         this.calls = context.calls();
         this.time = context.time();

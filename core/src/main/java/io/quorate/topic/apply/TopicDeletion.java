@@ -32,11 +32,7 @@ public final class TopicDeletion {
     private final AdminCalls calls;
     private final Time time;
 
-    /**
-     * For Quorate's own use. Call {@code quorate.topicDeletion()} instead.
-     *
-     * @hidden
-     */
+    /** For Quorate's own use. Call {@code quorate.topicDeletion()} instead. */
     public TopicDeletion(FeatureContext context) {
         this.calls = context.calls();
         this.time = context.time();

@@ -53,11 +53,7 @@ public final class TopicOperations {
     private final TopicEdits edits;
     private final TopicReconciler reconciler;
 
-    /**
-     * For Quorate's own use. Call {@code quorate.topicOperations()} instead.
-     *
-     * @hidden
-     */
+    /** For Quorate's own use. Call {@code quorate.topicOperations()} instead. */
     public TopicOperations(FeatureContext context, TopicReconciler reconciler) {
         this.calls = context.calls();
         this.assumesAllTopicsVisible = context.assumesAllTopicsVisible();

@@ -20,6 +20,7 @@ public interface TopicReassigner {
      * @param admin a client of the cluster. The caller keeps the client open until the reassignment has ended
      * @param callTimeout the timeout of each call
      * @param time the clock
+     * @param assumesAllTopicsVisible whether the user has said that the principal may describe every topic
      * @param replicationFactors the target replication factor, by topic
      * @param bytesPerSecond the replication throttle of each broker, in each direction; empty for no throttle
      */
@@ -27,6 +28,7 @@ public interface TopicReassigner {
             Admin admin,
             Duration callTimeout,
             Time time,
+            boolean assumesAllTopicsVisible,
             Map<String, Integer> replicationFactors,
             OptionalLong bytesPerSecond) {
         /** Copies the map. */

@@ -117,7 +117,12 @@ public final class TopicReconciler {
                 builder.reassigner,
                 (engine, factors) -> engine.start(
                         new TopicReassigner.Request(
-                                context.admin(), context.callTimeout(), context.time(), factors, bytesPerSecond),
+                                context.admin(),
+                                context.callTimeout(),
+                                context.time(),
+                                context.assumesAllTopicsVisible(),
+                                factors,
+                                bytesPerSecond),
                         claims),
                 builder.reassignWithin);
     }
@@ -416,11 +421,7 @@ public final class TopicReconciler {
         private @Nullable Claims claims;
         private @Nullable Diagnoses diagnoses;
 
-        /**
-         * For Quorate's own use. Call {@code TopicReconciler.builder(admin)} instead.
-         *
-         * @hidden
-         */
+        /** For Quorate's own use. Call {@code TopicReconciler.builder(admin)} instead. */
         public Builder(FeatureContext context) {
             this.admin = context.admin();
             this.callTimeout = context.callTimeout();

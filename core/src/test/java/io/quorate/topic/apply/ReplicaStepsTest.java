@@ -86,7 +86,8 @@ class ReplicaStepsTest {
                             return engine;
                         },
                 (found, factors) -> found.start(
-                        new TopicReassigner.Request(null, Duration.ZERO, null, factors, java.util.OptionalLong.empty()),
+                        new TopicReassigner.Request(
+                                null, Duration.ZERO, null, false, factors, java.util.OptionalLong.empty()),
                         null),
                 Duration.ZERO);
     }

@@ -7,12 +7,12 @@ import io.quorate.examples.connection.Looks;
 import io.quorate.examples.console.Checklist;
 import io.quorate.examples.console.ProgressBar;
 import io.quorate.observe.ClusterObserver;
+import io.quorate.reassignment.Reassignments;
 import io.quorate.reassignment.durability.DurabilityChecklist;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
 import io.quorate.reassignment.execute.DurabilityExecution;
-import io.quorate.reassignment.execute.DurabilityExecutor;
 import io.quorate.reassignment.execute.DurabilityResult;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -55,10 +55,8 @@ final class DurabilityJob {
     }
 
     DurabilityResult run(DurabilityPlan plan, Duration timeout) {
-        DurabilityExecutor executor = DurabilityExecutor.builder(quorate)
-                .listener(new ProgressBar(out))
-                .build();
-        try (DurabilityExecution run = executor.start(plan)) {
+        Reassignments moves = Reassignments.of(quorate).durabilityListener(new ProgressBar(out));
+        try (DurabilityExecution run = moves.start(plan)) {
             DurabilityResult result = run.await(timeout);
             // Not requireSuccess(): a briefly fenced broker fails the run's checklist, which callers poll again.
             if (result.failure().isPresent()) {

@@ -172,7 +172,8 @@ final class FourthBroker {
         ClusterState state = Looks.until(
                 ClusterObserver.builder(cluster.admin()).build(),
                 seen -> ReassignmentPlanner.plan(seen, request).isEmpty());
-        ThrottleReport throttles = ThrottleJanitor.using(cluster.admin()).observe();
+        ThrottleReport throttles =
+                ThrottleJanitor.of(Quorate.using(cluster.admin())).observe();
         ReassignmentPlan again = ReassignmentPlanner.plan(state, request);
         list.add("replicas per broker", true, replicas(state));
         list.add(

@@ -5,8 +5,8 @@ import io.quorate.Quorate;
 import io.quorate.cluster.Endpoint;
 import io.quorate.examples.connection.Connection;
 import io.quorate.examples.connection.VisibilityOption;
+import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.json.UpgradePlanJson;
-import io.quorate.upgrade.migration.observe.MigrationObserver;
 import io.quorate.upgrade.migration.plan.MigrationRequest;
 import io.quorate.upgrade.observe.UpgradeObserver;
 import io.quorate.upgrade.plan.Parallelism;
@@ -145,7 +145,7 @@ public final class UpgradePlanScenario implements Callable<Integer> {
             UpgradePlanReport planReport = UpgradePlanReport.of(plan);
             System.out.println(planReport.describe());
             if (plan.era() == Era.ZOOKEEPER && !plan.path().isOpen()) {
-                System.out.println(describeMigration(quorate.admin(), KafkaVersion.of(Objects.requireNonNull(to))));
+                System.out.println(describeMigration(quorate, KafkaVersion.of(Objects.requireNonNull(to))));
             }
             if (report != null) {
                 Files.writeString(report, planReport.html());
@@ -169,7 +169,7 @@ public final class UpgradePlanScenario implements Callable<Integer> {
     }
 
     /** Plans and describes the way from a ZooKeeper cluster to the target, including the migration to KRaft. Needs {@code --controller}. */
-    private String describeMigration(Admin admin, KafkaVersion target) {
+    private String describeMigration(Quorate quorate, KafkaVersion target) {
         if (controllers.isEmpty()) {
             return "To see the migration plan too, use --controller to name the controllers that will replace ZooKeeper.";
         }
@@ -177,12 +177,9 @@ public final class UpgradePlanScenario implements Callable<Integer> {
         controllers.forEach(text -> endpoints.putAll(endpoint(text)));
         MigrationRequest request = MigrationRequest.to(endpoints).build();
         String bootstrap = endpoints.values().stream().map(Endpoint::toString).collect(Collectors.joining(","));
-        MigrationObserver.Builder observer = MigrationObserver.builder(
-                admin, request, () -> Admin.create(Map.of("bootstrap.controllers", bootstrap)));
-        if (visibility.isAssumed()) {
-            observer.assumeAllTopicsVisible();
-        }
-        return observer.build().planTo(target).describe();
+        return Upgrades.previewWayToKafka4(
+                        quorate, request, () -> Admin.create(Map.of("bootstrap.controllers", bootstrap)), target)
+                .describe();
     }
 
     private UpgradeRequest request() {

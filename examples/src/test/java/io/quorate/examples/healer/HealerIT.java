@@ -11,7 +11,6 @@ import io.quorate.architecture.Child;
 import io.quorate.availability.RestartSafety;
 import io.quorate.claim.ClaimException;
 import io.quorate.reassignment.Reassignments;
-import io.quorate.reassignment.execute.ReassignmentExecutor;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
@@ -90,7 +89,8 @@ class HealerIT {
                     .isInstanceOf(ClaimException.class)
                     .hasMessageContainingAll("the restarter holds node 2", "rolling restart", " until ");
             assertThatThrownBy(() -> moves.unregister(2)).isInstanceOf(ClaimException.class);
-            assertThatThrownBy(() -> ReassignmentExecutor.using(cluster.admin()).unregister(2))
+            assertThatThrownBy(() ->
+                            Reassignments.of(Quorate.using(cluster.admin())).unregister(2))
                     .hasMessageContaining("Quorate.connect");
             assertThat(other.health().describe()).contains("the restarter holds node 2");
             assertThat(restarts(other, cluster)

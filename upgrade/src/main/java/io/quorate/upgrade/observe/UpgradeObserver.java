@@ -53,6 +53,7 @@ import io.quorate.upgrade.version.VersionDetection;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -298,13 +299,12 @@ public final class UpgradeObserver {
     }
 
     private Nodes nodesToProbe(ClusterState state) {
-        KafkaVersionProbe.Builder probe =
-                KafkaVersionProbe.builder(admin).callTimeout(callTimeout).sockets(sockets);
+        Map<Integer, Endpoint> probedEndpoints = new HashMap<>();
         Set<Integer> brokers = new TreeSet<>();
         for (Broker broker : state.brokers().orElse(List.of())) {
             if (broker.isOnline()) {
                 brokers.add(broker.nodeId());
-                probe.endpoint(broker.nodeId(), broker.endpoint());
+                probedEndpoints.put(broker.nodeId(), broker.endpoint());
             }
         }
         Set<Integer> voters = new TreeSet<>(controllers.keySet());
@@ -317,14 +317,15 @@ public final class UpgradeObserver {
             Map<Integer, Endpoint> configured = StaticVoters.of(state);
             voters.forEach(node -> endpoint(quorum, node)
                     .or(() -> Optional.ofNullable(configured.get(node)))
-                    .ifPresent(found -> probe.endpoint(node, found)));
+                    .ifPresent(found -> probedEndpoints.put(node, found)));
         });
         controllers.forEach((node, endpoint) -> {
             if (!brokers.contains(node)) {
-                probe.endpoint(node, endpoint);
+                probedEndpoints.put(node, endpoint);
             }
         });
-        return new Nodes(probe.build(), brokers, voters);
+        return new Nodes(
+                new KafkaVersionProbe(new AdminCalls(admin, callTimeout), probedEndpoints, sockets), brokers, voters);
     }
 
     private Optional<Endpoint> activeController(ClusterState state) {

@@ -91,11 +91,7 @@ final class SignReader {
      * added to {@code unobserved} unless it counts as down.
      */
     private Map<Integer, Boolean> readMigrationFlags(List<String> unobserved) {
-        KafkaVersionProbe.Builder builder = KafkaVersionProbe.builder(context.admin())
-                .callTimeout(context.callTimeout())
-                .sockets(sources.sockets());
-        request.controllers().forEach(builder::endpoint);
-        KafkaVersionProbe probe = builder.build();
+        KafkaVersionProbe probe = new KafkaVersionProbe(context.calls(), request.controllers(), sources.sockets());
         Map<Integer, Boolean> flags = new TreeMap<>();
         for (int node : request.controllers().keySet()) {
             Observed<Boolean> flag = probe.isMigratingFromZooKeeper(node);
