@@ -127,9 +127,12 @@ class EveryPlanIT {
         scene.disturb(kind);
         List<Object> before = scene.read();
 
-        assertThatThrownBy(
-                        () -> adapter.applier().apply(scene, approved, answer).requireSuccess())
-                .isInstanceOf(KafkaOperationException.class);
+        // A migration reads the brokers again before each step, and takes a new one along. Only its ticket is void.
+        if (kind != PlanKind.MIGRATION) {
+            assertThatThrownBy(() ->
+                            adapter.applier().apply(scene, approved, answer).requireSuccess())
+                    .isInstanceOf(KafkaOperationException.class);
+        }
 
         assertThatThrownBy(() -> adapter.planner().apply(scene, answer).requireSameAs(ticket))
                 .isInstanceOf(PlanChangedException.class);
