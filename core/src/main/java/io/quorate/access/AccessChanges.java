@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -54,6 +55,9 @@ public final class AccessChanges extends AbstractPlan {
     private final List<AccessStep> steps;
     private final List<LeftOut> leftOut;
     private final AccessPlanBasis basis;
+
+    /** Returns what the ticket of only some steps has beside their facts. */
+    private final Function<List<AccessStep>, Approval> approvalOfSteps;
     /** This and the next supplier plan again, so they are called only on demand. */
     private final Supplier<Approval> approval;
 
@@ -64,12 +68,14 @@ public final class AccessChanges extends AbstractPlan {
             List<AccessStep> steps,
             List<LeftOut> leftOut,
             AccessPlanBasis basis,
+            Function<List<AccessStep>, Approval> approvalOfSteps,
             Supplier<Approval> approval,
             Supplier<Set<Consent>> missingConsents) {
         this.clusterId = clusterId;
         this.steps = List.copyOf(steps);
         this.leftOut = List.copyOf(leftOut);
         this.basis = basis;
+        this.approvalOfSteps = approvalOfSteps;
         this.approval = approval;
         this.missingConsents = missingConsents;
     }
@@ -109,13 +115,9 @@ public final class AccessChanges extends AbstractPlan {
      * @return the plan with only those steps
      */
     public AccessChanges only(Predicate<? super AccessStep> selection) {
+        List<AccessStep> kept = steps.stream().filter(selection).toList();
         return new AccessChanges(
-                clusterId,
-                steps.stream().filter(selection).toList(),
-                List.of(),
-                basis,
-                () -> approval().removePending(),
-                Set::of);
+                clusterId, kept, List.of(), basis, approvalOfSteps, () -> approvalOfSteps.apply(kept), Set::of);
     }
 
     AccessPlanBasis basis() {

@@ -40,7 +40,7 @@ final class ChangePlanning {
     private final Map<String, List<ConfigEdit>> plannedEdits = new TreeMap<>();
     private final Map<String, Risk> elrRisks = new TreeMap<>();
     private final Map<String, GrowthWarning> warnings = new TreeMap<>();
-    private final Set<String> approvalTerms = new TreeSet<>();
+    private final Map<TopicStep, List<String>> termsByStep = new HashMap<>();
     /** For each drift whose fix waits for consents, the risks that are not accepted. */
     private final Map<TopicDrift, List<Risk>> unacceptedRisks = new HashMap<>();
 
@@ -96,9 +96,25 @@ final class ChangePlanning {
                 .forEach(risk -> all.add(new TopicConsent(left.drift().topic(), risk))));
         ChangePlanning withAllConsents = new ChangePlanning(report, mode, all);
         Approval approval = new Approval()
-                .addTerms(approvalTerms)
-                .addPending(withAllConsents.buildChanges().facts(), withAllConsents.approvalTerms);
-        for (TopicStep step : withAllConsents.steps) {
+                .addTerms(termsOf(steps))
+                .addPending(withAllConsents.buildChanges().facts(), withAllConsents.termsOf(withAllConsents.steps));
+        return addChangesFromMixedDefaults(withAllConsents.steps, approval);
+    }
+
+    /** Ignores the steps of other plans, which a plan that combines two passes also has. */
+    private Approval approvalOfSteps(List<TopicStep> some) {
+        List<TopicStep> own = some.stream().filter(termsByStep::containsKey).toList();
+        return addChangesFromMixedDefaults(own, new Approval().addTerms(termsOf(own)));
+    }
+
+    private List<String> termsOf(List<TopicStep> some) {
+        return some.stream()
+                .flatMap(step -> termsByStep.getOrDefault(step, List.of()).stream())
+                .toList();
+    }
+
+    private Approval addChangesFromMixedDefaults(List<TopicStep> some, Approval approval) {
+        for (TopicStep step : some) {
             if (step instanceof TopicStep.AlterConfigs alter) {
                 alter.set().forEach((key, value) -> {
                     Set<String> defaults = risks.effects(step.topic()).inheritedValues(key);
@@ -111,10 +127,11 @@ final class ChangePlanning {
         return approval;
     }
 
-    private void addRiskTerms(List<Risk> found, String key, String topic) {
-        found.stream()
+    private static List<String> riskTerms(List<Risk> found, String key, String topic) {
+        return found.stream()
                 .filter(risk -> risk != Risk.SAFE)
-                .forEach(risk -> approvalTerms.add("risk " + risk.name() + " of " + key + " of topic " + topic));
+                .map(risk -> "risk " + risk.name() + " of " + key + " of topic " + topic)
+                .toList();
     }
 
     private TopicChanges buildChanges() {
@@ -139,6 +156,7 @@ final class ChangePlanning {
                 steps,
                 leftOut,
                 new TopicPlanBasis(assumedUncompacted, elrRisks, warnings, reviews),
+                this::approvalOfSteps,
                 this::approval,
                 this::findAllMissingConsents);
     }
@@ -261,14 +279,16 @@ final class ChangePlanning {
             }
             case TopicDrift.TooFewPartitions few -> {
                 Topic topic = observedTopic(drift.topic());
-                steps.add(new TopicStep.GrowPartitions(
-                        topic.name(), topic.id(), few.seen(), few.declared().minimum()));
+                TopicStep step = new TopicStep.GrowPartitions(
+                        topic.name(), topic.id(), few.seen(), few.declared().minimum());
+                steps.add(step);
                 GrowthWarning warning = risks.growthWarning(drift);
                 warnings.put(topic.name(), warning);
-                addRiskTerms(risks.of(drift), "partitions", topic.name());
+                List<String> terms = new ArrayList<>(riskTerms(risks.of(drift), "partitions", topic.name()));
                 if (!warning.streams().isEmpty()) {
-                    approvalTerms.add("risk to Kafka Streams of partitions of topic " + topic.name());
+                    terms.add("risk to Kafka Streams of partitions of topic " + topic.name());
                 }
+                termsByStep.put(step, terms);
                 // Without that consent, the step holds only while the topic is not compacted. The run checks that
                 // again.
                 if (!isAccepted(topic.name(), Risk.DATA_LOSS)) {
@@ -292,6 +312,7 @@ final class ChangePlanning {
         ConfigEffects effects = risks.effects(topic);
         Map<TopicDrift, List<ConfigRisk>> judged = effects.judge(edits, risk -> isAccepted(topic, risk));
         List<ConfigEdit> made = new ArrayList<>();
+        List<String> terms = new ArrayList<>();
         for (ConfigEdit edit : edits) {
             List<Risk> found = judged.getOrDefault(edit.drift(), List.of()).stream()
                     .map(ConfigRisk::risk)
@@ -299,7 +320,7 @@ final class ChangePlanning {
             missingModeOrConsent(edit.drift(), DriftRisks.gravestFirst(found))
                     .ifPresentOrElse(reason -> leftOut.add(new TopicChanges.LeftOut(edit.drift(), reason)), () -> {
                         made.add(edit);
-                        addRiskTerms(found, edit.key(), topic);
+                        terms.addAll(riskTerms(found, edit.key(), topic));
                     });
         }
         Map<String, String> set = new TreeMap<>();
@@ -310,8 +331,10 @@ final class ChangePlanning {
                 .ifPresent(accepted -> elrRisks.put(topic, accepted.risk())));
         if (!made.isEmpty()) {
             plannedEdits.put(topic, made);
-            steps.add(
-                    new TopicStep.AlterConfigs(topic, observedTopic(topic).id(), set, removed, effects.premises(made)));
+            TopicStep step =
+                    new TopicStep.AlterConfigs(topic, observedTopic(topic).id(), set, removed, effects.premises(made));
+            steps.add(step);
+            termsByStep.put(step, terms);
         }
     }
 

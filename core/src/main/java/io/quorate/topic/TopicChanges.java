@@ -16,8 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +31,9 @@ public final class TopicChanges extends AbstractPlan {
     private final List<TopicStep> steps;
     private final List<LeftOut> leftOut;
     private final TopicPlanBasis basis;
+
+    /** Returns what the ticket of only some steps has beside their facts. */
+    private final Function<List<TopicStep>, Approval> approvalOfSteps;
     /** This and the next supplier plan again, so they are called only on demand. */
     private final Supplier<Approval> approval;
 
@@ -39,12 +44,14 @@ public final class TopicChanges extends AbstractPlan {
             List<TopicStep> steps,
             List<LeftOut> leftOut,
             TopicPlanBasis basis,
+            Function<List<TopicStep>, Approval> approvalOfSteps,
             Supplier<Approval> approval,
             Supplier<Set<Consent>> missingConsents) {
         this.clusterId = clusterId;
         this.steps = List.copyOf(steps);
         this.leftOut = List.copyOf(leftOut);
         this.basis = basis;
+        this.approvalOfSteps = approvalOfSteps;
         this.approval = approval;
         this.missingConsents = missingConsents;
     }
@@ -89,30 +96,33 @@ public final class TopicChanges extends AbstractPlan {
      * @return the plan with only those steps
      */
     public TopicChanges only(Predicate<? super TopicStep> selection) {
+        List<TopicStep> kept = steps.stream().filter(selection).toList();
         return new TopicChanges(
-                clusterId,
-                steps.stream().filter(selection).toList(),
-                List.of(),
-                basis,
-                () -> approval().removePending(),
-                Set::of);
+                clusterId, kept, List.of(), basis, approvalOfSteps, () -> approvalOfSteps.apply(kept), Set::of);
     }
 
     /**
      * Returns this plan without steps that cannot be applied, such as those that the brokers reject. Unlike {@link #only}, the new plan
-     * still reports every violation, so applying it is no success.
+     * still reports every violation, so applying it is no success, and its ticket also covers the fixes of those violations. If no
+     * violation is given for the topic of a dropped step, a reviewer cannot see that step, so the ticket covers only the remaining steps.
      *
      * @param dropped the steps to leave out
      * @param violations the further violations that are not fixed, with the reasons
      * @return the plan with the other steps, and all its checks
      */
     public TopicChanges leavingOut(Set<TopicStep> dropped, List<LeftOut> violations) {
+        List<TopicStep> kept =
+                steps.stream().filter(step -> !dropped.contains(step)).toList();
+        Set<String> reportedTopics =
+                violations.stream().map(left -> left.drift().topic()).collect(Collectors.toSet());
+        boolean showsDroppedSteps = dropped.stream().map(TopicStep::topic).allMatch(reportedTopics::contains);
         return new TopicChanges(
                 clusterId,
-                steps.stream().filter(step -> !dropped.contains(step)).toList(),
+                kept,
                 Stream.concat(leftOut.stream(), violations.stream()).toList(),
                 basis,
-                approval,
+                approvalOfSteps,
+                showsDroppedSteps ? approval : () -> approvalOfSteps.apply(kept),
                 missingConsents);
     }
 
@@ -133,7 +143,8 @@ public final class TopicChanges extends AbstractPlan {
                 Stream.concat(steps.stream(), next.steps.stream()).toList(),
                 next.leftOut,
                 basis.followedBy(next.basis),
-                () -> approval().removePending().addPart(next.approval()),
+                some -> approvalOfSteps.apply(some).addPart(next.approvalOfSteps.apply(some)),
+                () -> approvalOfSteps.apply(steps).addPart(next.approval()),
                 next.missingConsents);
     }
 

@@ -15,6 +15,7 @@ public final class AccessPlans {
                 steps,
                 leftOut,
                 new AccessPlanBasis(AclGuard.after(List.of(), steps), Set.of(), _ -> true),
+                _ -> new Approval(),
                 Approval::new,
                 Set::of);
     }

@@ -16,6 +16,7 @@ public final class TopicPlans {
                 steps,
                 leftOut,
                 new TopicPlanBasis(Set.of(), Map.of(), Map.of(), Map.of()),
+                _ -> new Approval(),
                 Approval::new,
                 Set::of);
     }

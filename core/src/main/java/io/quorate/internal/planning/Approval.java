@@ -68,13 +68,6 @@ public final class Approval {
         return addTerms(part.terms).addPending(part.pendingFacts, part.pendingTerms);
     }
 
-    /** Removes the pending facts and terms, for a part of a plan, whose ticket must not cover the changes that the part leaves out. */
-    public Approval removePending() {
-        pendingFacts.clear();
-        pendingTerms.clear();
-        return this;
-    }
-
     /**
      * Records that a change starts from a default that differs between brokers. The change's fact shows just one of these defaults, so two
      * plans may disagree on it. A ticket still covers the change if it lists the same set of defaults and the same new value.
