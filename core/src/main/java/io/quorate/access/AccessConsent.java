@@ -16,12 +16,17 @@ public record AccessConsent(Subject subject, Risk risk) implements Consent {
     /**
      * Validates that the risk applies to ACL or quota changes.
      *
-     * @throws IllegalArgumentException if the risk is neither {@code AVAILABILITY} nor {@code UNKNOWN_OWNER}
+     * @throws IllegalArgumentException if the risk is neither {@code AVAILABILITY} nor {@code UNKNOWN_OWNER}, or the subject is a topic
      */
     public AccessConsent {
         if (risk != Risk.AVAILABILITY && risk != Risk.UNKNOWN_OWNER) {
             throw new IllegalArgumentException("Cannot consent to " + risk + " for " + subject.text()
                     + ": access changes have only the risks AVAILABILITY and UNKNOWN_OWNER.");
+        }
+        // Such a consent would equal a TopicConsent, and so allow a change of the topic itself.
+        if (subject instanceof Subject.Topic topic) {
+            throw new IllegalArgumentException("Cannot consent to " + risk + " for the ACLs of " + topic.text()
+                    + ": name them as the plan does, such as 'literal " + topic.text() + "'.");
         }
     }
 
@@ -32,7 +37,9 @@ public record AccessConsent(Subject subject, Risk risk) implements Consent {
      * @param risk the accepted risk
      */
     public AccessConsent(String subject, Risk risk) {
-        this(Subject.parse(subject), risk);
+        Subject parsed = Subject.parse(subject);
+        // A single word is parsed as a topic, but here it is more likely a principal without its type.
+        this(parsed.text().equals(subject) ? parsed : new Subject.Other(subject), risk);
     }
 
     @Override

@@ -38,6 +38,15 @@ class ConsentTest {
         assertThat(created).isEqualTo(parsed).doesNotHaveDuplicates();
     }
 
+    @Test
+    void anAccessConsentIsNeverOneForATopic() {
+        assertThat((Consent) new AccessConsent("orders", Risk.UNKNOWN_OWNER))
+                .isNotEqualTo(new TopicConsent("orders", Risk.UNKNOWN_OWNER));
+        assertThatThrownBy(() -> new AccessConsent("topic orders", Risk.UNKNOWN_OWNER))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("literal topic orders");
+    }
+
     static Stream<Subject> subjects() {
         return Stream.of(
                 new Subject.Cluster(),
