@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -191,16 +192,16 @@ final class ChangePlanning {
             return contradiction;
         }
         if (drift instanceof TopicDrift.ReplicationFactor replicas) {
-            if (replicas.dropsReplicas()
-                    && report.tooFewBrokers(replicas).isEmpty()
-                    && !isAccepted(drift.topic(), Risk.DURABILITY)) {
-                unacceptedRisks.put(drift, List.of(Risk.DURABILITY));
+            Optional<String> despiteConsent = ReplicaPlanning.refusal(replicas, report, true);
+            if (despiteConsent.isPresent() || !replicas.dropsReplicas() || isAccepted(drift.topic(), Risk.DURABILITY)) {
+                return despiteConsent;
             }
-            return ReplicaPlanning.refusal(replicas, report, consents);
+            unacceptedRisks.put(drift, List.of(Risk.DURABILITY));
+            return ReplicaPlanning.refusal(replicas, report, false);
         }
         Optional<String> waits = ReplicaPlanning.waitsForReplicas(drift, reassigned);
         if (waits.isPresent()) {
-            return waits;
+            return Optional.of(waits.get() + askForConsentsOfSecondPass(drift));
         }
         if (drift instanceof TopicDrift.Missing && colliding.contains(drift.topic())) {
             return Optional.of(Reasons.typed(
@@ -211,6 +212,22 @@ final class ChangePlanning {
             return Optional.of("it would not be co-partitioned as declared");
         }
         return missingModeOrConsent(drift, risks.of(drift));
+    }
+
+    /**
+     * Records the consents that a config edit will lack once its topic has its new replicas, because {@code apply} then makes the edit in a
+     * second pass. Returns a clause that names them, or empty text.
+     */
+    private String askForConsentsOfSecondPass(TopicDrift drift) {
+        int replicas = Objects.requireNonNull(reassigned.get(drift.topic())).to();
+        List<Risk> missing = risks.ofEditWithReplicas(drift, replicas).stream()
+                .filter(risk -> risk.canBeConsentedTo() && !isAccepted(drift.topic(), risk))
+                .toList();
+        if (missing.isEmpty()) {
+            return "";
+        }
+        unacceptedRisks.put(drift, missing);
+        return ", with consent to " + DriftRisks.names(missing);
     }
 
     /**

@@ -3,6 +3,8 @@ package io.quorate.topic;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.Partition;
+import io.quorate.cluster.Topic;
 import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.planning.DriftText;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds and describes all risks of each drift of a report, for validation, plans and their texts. {@link TopicDrift#risk()} holds only one
@@ -65,6 +68,30 @@ final class DriftRisks {
             risks.add(Risk.DATA_LOSS);
         }
         return gravestFirst(risks);
+    }
+
+    /**
+     * Returns the risks that the edit for a config drift will have once each partition of its topic has this many replicas, all in sync. It
+     * is not known which brokers will have them, so the present ones come first.
+     */
+    List<Risk> ofEditWithReplicas(TopicDrift drift, int replicas) {
+        Topic topic = state.topic(drift.topic()).orElseThrow();
+        Topic.Builder reassigned = Topic.builder(topic.name()).id(topic.id());
+        for (Partition partition : topic.partitions()) {
+            List<Integer> brokers = Stream.concat(partition.replicas().stream(), state.onlineBrokers().stream())
+                    .distinct()
+                    .limit(replicas)
+                    .toList();
+            reassigned.partition(Partition.builder(partition.index())
+                    .leader(brokers.getFirst())
+                    .replicas(brokers)
+                    .isr(brokers)
+                    .build());
+        }
+        return gravestFirst(new ConfigEffects(reassigned.build(), state, inherited)
+                .judge(ConfigEdit.of(drift).stream().toList(), _ -> true).getOrDefault(drift, List.of()).stream()
+                        .map(ConfigRisk::risk)
+                        .toList());
     }
 
     /** What the fix does, as a phrase that follows "it". Not every fix that needs consent to DATA_LOSS deletes records. */

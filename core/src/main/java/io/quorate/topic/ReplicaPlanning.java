@@ -3,11 +3,9 @@ package io.quorate.topic;
 
 import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.text.Reasons;
-import io.quorate.result.Consent;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 
 /** Decides for {@link ChangePlanning} whether a topic's replication factor may be changed, and which config changes must wait for that. */
 final class ReplicaPlanning {
@@ -16,7 +14,8 @@ final class ReplicaPlanning {
     private ReplicaPlanning() {}
 
     /** Returns why the replication factor may not be changed; empty if it may. */
-    static Optional<String> refusal(TopicDrift.ReplicationFactor drift, TopicReport report, Set<Consent> consents) {
+    static Optional<String> refusal(
+            TopicDrift.ReplicationFactor drift, TopicReport report, boolean acceptsLessDurability) {
         Optional<String> tooFew = report.tooFewBrokers(drift);
         if (tooFew.isPresent()) {
             return tooFew;
@@ -25,7 +24,7 @@ final class ReplicaPlanning {
                 drift.declared(),
                 drift.dropsReplicas(),
                 report.state().minInSyncReplicas(drift.topic()),
-                consents.contains(new TopicConsent(drift.topic(), Risk.DURABILITY)));
+                acceptsLessDurability);
     }
 
     /** Returns why a topic with this min ISR may not get this many replicas; empty if it may. {@link StepReview} asks again before the write. */

@@ -8,6 +8,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
+import io.quorate.result.Consent;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -152,6 +153,40 @@ class ChangePlanningTest {
                 .contains("it is safe only with the new replicas; apply again after the reassignment");
         assertThat(report.plan(Mode.RECONCILE, Set.of(consent)).steps())
                 .hasOnlyElementsOfType(TopicStep.AlterConfigs.class);
+    }
+
+    @Test
+    void aMinIsrThatWaitsForFewerReplicasListsTheConsentsOfTheSecondPass() {
+        TopicChanges filed = planDefaultMinIsrOfTwo(onBrokers("a", 1, 2, 3), Set.of());
+        Set<Consent> consents = filed.requiredConsents();
+
+        assertThat(consents)
+                .extracting(Consent::risk)
+                .containsExactly(Risk.AVAILABILITY, Risk.DURABILITY, Risk.UNKNOWN_OWNER);
+        assertThat(planDefaultMinIsrOfTwo(onBrokers("a", 1, 2, 3), Set.of(new TopicConsent("a", Risk.DURABILITY)))
+                        .describe())
+                .contains("apply again after the reassignment, with consent to AVAILABILITY and UNKNOWN_OWNER");
+        assertThat(planDefaultMinIsrOfTwo(onBrokers("a", 1, 2), consents).leftOut())
+                .isEmpty();
+    }
+
+    @Test
+    void noConsentIsListedForDroppingReplicasThatMinIsrNeeds() {
+        TopicChanges changes = TopicValidationTest.report(
+                        new Seen().topic(onBrokers("a", 1, 2, 3), minIsr(2)).state(),
+                        TopicPolicy.named("a").replicationFactor(2))
+                .plan(Mode.REASSIGN, Set.of());
+
+        assertThat(changes.requiredConsents()).isEmpty();
+        assertThat(changes.describe()).contains("min.insync.replicas is 2: set it to 1 first");
+    }
+
+    private static TopicChanges planDefaultMinIsrOfTwo(Topic topic, Set<Consent> consents) {
+        Seen seen = new Seen().topic(topic, minIsr(1)).brokerConfigs(Map.of("min.insync.replicas", "2"), Seen.ALL);
+        return TopicValidationTest.report(
+                        seen.state(),
+                        TopicPolicy.named("a").replicationFactor(2).exact())
+                .plan(Mode.REASSIGN, consents);
     }
 
     @Test
