@@ -398,9 +398,12 @@ final class OffsetRules {
             }
             reason +=
                     ". The group had a lag of at most 1, and resuming at the end skips that and any records written after the backup";
-            return accepted
-                    ? new WithWarning(decision, reason, forward ? SKIPPING : List.of())
-                    : notFound.apply(reason, Reasons.concat(askForConsent.apply(item, SKIPPING), "; or " + remedy));
+            if (accepted) {
+                return new WithWarning(decision, reason, forward ? SKIPPING : List.of());
+            }
+            // A group that is at the end already lacks no consent, because it would not be moved.
+            String consent = forward ? askForConsent.apply(item, SKIPPING) : Steps.consentRemedy(item, SKIPPING);
+            return notFound.apply(reason, Reasons.concat(consent, "; or " + remedy));
         }
         Optional<String> unchecked =
                 uncheckedTimes.findCause(item, partition, saved.commit().offset());

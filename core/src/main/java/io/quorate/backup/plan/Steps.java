@@ -64,6 +64,11 @@ final class Steps {
                     .filter(risk -> risk.canBeConsentedTo() && !accepted.contains(risk))
                     .forEach(risk -> lackingConsents.add(Consent.of(subjectOf(item), risk)));
         }
+        return consentRemedy(item, risks);
+    }
+
+    /** The remedy that names a consent. Use {@link #askForConsent} if a write waits for it. */
+    static String consentRemedy(RestoreItem item, List<Risk> risks) {
         return Reasons.typed(
                 "to accept that, use RestoreOptions.Builder.consent(" + literal(item)
                         + risks.stream().map(risk -> ", Risk." + risk.name()).collect(Collectors.joining()) + ")",

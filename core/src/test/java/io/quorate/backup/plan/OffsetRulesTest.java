@@ -146,6 +146,22 @@ class OffsetRulesTest {
     }
 
     @Test
+    void aGroupAtTheEndOfAnOlderCopyNeedsNoConsent() {
+        source.billed(9);
+        target.billed(1);
+        target.topics.put(
+                "orders",
+                new SimulatedTopic(
+                        Uuid.randomUuid(), List.of(List.of(1)), List.of(new SimulatedCluster.Log(0, List.of(95L)))));
+
+        RestorePlan plan = plan(
+                RestoreOptions.builder().offsets(OffsetRestore.BY_TIMESTAMP).build());
+
+        assertThat(warnings(plan)).singleElement().asString().contains("a lag of at most 1");
+        assertThat(plan.requiredConsents()).isEmpty();
+    }
+
+    @Test
     void aDoubtedTimeMovesAGroupForwardOnlyWithAConsentThatTheTicketCovers() {
         source.billed(6);
         target.billed(2);
