@@ -23,7 +23,7 @@ import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
  * {@link KafkaVersionProbe}.
  *
  * <pre>{@code
- * UpgradeObserver.builder(admin).sockets(ClientSockets.of(clientConfig))
+ * UpgradeObserver.builder(quorate).sockets(ClientSockets.of(clientConfig))
  * }</pre>
  */
 public final class ClientSockets {

@@ -178,11 +178,10 @@ public final class AccessOperations {
 
     /**
      * Applies the steps of a plan as {@link AccessReconciler#applyPlan} does. The steps are applied even if the plan left out some of the
-     * requested changes.
+     * requested changes. A plan for another cluster is refused.
      *
      * @param plan the plan from {@link #planAdd} or {@code planRemove}
      * @return a success if nothing was left out, every step was applied, and a subsequent read confirmed the changes
-     * @throws IllegalArgumentException if the plan was made for another cluster
      */
     public OperationResult apply(AccessChanges plan) {
         return reconciler().applyAndConfirm(plan);

@@ -254,12 +254,11 @@ public final class AccessReconciler {
     }
 
     /**
-     * Applies changes that were planned earlier, and waits at most 10 s until brokers report them.
+     * Applies changes that were planned earlier, and waits at most 10 s until brokers report them. A plan for another cluster is refused.
      *
      * @param changes the plan
      * @return a result that is successful if every step was applied, the plan fixes every policy violation, and no DENY that was created
      *     since planning entirely overrides one of its ALLOW ACLs
-     * @throws IllegalArgumentException if the changes were planned for another cluster
      */
     public OperationResult applyPlan(AccessChanges changes) {
         return refuseEmptyPlanOfOtherCluster(changes)

@@ -136,11 +136,10 @@ public final class PolicyReconciler {
     }
 
     /**
-     * Applies changes that were planned earlier: topics first, then ACLs and quotas.
+     * Applies changes that were planned earlier: topics first, then ACLs and quotas. A plan for another cluster is refused.
      *
      * @param changes the plan
      * @return a success if every step was done and the plan fixes every policy violation
-     * @throws IllegalArgumentException if the changes were planned for another cluster
      */
     public OperationResult applyPlan(PolicyChanges changes) {
         List<OperationResult> results = new ArrayList<>();

@@ -94,7 +94,7 @@ public final class RecordDeletion {
      * <p>Kafka's timestamp lookup treats records without a timestamp as old, although their age is unknown. This method therefore fetches
      * the last record that would be deleted. If that record has a timestamp, it is older than the cutoff, and so is everything written
      * before it; the plan deletes all of these. Otherwise, the plan goes no further than the last record with a timestamp before the
-     * cutoff, and includes a note. The fetch needs READ on the topic, and an instance from {@code Quorate.connect} .
+     * cutoff, and includes a note. The fetch needs READ on the topic, and an instance from {@code Quorate.connect}.
      *
      * <p>If the record cannot be fetched, the plan says so, because it may delete recent records that have no timestamp. The plan still
      * detects and keeps records without a timestamp in these cases:

@@ -238,13 +238,10 @@ public final class TopicReconciler {
      * is also refused. Adding partitions to a compacted topic requires consent to {@code DATA_LOSS}. If a topic has become compacted since
      * planning and you did not give that consent, the step that adds partitions is refused.
      *
-     * <p>To detect that a topic has become compacted, this method needs hidden data that is attached to the list object that
-     * {@link TopicChanges#steps()} returns. A copied or filtered list lacks this data, so a plan that you build from one adds the
-     * partitions even if the topic is now compacted.
+     * <p>A plan for another cluster is refused, with an {@link io.quorate.error.OutdatedPlanException} as the cause of the failure.
      *
      * @param changes the plan
      * @return a success if every step was done and the plan has no {@linkplain TopicChanges#leftOut() unfixed violations}
-     * @throws IllegalArgumentException if the plan was made for another cluster
      */
     public OperationResult applyPlan(TopicChanges changes) {
         List<OperationResult> results = new ArrayList<>(applySteps(changes));
