@@ -151,6 +151,8 @@ class ChangePlanningTest {
         assertThat(changes.describe())
                 .contains("will change the replication factor of topic a from 1 to 3")
                 .contains("it is safe only with the new replicas; apply again after the reassignment");
+        assertThat(report.plan(Mode.REASSIGN, Set.of()).requiredConsents()).isEmpty();
+        assertThat(report.plan(Mode.REASSIGN, Set.of()).describe()).doesNotContain("consent");
         assertThat(report.plan(Mode.RECONCILE, Set.of(consent)).steps())
                 .hasOnlyElementsOfType(TopicStep.AlterConfigs.class);
     }
