@@ -17,8 +17,6 @@ import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.gap.Observations;
 import io.quorate.internal.topic.ByPartition;
 import io.quorate.internal.topic.RecordTime;
-import io.quorate.time.Time;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -58,14 +56,12 @@ public final class TieredStorage {
             new OffsetQuery(UPLOADS, partition -> OffsetSpec.latestTiered(), IsolationLevel.READ_UNCOMMITTED);
 
     private final AdminCalls calls;
-    private final Duration callTimeout;
-    private final Time time;
+    private final FeatureContext context;
 
     /** For Quorate's own use. Call {@code quorate.tieredStorage()} instead. */
     public TieredStorage(FeatureContext context) {
-        this.callTimeout = context.callTimeout();
+        this.context = context;
         this.calls = context.calls();
-        this.time = context.time();
     }
 
     /**
@@ -76,9 +72,7 @@ public final class TieredStorage {
      */
     public Observed<List<TieredPartition>> observe() {
         try {
-            ClusterState state = ClusterObserver.builder(calls.admin())
-                    .callTimeout(callTimeout)
-                    .time(time)
+            ClusterState state = new ClusterObserver.Builder(context)
                     .sections(Set.of(Section.TOPICS, Section.TOPIC_CONFIGS))
                     .build()
                     .observe();

@@ -12,6 +12,8 @@ import io.quorate.result.AbstractPlan;
 import io.quorate.result.Consent;
 import io.quorate.result.Finding;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -127,7 +129,8 @@ public final class TopicChanges extends AbstractPlan {
     }
 
     /**
-     * Combines this plan with the one that was made after it had been applied. Each step keeps its checks.
+     * Combines this plan with the one that was made after it had been applied. Each step keeps its checks. A step of this
+     * plan is left out if the later plan changes one of its values again, because the facts could show only one of the two changes.
      *
      * @param next the later plan
      * @return the steps of both plans, and the violations that the later one leaves out
@@ -138,13 +141,18 @@ public final class TopicChanges extends AbstractPlan {
             throw new IllegalArgumentException(
                     "Did not combine plans for the clusters " + clusterId + " and " + next.clusterId + ".");
         }
+        Map<String, String> laterChanges = new HashMap<>(next.facts());
+        laterChanges.values().removeIf(value -> !PlanFacts.isChange(value));
+        List<TopicStep> earlier = steps.stream()
+                .filter(step -> Collections.disjoint(factsOf(List.of(step)).keySet(), laterChanges.keySet()))
+                .toList();
         return new TopicChanges(
                 clusterId,
-                Stream.concat(steps.stream(), next.steps.stream()).toList(),
+                Stream.concat(earlier.stream(), next.steps.stream()).toList(),
                 next.leftOut,
                 basis.followedBy(next.basis),
                 some -> approvalOfSteps.apply(some).addPart(next.approvalOfSteps.apply(some)),
-                () -> approvalOfSteps.apply(steps).addPart(next.approval()),
+                () -> approvalOfSteps.apply(earlier).addPart(next.approval()),
                 next.missingConsents);
     }
 
@@ -239,8 +247,12 @@ public final class TopicChanges extends AbstractPlan {
 
     @Override
     public SortedMap<String, String> facts() {
+        return factsOf(steps);
+    }
+
+    private SortedMap<String, String> factsOf(List<TopicStep> selectedSteps) {
         PlanFacts facts = new PlanFacts("topics", clusterId);
-        for (TopicStep step : steps) {
+        for (TopicStep step : selectedSteps) {
             String of = " of topic " + step.topic();
             switch (step) {
                 case TopicStep.Create create -> {

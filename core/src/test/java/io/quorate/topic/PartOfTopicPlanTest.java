@@ -73,6 +73,17 @@ class PartOfTopicPlanTest {
                 .toJson());
     }
 
+    @Test
+    void aCombinedPlanHasNoStepThatItsFactsDoNotShow() {
+        TopicChanges first = report.plan(Mode.RECONCILE, BOTH);
+        TopicChanges second = TopicValidationTest.report(
+                        report.state(), TopicPolicy.named("orders").config("retention.ms", "999"))
+                .plan(Mode.RECONCILE, BOTH);
+
+        assertThat(first.followedBy(second).steps())
+                .containsExactly(first.steps().getLast(), second.steps().getFirst());
+    }
+
     private static boolean isOfOrders(TopicStep step) {
         return step.topic().equals("orders");
     }

@@ -166,8 +166,7 @@ public final class AccessOperations {
 
     private AccessChanges plan(
             AccessState state, Collection<AclBinding> present, Collection<AclBinding> absent, Consent... consents) {
-        Observed<ClusterFeatures> features = ClusterObserver.builder(context.admin())
-                .callTimeout(context.callTimeout())
+        Observed<ClusterFeatures> features = new ClusterObserver.Builder(context)
                 .sections(EnumSet.of(Section.FEATURES))
                 .build()
                 .observe()

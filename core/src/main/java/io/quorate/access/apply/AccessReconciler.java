@@ -131,11 +131,7 @@ public final class AccessReconciler {
     }
 
     private ClusterState observeCluster(Set<Section> sections) {
-        return ClusterObserver.builder(context.admin())
-                .callTimeout(context.callTimeout())
-                .sections(sections)
-                .build()
-                .observe();
+        return new ClusterObserver.Builder(context).sections(sections).build().observe();
     }
 
     private static AccessState state(ClusterState cluster, AccessBackup access) {

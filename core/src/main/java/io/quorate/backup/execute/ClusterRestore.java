@@ -65,12 +65,12 @@ import java.util.function.Supplier;
 public final class ClusterRestore {
     private final AdminCalls calls;
     private final RestoreObserver observer;
-    private final boolean assumeVisible;
+    private final FeatureContext context;
 
     /** For Quorate's own use. Call {@code quorate.restore()} instead. */
     public ClusterRestore(FeatureContext context, Optional<Records> records) {
         this.calls = context.calls();
-        this.assumeVisible = context.assumesAllTopicsVisible();
+        this.context = context;
         this.observer = new RestoreObserver(context, records);
     }
 
@@ -160,10 +160,8 @@ public final class ClusterRestore {
     }
 
     private ClusterState observeTopicsAndFeatures() {
-        ClusterObserver.Builder topics = ClusterObserver.builder(calls.admin())
-                .callTimeout(calls.callTimeout())
-                .sections(EnumSet.of(Section.TOPICS, Section.FEATURES));
-        return (assumeVisible ? topics.assumeAllTopicsVisible() : topics)
+        return new ClusterObserver.Builder(context)
+                .sections(EnumSet.of(Section.TOPICS, Section.FEATURES))
                 .build()
                 .observe();
     }

@@ -401,8 +401,9 @@ final class OffsetRules {
             if (accepted) {
                 return new WithWarning(decision, reason, forward ? SKIPPING : List.of());
             }
-            // A group that is at the end already lacks no consent, because it would not be moved.
-            String consent = forward ? askForConsent.apply(item, SKIPPING) : Steps.consentRemedy(item, SKIPPING);
+            // A group with a commit only gets a warning, so the plan does not require that it be moved to the end.
+            String consent =
+                    current == null ? askForConsent.apply(item, SKIPPING) : Steps.consentRemedy(item, SKIPPING);
             return notFound.apply(reason, Reasons.concat(consent, "; or " + remedy));
         }
         Optional<String> unchecked =

@@ -166,7 +166,7 @@ public final class PlanFacts {
             if (current == null) {
                 (isContext(subject, value) ? contextDifferences : differences)
                         .add(subject + ": approved " + value + ", now not in the plan"
-                                + (value.contains(ARROW) ? " (already applied, or no longer possible)" : ""));
+                                + (isChange(value) ? " (already applied, or no longer possible)" : ""));
             } else {
                 differences.add(subject + ": approved " + value + ", now " + current);
             }
@@ -180,7 +180,12 @@ public final class PlanFacts {
         return differences.isEmpty() ? contextDifferences : differences;
     }
 
+    /** Whether the value of a fact is that of a change, and not one of its context. */
+    public static boolean isChange(String value) {
+        return value.contains(ARROW);
+    }
+
     private static boolean isContext(String subject, String value) {
-        return !value.contains(ARROW) && CONTEXT_SUBJECT.matcher(subject).matches();
+        return !isChange(value) && CONTEXT_SUBJECT.matcher(subject).matches();
     }
 }

@@ -123,9 +123,12 @@ class RestoreProperties {
 
         consented.requireSameAs(filed.toJson());
         assertThat(consented.requiredConsents()).isEmpty();
-        assertThat(consented.describe()).doesNotContain("Builder.consent(", "consent to that");
-        assertThat(consented.facts())
-                .isEqualTo(target.plan(backup, options.withEveryConsent()).facts());
+        assertThat(consented.steps(RestoreStep.Outcome.REFUSED))
+                .isEqualTo(target.plan(backup, options.withEveryConsent()).steps(RestoreStep.Outcome.REFUSED));
+        assertThat(answer)
+                .allMatch(consent -> filed.steps(RestoreStep.Outcome.REFUSED).stream()
+                        .anyMatch(step -> step.section() == RestoreSection.OFFSETS
+                                || step.subject().equals(consent.subject().text())));
         assertThat(answer).noneMatch(consent -> consent.subject() instanceof Subject.Other);
         filed.steps().forEach(EqualValues::assertCopyBehavesAlike);
         EqualValues.assertCopyBehavesAlike(backup.groups());
