@@ -49,11 +49,7 @@ public abstract class AbstractPlan implements Plan {
         return describe();
     }
 
-    /**
-     * {@return the consents that the plan lacks, in any order, and possibly repeated}
-     *
-     * @hidden
-     */
+    /** {@return the consents that the plan lacks, in any order, and possibly repeated} */
     protected Collection<? extends Consent> findMissingConsents() {
         return List.of();
     }
@@ -63,15 +59,10 @@ public abstract class AbstractPlan implements Plan {
      *
      * @param json the keys that every ticket begins with
      * @return the same object
-     * @hidden
      */
     protected abstract JsonObject addDetails(JsonObject json);
 
-    /**
-     * {@return a new object with the terms and the pending facts of the ticket}
-     *
-     * @hidden
-     */
+    /** {@return a new object with the terms and the pending facts of the ticket} */
     protected Approval approval() {
         return new Approval();
     }
@@ -80,7 +71,6 @@ public abstract class AbstractPlan implements Plan {
      * {@return the approval of a plan that is part of another}
      *
      * @param part that plan
-     * @hidden
      */
     protected static Approval approvalOf(AbstractPlan part) {
         return part.approval();
@@ -90,7 +80,6 @@ public abstract class AbstractPlan implements Plan {
      * {@return why the facts, the checksums and the terms of a ticket do not cover this plan; empty if they do}
      *
      * @param approvedJson the ticket
-     * @hidden
      */
     protected List<String> differencesFrom(String approvedJson) {
         return approval().differences(facts(), approvedJson);
@@ -101,7 +90,6 @@ public abstract class AbstractPlan implements Plan {
      * void the tickets that were written without it.
      *
      * @param approvedJson the ticket
-     * @hidden
      */
     protected List<String> differencesInDetails(String approvedJson) {
         return List.of();
