@@ -878,7 +878,7 @@
       <properties>
         <quorate.unit.tags>any() | none()</quorate.unit.tags>
         <quorate.it.tags>!smoke &amp; !full</quorate.it.tags>
-        <quorate.tries.percent>100</quorate.tries.percent>
+        <quorate.tries.percent>25</quorate.tries.percent>
         <quorate.boot.skip>${skipITs}</quorate.boot.skip>
         <jacoco.skip>false</jacoco.skip>
       </properties>
@@ -905,7 +905,7 @@
               <artifactId>maven-surefire-plugin</artifactId>
               <executions>
                 <execution>
-                  <id>properties-with-all-tries</id>
+                  <id>properties-with-more-tries</id>
                   <goals>
                     <goal>test</goal>
                   </goals>

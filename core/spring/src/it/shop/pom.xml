@@ -86,6 +86,10 @@
       <activation>
         <activeByDefault>true</activeByDefault>
       </activation>
+      <properties>
+        <!-- It takes over a minute, and the check itself uses nothing of Spring, so it runs on the other line, in the full tier. -->
+        <surefire.excludes>**/DeliveryTest.java</surefire.excludes>
+      </properties>
       <dependencies>
         <dependency>
           <groupId>org.springframework.boot</groupId>
@@ -97,8 +101,6 @@
       <id>spring-boot-3</id>
       <properties>
         <spring-boot.version>3.5.16</spring-boot.version>
-        <!-- It takes over a minute, and the check itself uses nothing of Spring. -->
-        <surefire.excludes>**/DeliveryTest.java</surefire.excludes>
       </properties>
       <dependencies>
         <dependency>

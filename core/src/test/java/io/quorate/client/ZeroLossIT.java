@@ -79,6 +79,7 @@ class ZeroLossIT {
     }
 
     @Test
+    @Tag("full")
     void whatTheZeroLossProducerWasToldIsThereSurvivesTheLeader(
             TestCluster cluster, Faults faults, @KafkaTopic String topic) throws Exception {
         ClientConfig config =

@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Nodes that are started from the rendered files form the declared cluster. Each layout and each release is in it;
  * {@code -Dquorate.layouts=all} runs all of their combinations.
  */
+@Tag("full")
 class RenderedClusterIT {
     private static final String CURRENT = KafkaDistribution.CURRENT;
 
@@ -59,7 +60,6 @@ class RenderedClusterIT {
 
     /** Docker maps each published port to the same port of the container, so here the brokers listen on it themselves. */
     @Test
-    @Tag("full")
     void aClientOnTheHostReachesEveryBrokerAtThePortsThatComposePublishes() throws Exception {
         ClusterTopologyBuilder builder = ClusterTopology.builder(ClusterTopology.randomClusterId())
                 .release(CURRENT)
@@ -113,7 +113,6 @@ class RenderedClusterIT {
 
     @ParameterizedTest
     @MethodSource("layouts")
-    @Tag("full")
     void nodesFromRenderedFilesFormTheDeclaredCluster(Layout layout, String release) throws Exception {
         Map<String, Object> client = new HashMap<>();
         ClusterTopology topology = topology(layout, release, client);

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What Quorate does to the log of an application, and with the application's versions of libraries. Each runs in its own JVM. */
@@ -27,6 +28,7 @@ class HostLibrariesIT {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 
     @Test
+    @Tag("full")
     void aMonitorLogsLittleInAnOutage() throws Exception {
         Examples.Ended ended = Examples.run(CLASS_PATH, Outage.class);
 

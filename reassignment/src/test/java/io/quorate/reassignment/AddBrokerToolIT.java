@@ -31,6 +31,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the tool of docs/reassignment.md as a process, and follows that page to take an emptied broker back into use. */
 @Timeout(300)
+@Tag("full")
 class AddBrokerToolIT {
     /** A child of a non-interactive shell may ignore SIGINT, so the default is SIGTERM, which runs the same hook. */
     private static final String SIGNAL = System.getProperty("quorate.test.signal", "TERM");

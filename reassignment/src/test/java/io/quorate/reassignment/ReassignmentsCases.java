@@ -48,6 +48,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -194,6 +195,7 @@ abstract class ReassignmentsCases {
     }
 
     @Test
+    @Tag("full")
     void twoThrottledRunsThatStartTogetherTakeTurns() throws Exception {
         create("left", 0, List.of(List.of(1)));
         create("right", 0, List.of(List.of(1)));
@@ -296,6 +298,7 @@ abstract class ReassignmentsCases {
     }
 
     @Test
+    @Tag("full")
     void aReceiverThatRestartsForLongerThanItsGraceKeepsItsCopy() throws Exception {
         create("long", 200, List.of(List.of(1)));
         List<ReassignmentEvent> events = new CopyOnWriteArrayList<>();

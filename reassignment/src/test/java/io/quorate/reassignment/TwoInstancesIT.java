@@ -310,6 +310,7 @@ class TwoInstancesIT {
 
     @Test
     @Order(8)
+    @Tag("full")
     void aRunHoldsTheBrokersOfItsCopiesAndWaitsForThoseOfOthers() throws Exception {
         one.claims().enable();
         create("first", 30, 1);

@@ -73,6 +73,7 @@ import org.junit.jupiter.api.Timeout;
  * handlers, at most two may wait: on 2.8.2 under monitors with the starter's defaults, and on 3.9.2 for each kind of request and for
  * concurrent callers. Only a probe that is lost and repeated adds another.
  */
+@Tag("full")
 class ZooKeeperOutageIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration CALL = Duration.ofSeconds(6);
@@ -134,7 +135,6 @@ class ZooKeeperOutageIT {
     }
 
     @Test
-    @Tag("full")
     void aRestartedBrokerIsProbedLongBeforeTheIntervalEnds() throws Exception {
         try (TestCluster cluster =
                 brokers("3.9.2", 1).property("connections.max.idle.ms", "5000").start()) {
@@ -155,7 +155,6 @@ class ZooKeeperOutageIT {
     }
 
     @Test
-    @Tag("full")
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void thirtyMonitorsAMoveAndAProducerOutlastFiveMinutes() throws Exception {
         try (TestCluster cluster = brokers("2.8.2", 2).start();
@@ -196,7 +195,6 @@ class ZooKeeperOutageIT {
     }
 
     @Test
-    @Tag("full")
     void monitorsThatStartInTheOutageHoldNoMoreWhenTheBrokerClosesIdleConnections() throws Exception {
         try (TestCluster cluster =
                 brokers("3.9.2", 1).property("connections.max.idle.ms", "12000").start()) {
@@ -218,7 +216,6 @@ class ZooKeeperOutageIT {
     }
 
     @Test
-    @Tag("full")
     void everyKindOfRequestHoldsAtMostTwoHandlersAndNamesZooKeeper() throws Exception {
         try (TestCluster cluster = brokers("3.9.2", 1)
                 .property("num.io.threads", "48")
@@ -253,7 +250,6 @@ class ZooKeeperOutageIT {
     }
 
     @Test
-    @Tag("full")
     void readsGetPastABrokerThatHasJustFrozen() throws Exception {
         try (TestCluster cluster = brokers("2.8.2", 2).start()) {
             write(producer(cluster, Map.of(0, List.of(1, 2), 1, List.of(2, 1))), Duration.ofSeconds(1));

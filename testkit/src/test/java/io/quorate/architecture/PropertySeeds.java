@@ -22,7 +22,7 @@ public final class PropertySeeds implements AroundPropertyHook {
             context.attributes().setSeed(seed);
         }
         int tries = context.attributes().tries().orElse(JQWIK_DEFAULT_TRIES);
-        context.attributes().setTries(Math.max(1, tries * Integer.getInteger("quorate.tries.percent", 100) / 100));
+        context.attributes().setTries(Sweeps.share(tries));
         return property.execute();
     }
 

@@ -25,6 +25,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -338,6 +339,7 @@ class PropertyEffectsIT {
     }
 
     @Test
+    @Tag("full")
     void aStatedRequestTimeoutLetsTheCheckAndTheMonitorOutlastASlowLogin() throws Exception {
         int port = KAFKA.cluster().node(1).clientEndpoint().orElseThrow().port();
         try (SlowBootstrap slow = new SlowBootstrap(port, Duration.ofSeconds(10))) {

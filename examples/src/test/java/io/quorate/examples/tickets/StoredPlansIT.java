@@ -45,6 +45,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -258,6 +259,7 @@ class StoredPlansIT {
 
     @Order(3)
     @Test
+    @Tag("full")
     void anUncleanElectionIsAppliedUnlessItsPartitionHasChanged() throws Exception {
         String valid = Ticket.ELECTION.topic("valid");
         String outdated = Ticket.ELECTION.topic("outdated");

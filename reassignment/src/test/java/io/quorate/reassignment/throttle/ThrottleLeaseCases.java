@@ -46,6 +46,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The throttle configs of the brokers are the same for all tests, so each gives back what it takes. */
@@ -146,6 +147,7 @@ public abstract class ThrottleLeaseCases {
     }
 
     @Test
+    @Tag("full")
     void goesOnWithoutADeadBrokerAndWritesItsJournalMeanwhile() throws Exception {
         create("dead", List.of(1, 2, 3));
         TopicJournal topicJournal =

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clusters that are shared among these tests alone; they end when the directory with their states is deleted. */
+@Tag("full")
 class SharedClusterIT {
     private static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
     private static final ConfigResource BROKER = new ConfigResource(ConfigResource.Type.BROKER, "1");
@@ -134,7 +135,6 @@ class SharedClusterIT {
     }
 
     @Test
-    @Tag("full")
     void aClusterWhoseSecretsAreGoneIsStoppedAndReplaced() throws Exception {
         TestClusterBuilder secured = TestCluster.builder().nodes(1).security(Security.saslScram());
         ProcessHandle broker;
@@ -152,7 +152,6 @@ class SharedClusterIT {
     }
 
     @Test
-    @Tag("full")
     void whoAsksMeanwhileOrForAnotherSettingGetsAnotherCluster() {
         TestClusterBuilder one = TestCluster.builder().nodes(1);
         String first;
@@ -171,7 +170,6 @@ class SharedClusterIT {
     }
 
     @Test
-    @Tag("full")
     void faultsAreUndoneForTheNextUserAndWhatWasChangedForGoodIsReplaced() {
         TestClusterBuilder racked = TestCluster.builder().nodes(1).racks("a");
         String first;
@@ -193,7 +191,6 @@ class SharedClusterIT {
     }
 
     @Test
-    @Tag("full")
     void startsAlsoIfItsBrokersHaveToWaitForTheQuorum() {
         try (TestCluster cluster = take(TestCluster.builder()
                 .node(NodeSpec.controller(101))
@@ -205,7 +202,6 @@ class SharedClusterIT {
     }
 
     @Test
-    @Tag("full")
     void itEndsByItselfWhenNobodyUsesItAnyMore(@TempDir Path own) {
         TestCluster cluster = take(TestCluster.builder().nodes(1), own, Duration.ofSeconds(2));
         ProcessHandle node =
@@ -230,7 +226,6 @@ class SharedClusterIT {
     }
 
     @Test
-    @Tag("full")
     void aUserWhoIsKilledDoesNotKeepIt(@TempDir Path own) throws Exception {
         Process user = new ProcessBuilder(
                         NodeJava.current().executable().toString(),

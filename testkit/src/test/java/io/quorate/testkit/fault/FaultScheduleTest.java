@@ -4,6 +4,7 @@ package io.quorate.testkit.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.architecture.Sweeps;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -34,7 +35,7 @@ class FaultScheduleTest {
 
     @Test
     void noLimitIsBrokenInThePlanNorOnASimulatedClusterWhateverTheSeed() {
-        thousandSeeds().forEach(FaultScheduleTest::noLimitIsBroken);
+        thousandSeeds().limit(Sweeps.share(1000)).forEach(FaultScheduleTest::noLimitIsBroken);
     }
 
     private static void noLimitIsBroken(long seed) {

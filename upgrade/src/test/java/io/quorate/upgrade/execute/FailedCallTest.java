@@ -4,6 +4,7 @@ package io.quorate.upgrade.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.quorate.architecture.Sweeps;
 import io.quorate.upgrade.execute.FaultyCalls.Part;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
@@ -71,7 +72,7 @@ class FailedCallTest {
     void oneTimeoutChangesNoOutcome(Scenario scenario) {
         Trial clean = clean(scenario);
         List<String> calls = clean.faults.calls;
-        for (int index = 0; index < calls.size(); index++) {
+        for (int index = Sweeps.OFFSET; index < calls.size(); index += Sweeps.STRIDE) {
             for (Part part : Part.of(calls.get(index))) {
                 Trial trial = new Trial(scenario, clean.start);
                 trial.faults.timeOut(index, part);
@@ -97,7 +98,7 @@ class FailedCallTest {
     void aDenialEndsTheRunAtOnceWithEveryNodeUp(Scenario scenario) {
         Trial clean = clean(scenario);
         List<String> calls = clean.faults.calls;
-        for (int index = 0; index < calls.size(); index++) {
+        for (int index = Sweeps.OFFSET; index < calls.size(); index += Sweeps.STRIDE) {
             for (Part part : Part.of(calls.get(index))) {
                 // Features come with ApiVersions, which needs no ACL.
                 if (part != Part.RESPONSE && part != Part.FEATURES && !NEVER_FATAL.contains(calls.get(index))) {

@@ -3,6 +3,7 @@ package io.quorate.upgrade.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.architecture.Sweeps;
 import io.quorate.claim.Claims;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.plan.UpgradePlan;
@@ -93,7 +94,7 @@ class FailedLoginTest {
     void aShortOutageFromAnyLaterCallChangesNoOutcome(String change) {
         Run whole = new Run(change);
         Outcome expected = whole.with(() -> false, SHORT).outcome();
-        for (int call = 3; call <= whole.calls; call++) {
+        for (int call = 3 + Sweeps.OFFSET; call <= whole.calls; call += Sweeps.STRIDE) {
             Run run = new Run(change);
             int first = call;
             UpgradeResult result = run.with(() -> run.calls == first, SHORT);
@@ -111,7 +112,7 @@ class FailedLoginTest {
     void aLongOutageFromAnyCallRevertsNothingAndLeavesNoNodeDown(String change) {
         Run whole = new Run(change);
         whole.with(() -> false, LONG).requireSuccess();
-        for (int call = 3; call <= whole.calls; call++) {
+        for (int call = 3 + Sweeps.OFFSET; call <= whole.calls; call += Sweeps.STRIDE) {
             Run run = new Run(change);
             int first = call;
             String text = run.with(() -> run.calls == first, LONG).describe();

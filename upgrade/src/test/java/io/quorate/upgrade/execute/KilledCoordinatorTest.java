@@ -3,6 +3,7 @@ package io.quorate.upgrade.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.architecture.Sweeps;
 import io.quorate.upgrade.journal.UpgradeJournal;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.NodeRole;
@@ -103,7 +104,7 @@ class KilledCoordinatorTest {
     private static void killEverywhere(
             Supplier<Simulation> clusters, List<Act> before, Act act, KillingJournal.Moment moment) {
         int killed = 0;
-        for (int record = 1; record < MOST_RECORDS; record++) {
+        for (int record = 1 + Sweeps.OFFSET; record < MOST_RECORDS; record += Sweeps.STRIDE) {
             Simulation simulation = clusters.get();
             UpgradePlan plan = simulation.plan(request -> request.parallelism(Parallelism.withinOneRack(2)));
             for (Act first : before) {
@@ -115,7 +116,7 @@ class KilledCoordinatorTest {
                 assertThat(killed).isGreaterThan(10);
                 return;
             }
-            killed++;
+            killed += Sweeps.STRIDE;
 
             UpgradeResult resumed = simulation.run(coordinator -> act.part().apply(coordinator, plan));
 

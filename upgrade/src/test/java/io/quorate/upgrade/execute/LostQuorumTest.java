@@ -4,6 +4,7 @@ package io.quorate.upgrade.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.quorate.architecture.Sweeps;
 import io.quorate.cluster.ControllerEndpoint;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Gap;
@@ -621,7 +622,7 @@ class LostQuorumTest {
     @ParameterizedTest
     @CsvSource({"CONTROLLER,true", "COMBINED,true", "CONTROLLER,false"})
     void aRunThatIsKilledAtAnyRecordIsRolledBackOrRepeated(NodeRole role, boolean rollsBack) {
-        for (int record = 3; record < 200; record++) {
+        for (int record = 3 + Sweeps.OFFSET; record < 200; record += Sweeps.STRIDE) {
             Scene scene = new Scene(role, 3);
             scene.reachesControllers = false;
             Simulation whole = scene.simulation;

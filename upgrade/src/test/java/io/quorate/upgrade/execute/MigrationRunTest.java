@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.architecture.Sweeps;
 import io.quorate.upgrade.internal.migration.MigrationAccess;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.journal.UpgradeJournal;
@@ -154,7 +155,7 @@ class MigrationRunTest {
     }
 
     private static void killEverywhere(List<Mode> before, Mode mode, KillingJournal.Moment moment) {
-        for (int record = 1; record < MOST_RECORDS; record++) {
+        for (int record = 1 + Sweeps.OFFSET; record < MOST_RECORDS; record += Sweeps.STRIDE) {
             SimulatedMigration migration = new SimulatedMigration();
             before.forEach(first -> run(migration, first));
             KillingJournal journal = new KillingJournal(migration.simulation.journal(), record, moment);

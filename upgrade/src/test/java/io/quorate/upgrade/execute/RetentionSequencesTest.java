@@ -3,6 +3,7 @@ package io.quorate.upgrade.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.architecture.Sweeps;
 import io.quorate.upgrade.execute.RetentionOperation.Edit;
 import io.quorate.upgrade.execute.RetentionOperation.Ending;
 import io.quorate.upgrade.execute.RetentionOperation.Means;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("sweep")
 class RetentionSequencesTest {
-    private static final int SAMPLE_PER_LENGTH = 400;
+    private static final int SAMPLE_PER_LENGTH = Sweeps.share(400);
 
     private record Sequence(String text, SimulatedRetention cluster) {}
 

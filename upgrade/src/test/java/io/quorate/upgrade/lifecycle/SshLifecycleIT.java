@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -42,6 +43,7 @@ class SshLifecycleIT {
     private Path root;
 
     @Test
+    @Tag("full")
     void upgradesABrokerThatAShellStarts() throws Exception {
         ScriptHost host = new ScriptHost(root, ScriptHost.CURRENT_SCRIPT);
         try (LoopbackSshd sshd = sshd()) {
