@@ -150,6 +150,9 @@ class ConfigPlannerTest {
         ConfigPlan unvalidated = ConfigPlanner.plan(seen, update, writes -> Optional.of(new TimeoutException("late")));
 
         assertThat(rejected.refusals()).singleElement().asString().endsWith("bad [hidden]");
+        assertThat(List.of(update, rejected, unvalidated))
+                .allSatisfy(value ->
+                        assertThat(value.toString()).contains("broker 1").doesNotContain("hunter2"));
         assertThat(unvalidated.describe())
                 .contains("not validated", "cannot be rolled back", "consent to [AVAILABILITY]");
         assertThat(unvalidated.basis().objectionsToUndo(seen))

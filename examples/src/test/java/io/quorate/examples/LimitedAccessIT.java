@@ -17,6 +17,7 @@ import io.quorate.backup.plan.RestorePlan;
 import io.quorate.backup.plan.RestoreSection;
 import io.quorate.backup.plan.RestoreStep;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.TopicVisibility;
 import io.quorate.group.transaction.OpenTransaction;
 import io.quorate.group.transaction.OpenTransactions;
 import io.quorate.health.HealthCheck;
@@ -38,6 +39,9 @@ import io.quorate.testkit.security.Security;
 import io.quorate.time.ManualTime;
 import io.quorate.time.Time;
 import io.quorate.topic.ExistingTopics;
+import io.quorate.topic.TopicPolicies;
+import io.quorate.topic.TopicPolicy;
+import io.quorate.topic.apply.PartitionCondition;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,6 +94,7 @@ class LimitedAccessIT {
                                 AccessRole.INSPECT.acls("User:backup", "*", "*"),
                                 AccessRole.INSPECT.acls("User:health", "*", "*"),
                                 AccessRole.READ_TOPICS.acls("User:health", "*", "shop.orders"),
+                                AccessRole.READ_TOPICS.acls("User:reader", "*", "*"),
                                 AccessRole.REASSIGN.acls("User:mover", "*", "*"),
                                 AccessRole.OPERATE.acls("User:ops", "*", "*"),
                                 AccessRole.MANAGE_TOPICS.acls("User:ops", "*", "shop.*"),
@@ -193,6 +198,35 @@ class LimitedAccessIT {
             assertThat(RestartSafety.check(quorate.observe(), Set.of(2)).describe())
                     .contains("Unsafe", "bank.ledger");
             assertThat(quorate.health().describe()).startsWith("UNKNOWN").contains("bank.ledger");
+        }
+    }
+
+    /** Without DESCRIBE on the cluster, nothing shows that this principal sees every topic. */
+    @Test
+    void topicFeaturesTakeTheAssumptionThatAllTopicsAreVisibleFromTheirQuorate() {
+        TopicPolicies everyTopic = TopicPolicies.builder()
+                .topic(TopicPolicy.matching(".*")
+                        .config("flush.messages", "9223372036854775807")
+                        .build())
+                .build();
+        try (Admin admin = as("reader")) {
+            for (boolean isAssumed : List.of(false, true)) {
+                Quorate quorate = isAssumed
+                        ? Quorate.builder(admin).assumeAllTopicsVisible().build()
+                        : Quorate.using(admin);
+
+                assertThat(quorate.topics()
+                                .observe(everyTopic)
+                                .state()
+                                .topicVisibility()
+                                .status())
+                        .isEqualTo(
+                                isAssumed ? TopicVisibility.Status.ASSUMED_COMPLETE : TopicVisibility.Status.UNKNOWN);
+                assertThat(quorate.topicOperations()
+                                .partitions(PartitionCondition.UNAVAILABLE)
+                                .isComplete())
+                        .isEqualTo(isAssumed);
+            }
         }
     }
 

@@ -3,7 +3,7 @@ package io.quorate.reassignment.plan;
 
 import io.quorate.Quorate;
 import io.quorate.architecture.ImmutableValues;
-import io.quorate.reassignment.internal.context.FeatureContexts;
+import io.quorate.internal.facade.FeatureContexts;
 import io.quorate.reassignment.throttle.TimeWindow;
 import java.time.LocalTime;
 import java.time.ZoneOffset;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Passes the settings of a {@code Quorate} to the features of this module. Internal. */
+/** What the features of this module take beside the context of their {@code Quorate}. */
 @NullMarked
 package io.quorate.upgrade.internal.context;
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.upgrade.internal.context;
+package io.quorate.internal.facade;
 
 import io.quorate.Quorate;
 import io.quorate.internal.context.FeatureContext;
 
-/** Gives this module's entry points the context of a {@link Quorate}, which no public method of core may return. */
+/** Gives the entry points of other modules the context of a {@link Quorate}, which none of its public methods may return. */
 public final class FeatureContexts {
     private FeatureContexts() {}
 
