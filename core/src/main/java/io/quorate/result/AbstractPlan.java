@@ -2,6 +2,7 @@
 package io.quorate.result;
 
 import io.quorate.internal.document.JsonObject;
+import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
 import java.util.Collection;
@@ -34,7 +35,13 @@ public abstract class AbstractPlan implements Plan {
                 .writeTicket(addDetails(PlanFacts.beginJson(isExecutable(), facts)
                         .put(
                                 "requiredConsents",
-                                requiredConsents().stream().map(Consent::text).toList())));
+                                JsonParts.array(
+                                        requiredConsents(),
+                                        consent -> JsonObject.of(
+                                                        "subject",
+                                                        consent.subject().text())
+                                                .put("risk", consent.risk())
+                                                .put("text", consent.text())))));
     }
 
     @Override

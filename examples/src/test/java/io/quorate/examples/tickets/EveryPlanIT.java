@@ -158,7 +158,9 @@ class EveryPlanIT {
     private static Set<Consent> approve(String ticket) {
         Map<?, ?> json = (Map<?, ?>) new Load(LoadSettings.builder().build()).loadFromString(ticket);
         return ((List<?>) json.get("requiredConsents"))
-                .stream().map(text -> Consent.parse((String) text)).collect(Collectors.toSet());
+                .stream()
+                        .map(consent -> Consent.parse((String) ((Map<?, ?>) consent).get("text")))
+                        .collect(Collectors.toSet());
     }
 
     private static TestClusterBuilder threeBrokers() {
