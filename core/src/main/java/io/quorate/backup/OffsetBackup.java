@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param log the log's offset range when the committed offset was read; empty if not requested
  * @param isRecordTimeUnchecked whether the record time may be that of a transaction marker, because the export had no record reader, or no
  *     READ on the topic. That does not make a backup incomplete. It is false if the cluster has never had a transaction, and in a backup
- *     without the key {@code markerCheck}. A check that was tried and failed is a gap instead
+ *     without the key {@code transactionMarkerCheck}. A check that was tried and failed is a gap instead
  */
 public record OffsetBackup(
         CommittedOffset commit, Optional<Instant> recordTime, Optional<LogRange> log, boolean isRecordTimeUnchecked) {

@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each call has its own timeout. Topics, groups and configs are requested in batches of at most 200, and partitions in batches of at
  * most 1000, except that all offsets of a group are requested together.
  *
- * <p>Thread-safe. The caller owns the {@code Admin} and closes it.
+ * <p>Thread-safe.
  */
 public final class ClusterExport {
 

@@ -37,7 +37,7 @@ import org.apache.kafka.common.KafkaException;
  * open. Aborting a hanging transaction needs {@code CLUSTER_ACTION} on the cluster. Aborting any other transaction needs {@code WRITE} on
  * its transactional id.
  *
- * <p>Thread-safe. The caller owns the {@code Admin} client and closes it.
+ * <p>Thread-safe.
  */
 public final class TransactionChanges {
     private final AdminCalls calls;

@@ -44,7 +44,7 @@ import org.apache.kafka.common.TopicPartition;
  * <p>The principal needs DELETE on the topics, and DESCRIBE on the groups so that the plan can list them. To move a group, it needs READ on
  * the group and on the topic.
  *
- * <p>This class is thread-safe. The caller owns the {@code Admin} client and closes it. If no broker responds, each method throws
+ * <p>This class is thread-safe. If no broker responds, each method throws
  * {@link io.quorate.observe.ClusterObservationException}.
  *
  * <p>A plan is refused if a topic is internal or has {@code cleanup.policy=compact}, or if a partition has no leader. It is also refused if

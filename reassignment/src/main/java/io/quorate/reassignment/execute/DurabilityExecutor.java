@@ -36,7 +36,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <p>Requires Kafka 2.4 or later. Adding controllers to the quorum requires Kafka 3.9 or later in KRaft mode (KIP-853).
  *
- * <p>Thread-safe. The caller owns the {@code Admin} and must not close it before the run has ended.
+ * <p>Thread-safe. Do not close the {@code Quorate} before the run has ended.
  */
 public final class DurabilityExecutor {
 
