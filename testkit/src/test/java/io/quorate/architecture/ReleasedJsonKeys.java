@@ -36,6 +36,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -196,6 +197,9 @@ public abstract class ReleasedJsonKeys {
         }
         if (type == Supplier.class) {
             return (Supplier<Object>) () -> first;
+        }
+        if (type == Function.class) {
+            return (Function<Object, Object>) input -> arguments[1];
         }
         if (type == Predicate.class) {
             return Predicate.isEqual(first);
