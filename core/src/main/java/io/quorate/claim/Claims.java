@@ -82,7 +82,12 @@ public final class Claims implements AutoCloseable {
         this.ignoresUnreadable = ignoresUnreadable;
     }
 
-    /** For Quorate's own use. Call {@code quorate.claims()} instead. */
+    /**
+     * For Quorate's own use. Call {@code quorate.claims()} instead.
+     *
+     * @param context the settings of the {@code Quorate}
+     * @param settings its client settings, if it has any
+     */
     public Claims(FeatureContext context, @Nullable Map<String, ?> settings) {
         this(
                 context.calls(),

@@ -85,7 +85,11 @@ public final class Configs {
     private final ConfigReads reads;
     private final Time time;
 
-    /** For Quorate's own use. Call {@code quorate.configs()} instead. */
+    /**
+     * For Quorate's own use. Call {@code quorate.configs()} instead.
+     *
+     * @param context the settings of the {@code Quorate}
+     */
     public Configs(FeatureContext context) {
         this.calls = context.calls();
         this.time = context.time();

@@ -39,7 +39,11 @@ import org.apache.kafka.common.TopicPartition;
 public final class Elections {
     private final ElectionReader reader;
 
-    /** For Quorate's own use. Call {@code quorate.elections()} instead. */
+    /**
+     * For Quorate's own use. Call {@code quorate.elections()} instead.
+     *
+     * @param context the settings of the {@code Quorate}
+     */
     public Elections(FeatureContext context) {
         this.reader = new ElectionReader(context.calls(), context.time(), context.assumesAllTopicsVisible());
     }

@@ -217,7 +217,11 @@ public final class ConsumerGroups {
         private boolean everyType;
         private UnaryOperator<GroupObservation> selection = group -> group;
 
-        /** For Quorate's own use. Call {@code ConsumerGroups.builder(admin)} instead. */
+        /**
+         * For Quorate's own use. Call {@code ConsumerGroups.builder(admin)} instead.
+         *
+         * @param context the settings of the {@code Quorate}
+         */
         public Builder(FeatureContext context) {
             this.admin = context.admin();
             this.callTimeout = context.callTimeout();

@@ -58,7 +58,12 @@ public final class GroupChanges {
     private final ResetReader resets;
     private final ResetRun run;
 
-    /** For Quorate's own use. Call {@code quorate.groupChanges()} instead. */
+    /**
+     * For Quorate's own use. Call {@code quorate.groupChanges()} instead.
+     *
+     * @param context the settings of the {@code Quorate}
+     * @param records its reader of records, if it has client settings
+     */
     public GroupChanges(FeatureContext context, Optional<Records> records) {
         this.calls = context.calls();
         this.resets = new ResetReader(calls, context);

@@ -101,7 +101,11 @@ public final class ClusterObserver {
         private boolean assumeVisible;
         private Set<String> topicConfigKeys = Set.of();
 
-        /** For Quorate's own use. Call {@code ClusterObserver.builder(admin)} instead. */
+        /**
+         * For Quorate's own use. Call {@code ClusterObserver.builder(admin)} instead.
+         *
+         * @param context the settings of the {@code Quorate}
+         */
         public Builder(FeatureContext context) {
             this.admin = context.admin();
             this.callTimeout = context.callTimeout();

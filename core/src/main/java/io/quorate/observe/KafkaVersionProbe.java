@@ -48,7 +48,13 @@ public final class KafkaVersionProbe {
     private final Map<Integer, Endpoint> endpoints;
     private final ApiVersionsExchange exchange;
 
-    /** For Quorate's own use. Call {@code Upgrades.brokerVersions} instead. */
+    /**
+     * For Quorate's own use. Call {@code Upgrades.brokerVersions} instead.
+     *
+     * @param calls the calls to the cluster
+     * @param endpoints by node id, where to send an {@code ApiVersions} request
+     * @param sockets opens those connections
+     */
     public KafkaVersionProbe(AdminCalls calls, Map<Integer, Endpoint> endpoints, SocketFactory sockets) {
         this.calls = calls;
         this.endpoints = Map.copyOf(endpoints);

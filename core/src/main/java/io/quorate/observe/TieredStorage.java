@@ -58,7 +58,11 @@ public final class TieredStorage {
     private final AdminCalls calls;
     private final FeatureContext context;
 
-    /** For Quorate's own use. Call {@code quorate.tieredStorage()} instead. */
+    /**
+     * For Quorate's own use. Call {@code quorate.tieredStorage()} instead.
+     *
+     * @param context the settings of the {@code Quorate}
+     */
     public TieredStorage(FeatureContext context) {
         this.context = context;
         this.calls = context.calls();

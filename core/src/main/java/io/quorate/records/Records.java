@@ -65,7 +65,13 @@ public final class Records {
 
     private final ClusterAccess cluster;
 
-    /** For Quorate's own use. Call {@code quorate.records()} instead. */
+    /**
+     * For Quorate's own use. Call {@code quorate.records()} instead.
+     *
+     * @param context the settings of the {@code Quorate}
+     * @param clientSettings its client settings
+     * @param closed whether it has been closed
+     */
     public Records(FeatureContext context, Map<String, ?> clientSettings, BooleanSupplier closed) {
         this.cluster = new ClusterAccess(context.calls(), new ClientSettings(clientSettings), closed);
     }

@@ -67,7 +67,11 @@ public final class AccessOperations {
         this.brokerUsers = brokerUsers;
     }
 
-    /** For Quorate's own use. Call {@code quorate.access()} instead. */
+    /**
+     * For Quorate's own use. Call {@code quorate.access()} instead.
+     *
+     * @param context the settings of the {@code Quorate}
+     */
     public AccessOperations(FeatureContext context) {
         this(context, Caller.unknown(), Set.of());
     }

@@ -114,7 +114,11 @@ public final class AccessReconciler {
         return new AccessReconciler(FeatureContext.withDefaults(admin));
     }
 
-    /** For Quorate's own use. Call {@code quorate.policy()} instead. */
+    /**
+     * For Quorate's own use. Call {@code quorate.policy()} instead.
+     *
+     * @param context the settings of the {@code Quorate}
+     */
     public AccessReconciler(FeatureContext context) {
         this(context, Caller.unknown());
     }

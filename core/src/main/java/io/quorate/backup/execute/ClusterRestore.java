@@ -67,7 +67,12 @@ public final class ClusterRestore {
     private final RestoreObserver observer;
     private final FeatureContext context;
 
-    /** For Quorate's own use. Call {@code quorate.restore()} instead. */
+    /**
+     * For Quorate's own use. Call {@code quorate.restore()} instead.
+     *
+     * @param context the settings of the {@code Quorate}
+     * @param records its reader of records, if it has client settings
+     */
     public ClusterRestore(FeatureContext context, Optional<Records> records) {
         this.calls = context.calls();
         this.context = context;

@@ -62,7 +62,13 @@ public final class ClusterExport {
     private final boolean assumeVisible;
     private final @Nullable Records records;
 
-    /** For Quorate's own use. Call {@code quorate.backup()} instead. */
+    /**
+     * For Quorate's own use. Call {@code quorate.backup()} instead.
+     *
+     * @param context the settings of the {@code Quorate}
+     * @param records its reader of records, if it has client settings
+     * @param recordTimes the time limit for looking up the timestamps of committed offsets
+     */
     public ClusterExport(FeatureContext context, Optional<Records> records, Duration recordTimes) {
         this.calls = context.calls();
         this.callTimeout = context.callTimeout();

@@ -41,7 +41,12 @@ public final class RestoreObserver {
     private final Time time;
     private final @Nullable Records records;
 
-    /** For Quorate's own use. Call {@code quorate.restore()} instead. */
+    /**
+     * For Quorate's own use. Call {@code quorate.restore()} instead.
+     *
+     * @param context the settings of the {@code Quorate}
+     * @param records its reader of records, if it has client settings
+     */
     public RestoreObserver(FeatureContext context, Optional<Records> records) {
         this.export = new ClusterExport(context, Optional.empty(), Duration.ZERO);
         this.calls = context.calls();

@@ -16,7 +16,11 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 /** Reads ACLs, quotas and SCRAM users in backup form. This class is internal; it is public only for use by another Quorate package. */
 public final class SeenAccess {
     private final AdminCalls calls;
-    /** For Quorate's own use. Call {@code quorate.backup().access()} instead. */
+    /**
+     * For Quorate's own use. Call {@code quorate.backup().access()} instead.
+     *
+     * @param calls the calls to the cluster
+     */
     public SeenAccess(AdminCalls calls) {
         this.calls = calls;
     }

@@ -201,7 +201,11 @@ public final class OpenTransactions {
         private Time time;
         private final boolean assumeVisible;
 
-        /** For Quorate's own use. Call {@code OpenTransactions.builder(admin)} instead. */
+        /**
+         * For Quorate's own use. Call {@code OpenTransactions.builder(admin)} instead.
+         *
+         * @param context the settings of the {@code Quorate}
+         */
         public Builder(FeatureContext context) {
             this.admin = context.admin();
             this.callTimeout = context.callTimeout();

@@ -42,7 +42,11 @@ import org.apache.kafka.common.KafkaException;
 public final class TransactionChanges {
     private final AdminCalls calls;
 
-    /** For Quorate's own use. Call {@code quorate.transactionChanges()} instead. */
+    /**
+     * For Quorate's own use. Call {@code quorate.transactionChanges()} instead.
+     *
+     * @param context the settings of the {@code Quorate}
+     */
     public TransactionChanges(FeatureContext context) {
         this.calls = context.calls();
     }

@@ -63,7 +63,12 @@ public final class RecordDeletion {
     private final PrecedingRecords preceding;
     private final GroupChanges groupChanges;
 
-    /** For Quorate's own use. Call {@code quorate.recordDeletion()} instead. */
+    /**
+     * For Quorate's own use. Call {@code quorate.recordDeletion()} instead.
+     *
+     * @param context the settings of the {@code Quorate}
+     * @param records its reader of records, if it has client settings
+     */
     public RecordDeletion(FeatureContext context, Optional<Records> records) {
         this.calls = context.calls();
         this.time = context.time();

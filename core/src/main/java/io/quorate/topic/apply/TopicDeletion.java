@@ -32,7 +32,11 @@ public final class TopicDeletion {
     private final AdminCalls calls;
     private final Time time;
 
-    /** For Quorate's own use. Call {@code quorate.topicDeletion()} instead. */
+    /**
+     * For Quorate's own use. Call {@code quorate.topicDeletion()} instead.
+     *
+     * @param context the settings of the {@code Quorate}
+     */
     public TopicDeletion(FeatureContext context) {
         this.calls = context.calls();
         this.time = context.time();

@@ -53,7 +53,12 @@ public final class TopicOperations {
     private final TopicEdits edits;
     private final TopicReconciler reconciler;
 
-    /** For Quorate's own use. Call {@code quorate.topicOperations()} instead. */
+    /**
+     * For Quorate's own use. Call {@code quorate.topicOperations()} instead.
+     *
+     * @param context the settings of the {@code Quorate}
+     * @param reconciler its reconciler, which plans more partitions
+     */
     public TopicOperations(FeatureContext context, TopicReconciler reconciler) {
         this.calls = context.calls();
         this.assumesAllTopicsVisible = context.assumesAllTopicsVisible();

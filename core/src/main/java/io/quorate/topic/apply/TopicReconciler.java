@@ -418,7 +418,11 @@ public final class TopicReconciler {
         private @Nullable Claims claims;
         private @Nullable Diagnoses diagnoses;
 
-        /** For Quorate's own use. Call {@code TopicReconciler.builder(admin)} instead. */
+        /**
+         * For Quorate's own use. Call {@code TopicReconciler.builder(admin)} instead.
+         *
+         * @param context the settings of the {@code Quorate}
+         */
         public Builder(FeatureContext context) {
             this.admin = context.admin();
             this.callTimeout = context.callTimeout();
