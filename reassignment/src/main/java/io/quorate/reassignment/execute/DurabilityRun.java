@@ -399,14 +399,15 @@ final class DurabilityRun {
             stepPlanId = Optional.empty();
         }
         control.reportStallsTo(this::reportWaiting);
-        if (!result.ownCleanup().isEmpty() && result.failure().orElse(null) instanceof JournalOwnershipException lost) {
+        if (!result.cleanup().own().isEmpty()
+                && result.failure().orElse(null) instanceof JournalOwnershipException lost) {
             // Callers recognize a takeover by this type, so only the message gains what the step leaves.
             throw new JournalOwnershipException(
                     lost.getMessage() + " Pending cleanup: " + String.join("; ", result.pendingCleanup()) + ".", lost);
         }
         // A durability run that continues does the step's pending cleanup at its end. One that ends here must report
         // it.
-        if (!result.ownCleanup().isEmpty()
+        if (!result.cleanup().own().isEmpty()
                 && (result.outcome() != ReassignmentResult.Outcome.COMPLETED || control.requested() != null)) {
             throw new OperationHaltedException(
                     "moving replicas",

@@ -28,8 +28,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * @param unfinished moves that are not done, at most 1,000 of them; {@link #progress()} has the total counts
  * @param facts observations of the cluster after the run, and warnings, for example that a broker has not confirmed a change to a throttle
  *     or a cordon ({@code cordoned.log.dirs})
- * @param ownCleanup the part of {@link #pendingCleanup()} that this run left. It keeps the run from being a success
- * @param earlierCleanup the part of {@link #pendingCleanup()} that only earlier runs left
+ * @param cleanup the {@link #pendingCleanup()}, by the run that left it
  * @param failure why the run failed or did not finish
  * @param timeline the progress over time, in at most 500 points
  * @param took how long the run took
@@ -39,8 +38,7 @@ public record ReassignmentResult(
         ReassignmentProgress progress,
         List<Unfinished> unfinished,
         List<String> facts,
-        List<String> ownCleanup,
-        List<String> earlierCleanup,
+        Cleanup cleanup,
         Optional<KafkaOperationException> failure,
         List<ReassignmentProgress> timeline,
         Duration took)
@@ -86,14 +84,24 @@ public record ReassignmentResult(
         }
     }
 
+    /**
+     * The cleanup that remains to be done.
+     *
+     * @param own what this run left. It keeps the run from being a success
+     * @param earlier what only earlier runs left
+     */
+    public record Cleanup(List<String> own, List<String> earlier) {
+        /** Copies the lists. An item that is in both counts as the run's own. */
+        public Cleanup {
+            own = List.copyOf(own);
+            earlier = earlier.stream().filter(Predicate.not(own::contains)).toList();
+        }
+    }
+
     /** Copies the lists, and drops from the earlier cleanup what is also the run's own. */
     public ReassignmentResult {
         unfinished = List.copyOf(unfinished);
         facts = List.copyOf(facts);
-        ownCleanup = List.copyOf(ownCleanup);
-        earlierCleanup = earlierCleanup.stream()
-                .filter(Predicate.not(ownCleanup::contains))
-                .toList();
         timeline = List.copyOf(timeline);
     }
 
@@ -106,7 +114,7 @@ public record ReassignmentResult(
      */
     @Override
     public boolean isSuccess() {
-        return outcome == Outcome.COMPLETED && ownCleanup.isEmpty();
+        return outcome == Outcome.COMPLETED && cleanup.own().isEmpty();
     }
 
     /**
@@ -114,7 +122,7 @@ public record ReassignmentResult(
      * The next run with the same journal (the durable log of progress) does this cleanup, even if that run executes another plan.
      */
     public List<String> pendingCleanup() {
-        return Stream.concat(ownCleanup.stream(), earlierCleanup.stream()).toList();
+        return Stream.concat(cleanup.own().stream(), cleanup.earlier().stream()).toList();
     }
 
     /**

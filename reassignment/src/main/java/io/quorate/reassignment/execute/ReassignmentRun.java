@@ -187,8 +187,7 @@ final class ReassignmentRun {
                 progress,
                 UnfinishedMoves.of(table),
                 facts,
-                end.owed(),
-                takeover.pending(),
+                new ReassignmentResult.Cleanup(end.owed(), takeover.pending()),
                 end.failure(),
                 context.reporter().timeline(),
                 took);

@@ -3,6 +3,7 @@ package io.quorate.reassignment.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.architecture.EqualValues;
 import io.quorate.reassignment.progress.ReassignmentPhase;
 import io.quorate.reassignment.progress.ReassignmentProgress;
 import java.time.Duration;
@@ -19,8 +20,10 @@ class ReassignmentResultTest {
     @Test
     void equalResultsAgreeOnSuccess() {
         for (ReassignmentResult result : List.of(completed(List.of(), THROTTLE), completed(THROTTLE, List.of()))) {
-            ReassignmentResult copy =
-                    completed(new ArrayList<>(result.ownCleanup()), new ArrayList<>(result.earlierCleanup()));
+            ReassignmentResult copy = completed(
+                    new ArrayList<>(result.cleanup().own()),
+                    new ArrayList<>(result.cleanup().earlier()));
+            EqualValues.assertCopyBehavesAlike(result);
 
             assertThat(copy).isEqualTo(result);
             assertThat(copy.isSuccess()).isEqualTo(result.isSuccess());
@@ -60,8 +63,7 @@ class ReassignmentResultTest {
                 progress,
                 List.of(),
                 List.of(),
-                ownCleanup,
-                earlierCleanup,
+                new ReassignmentResult.Cleanup(ownCleanup, earlierCleanup),
                 Optional.empty(),
                 List.of(),
                 Duration.ZERO);

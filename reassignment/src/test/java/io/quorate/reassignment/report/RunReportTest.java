@@ -177,8 +177,7 @@ class RunReportTest {
                 look(4, ReassignmentPhase.ENDED, 40 * MEBIBYTE),
                 unfinished,
                 facts,
-                owed,
-                List.of(),
+                new ReassignmentResult.Cleanup(owed, List.of()),
                 failure,
                 timeline,
                 took);
