@@ -3,6 +3,7 @@ package io.quorate.upgrade.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.architecture.EqualValues;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
@@ -32,6 +33,15 @@ class RestartWavesProperties {
         assertThat(done)
                 .as("once nothing flaps any more, everybody has had a turn")
                 .hasSize(brokers);
+    }
+
+    @Property(tries = 20)
+    void aCopyOfTheWavesBehavesLikeItsOriginal(@ForAll @IntRange(min = 2, max = 12) int brokers) {
+        ClusterState state =
+                Sketch.ofBrokers(brokers).topic("t", 1).partition("t", 1, 2).state();
+
+        EqualValues.assertCopyBehavesAlike(
+                List.of(POLICY, RestartWaves.of(state, state.onlineBrokers(), POLICY, Parallelism.acrossRacks(3))));
     }
 
     @Property(tries = 1)

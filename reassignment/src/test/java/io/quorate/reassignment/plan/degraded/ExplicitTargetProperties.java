@@ -3,6 +3,7 @@ package io.quorate.reassignment.plan.degraded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.architecture.EqualValues;
 import io.quorate.reassignment.plan.PlanWarning;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentRequest;
@@ -17,6 +18,15 @@ import net.jqwik.api.Property;
 
 /** An explicit target is checked like any other plan: what breaks a rule is refused, or gets a warning. */
 class ExplicitTargetProperties {
+    @Property(tries = 40)
+    void aCopyOfAPlansValuesBehavesLikeItsOriginal(@ForAll long seed) {
+        RandomInput input = new RandomInput(seed);
+        TargetReplicas target = input.target();
+        var plan = Outcome.of(input, requestFor(target)).plan();
+
+        EqualValues.assertCopyBehavesAlike(List.of(target, plan.moves(), plan.problems(), plan.warnings()));
+    }
+
     @Property(tries = 300)
     void aTargetThatCrowdsARackIsRefusedOrGetsAWarning(@ForAll long seed) {
         RandomInput input = new RandomInput(seed);
