@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.planning.Approval;
@@ -114,6 +115,7 @@ public final class AccessChanges extends AbstractPlan {
      * @param selection selects the steps to keep
      * @return the plan with only those steps
      */
+    @CheckReturnValue
     public AccessChanges only(Predicate<? super AccessStep> selection) {
         List<AccessStep> kept = steps.stream().filter(selection).toList();
         return new AccessChanges(

@@ -92,6 +92,7 @@ final class RestartRows {
 
     private static UpgradePlan onlyBrokerThree(UpgradePlan plan) {
         return UpgradePlanBuilder.copyOf(plan)
+                .roles(Map.of())
                 .rolls(plan.rolls().stream()
                         .map(roll -> new Roll(
                                 roll.purpose(),

@@ -46,17 +46,9 @@ import org.junit.jupiter.api.Test;
 
 @Tag("sweep")
 class EqualDeclarationsTest {
-    /** Fields that are computed from other fields, or that only a plan sets. */
+    /** Fields that are computed from other fields. */
     private static final Set<String> DERIVED = Set.of(
-            "TopicPolicies.byName",
-            "TopicPolicies.coPartitioned",
-            "TopicPolicies.foldedNames",
-            "AccessGrant.all",
-            "ResetRequest.awaitsStop",
-            "ResetRequest.origin",
-            "ResetRequest.partitionCounts",
-            "ResetRequest.leaderEpochs",
-            "ResetRequest.acknowledged");
+            "TopicPolicies.byName", "TopicPolicies.coPartitioned", "TopicPolicies.foldedNames", "AccessGrant.all");
 
     private final Predicate<String> filter = String::isEmpty;
     private final Predicate<Object> recordFilter = Objects::nonNull;
