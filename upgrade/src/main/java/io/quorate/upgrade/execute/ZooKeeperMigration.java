@@ -234,6 +234,8 @@ public final class ZooKeeperMigration {
 
     private UpgradeExecution begin(MigrationPlan plan, Mode mode, Optional<String> resumed) {
         if (!plan.request().voters().equals(observer.request().voters())) {
+            // Another cluster has other controllers too, and then the cluster is the cause to name.
+            coordinator.launcher().requireClusterAndHostsOf(asUpgradePlan(plan));
             throw new UpgradeRefusedException(
                     MigrationOpening.describe(mode),
                     List.of("The plan is for controllers " + plan.request().voters() + ", but the observer is for "
@@ -281,9 +283,7 @@ public final class ZooKeeperMigration {
             Mode mode,
             MigrationAccess access,
             Optional<String> resumed) {
-        MigrationRolls rolls = new MigrationRolls(plan, plan.brokerIds());
-        UpgradePlan frame = rolls.asUpgradePlan(Era.ZOOKEEPER, rolls.brokerRoll(Roll.Purpose.MIGRATION_MODE));
-        return coordinator.launcher().launch(frame, secretsOf(plan), context -> {
+        return coordinator.launcher().launch(asUpgradePlan(plan), secretsOf(plan), context -> {
             RunLauncher.requireUnfinished(context.journal(), resumed);
             new MigrationOpening(plan, context.journal())
                     .open(mode, resumed.isPresent(), context.lifecycle(), access.signs());
@@ -307,6 +307,11 @@ public final class ZooKeeperMigration {
     }
 
     /** The keys get the prefix of their role, because brokers and controllers may have different values for the same key. */
+    private static UpgradePlan asUpgradePlan(MigrationPlan plan) {
+        MigrationRolls rolls = new MigrationRolls(plan, plan.brokerIds());
+        return rolls.asUpgradePlan(Era.ZOOKEEPER, rolls.brokerRoll(Roll.Purpose.MIGRATION_MODE));
+    }
+
     private static Secrets secretsOf(MigrationPlan plan) {
         Map<String, String> settings = new TreeMap<>();
         plan.request().brokerSettings().forEach((key, value) -> settings.put("broker/" + key, value));
