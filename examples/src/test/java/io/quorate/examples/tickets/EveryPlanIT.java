@@ -15,7 +15,6 @@ import io.quorate.testkit.cluster.Layout;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestClusterBuilder;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -36,9 +35,6 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 @Timeout(600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EveryPlanIT {
-    private static final Set<PlanKind> KINDS_THAT_STOP_NODES =
-            EnumSet.of(PlanKind.ELECTION, PlanKind.RESTART, PlanKind.MIGRATION);
-
     private static final Map<PlanKind, List<String>> CONSENTS = Map.of(
             PlanKind.TOPICS, List.of("topic NAME=DATA_LOSS", "topic NAME=PRODUCER_BREAK"),
             PlanKind.ACCESS, List.of("quota of client-id NAME=AVAILABILITY"),
@@ -74,23 +70,38 @@ class EveryPlanIT {
     @ParameterizedTest
     @EnumSource
     void isShownStoredConsentedToAndAppliedOnlyWhereItStillHolds(PlanKind kind) throws Exception {
-        if (KINDS_THAT_STOP_NODES.contains(kind)) {
-            try (TestCluster own = (kind == PlanKind.MIGRATION ? withZooKeeper() : threeBrokers()).start()) {
-                serve(kind, kind.adapter, own);
+        String name = kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
+        switch (kind) {
+            case MIGRATION -> {
+                // Only a cluster with ZooKeeper can be asked to migrate, so the foreign cluster needs one too.
+                try (TestCluster own = withZooKeeper().start();
+                        TestCluster other = withZooKeeper().start()) {
+                    PlanScene staleScene = new PlanScene(other, name + "-stale");
+                    refuseStalePlan(kind, kind.adapter, staleScene);
+                    serve(kind, kind.adapter, new PlanScene(own, name), staleScene);
+                }
             }
-        } else {
-            serve(kind, kind.adapter, shared);
+            case ELECTION, RESTART -> {
+                try (TestCluster own = threeBrokers().start()) {
+                    serveOn(own, kind, name);
+                }
+            }
+            default -> serveOn(shared, kind, name);
         }
     }
 
-    private <P extends Plan> void serve(PlanKind kind, PlanKind.Adapter<P> adapter, TestCluster cluster)
-            throws Exception {
-        String name = kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
-        refuseStalePlan(kind, adapter, new PlanScene(cluster, name + "-stale"));
+    private void serveOn(TestCluster cluster, PlanKind kind, String name) throws Exception {
+        refuseStalePlan(kind, kind.adapter, new PlanScene(cluster, name + "-stale"));
         if (kind == PlanKind.ELECTION) {
             cluster.start(3);
         }
-        PlanScene scene = new PlanScene(cluster, name);
+        PlanScene foreignScene = new PlanScene(foreign, name);
+        foreignScene.prepare(PlanKind.TOPICS);
+        serve(kind, kind.adapter, new PlanScene(cluster, name), foreignScene);
+    }
+
+    private <P extends Plan> void serve(
+            PlanKind kind, PlanKind.Adapter<P> adapter, PlanScene scene, PlanScene foreignScene) throws Exception {
         scene.prepare(kind);
         List<Object> before = scene.read();
 
@@ -101,7 +112,7 @@ class EveryPlanIT {
         Set<Consent> answer = approve(ticket);
         assertThat(answer).isEqualTo(filed.requiredConsents());
         assertThat(filed.requiredConsents())
-                .extracting(consent -> consent.text().replace(name, "NAME"))
+                .extracting(consent -> consent.text().replace(scene.topic(), "NAME"))
                 .isEqualTo(CONSENTS.getOrDefault(kind, List.of()));
         if (!answer.isEmpty()) {
             assertThatThrownBy(() ->
@@ -111,7 +122,7 @@ class EveryPlanIT {
 
         P approved = adapter.planner().apply(scene, answer);
         approved.requireSameAs(ticket);
-        refuseOnForeignCluster(adapter, approved, answer, name);
+        refuseOnForeignCluster(adapter, approved, answer, foreignScene);
         assertThat(scene.read()).isEqualTo(before);
 
         adapter.applier().apply(scene, approved, answer).requireSuccess();
@@ -141,14 +152,12 @@ class EveryPlanIT {
 
     /** Whether a result or a refusal comes back, it has the same words and the same cause. */
     private <P extends Plan> void refuseOnForeignCluster(
-            PlanKind.Adapter<P> adapter, P plan, Set<Consent> consents, String topic) throws Exception {
-        PlanScene scene = new PlanScene(foreign, topic);
-        scene.prepare(PlanKind.TOPICS);
+            PlanKind.Adapter<P> adapter, P plan, Set<Consent> consents, PlanScene scene) throws Exception {
         List<Object> before = scene.read();
 
         assertThatThrownBy(() -> adapter.applier().apply(scene, plan, consents).requireSuccess())
                 .isInstanceOf(KafkaOperationException.class)
-                .hasMessageContaining("but this is cluster " + foreign.clusterId())
+                .hasMessageContaining("but this is cluster " + scene.clusterId())
                 .hasCauseInstanceOf(OutdatedPlanException.class);
 
         assertThat(scene.read()).isEqualTo(before);

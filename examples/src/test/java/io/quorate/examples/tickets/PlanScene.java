@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -73,6 +74,10 @@ final class PlanScene {
         return topic;
     }
 
+    String clusterId() {
+        return cluster.clusterId();
+    }
+
     Upgrades upgrades() {
         return upgrades;
     }
@@ -122,8 +127,7 @@ final class PlanScene {
     void disturb(PlanKind kind) throws Exception {
         switch (kind) {
             case ACCESS -> setQuota(2e7);
-            case RESTART, MIGRATION ->
-                cluster.addNode(NodeSpec.broker(cluster.nodes().size() + 1));
+            case RESTART, MIGRATION -> cluster.addNode(NodeSpec.broker(4));
             default -> {
                 admin.deleteTopics(List.of(topic)).all().get();
                 createTopic(List.of(1));
@@ -137,7 +141,10 @@ final class PlanScene {
     /** Everything that one of the plans changes. */
     List<Object> read() throws Exception {
         List<Object> state = new ArrayList<>();
-        state.add(cluster.nodes().stream().map(TestNode::pid).toList());
+        state.add(cluster.nodes().stream()
+                .map(TestNode::pid)
+                .filter(OptionalLong::isPresent)
+                .toList());
         state.add(admin.describeClientQuotas(ClientQuotaFilter.all()).entities().get());
         if (admin.listTopics().names().get().contains(topic)) {
             TopicDescription description = describe();
