@@ -4,14 +4,10 @@ package io.quorate.reassignment.execute;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.claim.ClaimException;
 import io.quorate.cluster.ClusterState;
-import io.quorate.cluster.Gap;
-import io.quorate.cluster.TopicVisibility;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.text.Text;
-import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityChecklist;
 import io.quorate.reassignment.durability.DurabilityPlan;
-import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.durability.DurabilityStep.AddVoter;
 import io.quorate.reassignment.durability.DurabilityStep.AwaitBrokers;
@@ -24,7 +20,6 @@ import io.quorate.reassignment.durability.ReplaceVoter;
 import io.quorate.reassignment.durability.internal.VoterStatus;
 import io.quorate.reassignment.execute.DurabilityResult.Outcome;
 import io.quorate.reassignment.internal.ending.Leftovers;
-import io.quorate.reassignment.internal.run.CallErrors;
 import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.LeaderElection;
@@ -48,13 +43,9 @@ import io.quorate.reassignment.progress.ReassignmentProgress;
 import io.quorate.reassignment.progress.StepProgress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,18 +59,12 @@ import org.slf4j.LoggerFactory;
 final class DurabilityRun {
     private static final Logger LOGGER = LoggerFactory.getLogger(DurabilityRun.class);
 
-    /** The most reads of the cluster at the end, while the run waits for it to meet the policy. */
-    private static final int MAX_READ_BACK_POLLS = 50;
-
     private final DurabilityPlan plan;
     private final ClusterGateway gateway;
     private final RunControl control;
     private final DurabilityListener listener;
     private final ReassignmentExecutor executor;
     private final ReplicaSteps replicas;
-
-    /** Checked once, after the last step. */
-    private Optional<TopicVisibility> visibility = Optional.empty();
 
     /** The id under which the latest step that moves replicas is journaled, by this process or by the one that it resumes. */
     private Optional<String> stepPlanId = Optional.empty();
@@ -181,15 +166,17 @@ final class DurabilityRun {
         Duration took = Duration.ofNanos(control.time().nanos() - began);
         LOGGER.info("Durability run ended (clusterId: {}, outcome: {})", plan.clusterId(), outcome);
         try {
-            Optional<ClusterState> state = readBack(outcome);
+            DurabilityReadBack readBack = new DurabilityReadBack(plan, gateway, control);
+            Optional<ClusterState> state = readBack.read(outcome);
             Optional<DurabilityChecklist> checklist = state.map(seen -> DurabilityChecklist.of(plan.policy(), seen));
             if (state.filter(this::hasStoppedAtTwoVoters).isPresent()) {
                 failure = failure.map(e -> e instanceof OperationHaltedException halted
                         ? halted.withWarning(VoterStatus.TWO_VOTERS + ". " + VoterStatus.LEAVE_TWO_VOTERS)
                         : e);
             }
-            List<String> missed =
-                    outcome == Outcome.COMPLETED ? state.map(this::missedTopics).orElse(List.of()) : List.of();
+            List<String> missed = outcome == Outcome.COMPLETED
+                    ? state.map(readBack::missedTopics).orElse(List.of())
+                    : List.of();
             return missed.isEmpty()
                     ? new DurabilityResult(outcome, checklist, failure, took)
                     : new DurabilityResult(
@@ -434,90 +421,6 @@ final class DurabilityRun {
             throw new StalePlanException(changed);
         } else if (!failed.isEmpty()) {
             throw new OperationHaltedException(ReplicaSteps.activity(step), failed, null);
-        }
-    }
-
-    /** Reads the final state. A completed run polls repeatedly, because its last changes may not have reached every broker yet. */
-    private Optional<ClusterState> readBack(Outcome outcome) {
-        int maxPolls = outcome == Outcome.COMPLETED ? MAX_READ_BACK_POLLS : 1;
-        return control.retry(
-                "checking the result",
-                maxPolls,
-                this::observe,
-                seen -> seen.filter(this::isFinal).isPresent()
-                        ? List.of()
-                        : List.of(seen.isPresent() ? "the policy is not met yet" : "the cluster cannot be read"));
-    }
-
-    /** Topics that need more replicas and that the plan did not know. No wait makes the policy hold for them. */
-    private List<String> missedTopics(ClusterState state) {
-        if (DurabilityChecklist.of(plan.policy(), state).isMet()) {
-            return List.of();
-        }
-        Set<String> planned = grownTopics(plan).collect(Collectors.toSet());
-        return grownTopics(DurabilityPlanner.targeting(plan.policy()).plan(state))
-                .filter(topic -> !planned.contains(topic))
-                .map(topic -> "topic " + topic
-                        + " was created or changed after the plan was made, and has too few replicas; plan again")
-                .toList();
-    }
-
-    private static Stream<String> grownTopics(DurabilityPlan plan) {
-        return plan.steps().stream()
-                .flatMap(step ->
-                        step instanceof DurabilityStep.GrowReplicas grow ? Stream.of(grow.topic()) : Stream.empty());
-    }
-
-    /**
-     * Whether further polls are pointless: a read was denied, the plan missed topics, the policy is met, or no step is left and the
-     * checklist waits only for the operator (such as for a static quorum or a stopped voter) or for hidden topics. A voter that may be
-     * catching up is awaited.
-     */
-    private boolean isFinal(ClusterState state) {
-        boolean refused = Stream.of(state.topics(), state.topicConfigs(), state.brokerConfigs(), state.quorum())
-                .flatMap(section -> section.gaps().stream())
-                .anyMatch(gap -> gap.kind() == Gap.Kind.DENIED);
-        Optional<VoterStatus> weakQuorum = state.quorum()
-                .value()
-                .map(VoterStatus::new)
-                .filter(status -> !status.isAsTolerantAs(plan.policy().controllers()));
-        boolean hasVoterBehind =
-                weakQuorum.filter(status -> !status.behind().isEmpty()).isPresent();
-        return refused
-                || !missedTopics(state).isEmpty()
-                || DurabilityChecklist.of(plan.policy(), state).isMet()
-                || ((!plan.advice().isEmpty() || state.topicVisibility().gap().isPresent() || hasVoterBehind)
-                        && weakQuorum.filter(this::mayCatchUp).isEmpty()
-                        && isNoStepLeft(state));
-    }
-
-    /** A retired voter stays in a static quorum, so every new plan unregisters it again. */
-    private boolean isNoStepLeft(ClusterState state) {
-        DurabilityPlan next = DurabilityPlanner.targeting(plan.policy()).plan(state);
-        boolean isStatic = state.features()
-                .value()
-                .filter(features -> !features.isQuorumDynamic())
-                .isPresent();
-        return next.isExecutable() && next.steps().stream().allMatch(step -> isStatic && step instanceof ForgetNode);
-    }
-
-    private boolean mayCatchUp(VoterStatus status) {
-        return !status.catchingUp().isEmpty() || !plan.policy().retired().containsAll(status.notHeardFrom());
-    }
-
-    private Optional<ClusterState> observe() {
-        try {
-            TopicVisibility checked = visibility.orElseGet(gateway::topicVisibility);
-            visibility = Optional.of(checked);
-            return Optional.of(gateway.observe(EnumSet.allOf(Section.class), name -> true).toBuilder()
-                    .topicVisibility(checked)
-                    .build());
-        } catch (KafkaOperationException | KafkaException e) {
-            if (CallErrors.isFatal(e)) {
-                throw e;
-            }
-            // The result says that nothing was read back; isSuccess() is false then.
-            return Optional.empty();
         }
     }
 
