@@ -122,7 +122,7 @@ record RunLauncher(
 
     /** Refuses the plan as a launch would, if it belongs to another cluster or its hosts cannot be used. */
     void requireClusterAndHostsOf(UpgradePlan plan) {
-        connect(plan);
+        var _ = connect(plan);
     }
 
     /** Returns the gateway for the plan. Refuses a plan whose hosts cannot be used, or that belongs to another cluster. */
