@@ -33,7 +33,7 @@ import org.apache.kafka.common.errors.InvalidReplicationFactorException;
  */
 public record TopicReport(
         ClusterState state, List<TopicDrift> drifts, int comparedTopics, Map<String, GrowthWarning> growthWarnings) {
-    /** Copies the drifts. */
+    /** Copies the drifts and the warnings. */
     public TopicReport {
         drifts = List.copyOf(drifts);
         growthWarnings = Map.copyOf(growthWarnings);

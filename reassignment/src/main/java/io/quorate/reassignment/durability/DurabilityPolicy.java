@@ -130,12 +130,12 @@ public final class DurabilityPolicy {
                 + minInSyncReplicas;
     }
 
-    /** Compares by value. Filters are compared with their own {@code equals}, so two lambdas match only if they are the same object. */
     @Override
     public String toString() {
         return "DurabilityPolicy of " + describe();
     }
 
+    /** Compares by value. Filters are compared with their own {@code equals}, so two lambdas match only if they are the same object. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof DurabilityPolicy that && values().equals(that.values());

@@ -98,7 +98,7 @@ public record ReassignmentResult(
         }
     }
 
-    /** Copies the lists, and drops from the earlier cleanup what is also the run's own. */
+    /** Copies the lists. */
     public ReassignmentResult {
         unfinished = List.copyOf(unfinished);
         facts = List.copyOf(facts);

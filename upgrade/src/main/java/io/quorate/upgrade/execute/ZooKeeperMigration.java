@@ -306,12 +306,12 @@ public final class ZooKeeperMigration {
         });
     }
 
-    /** The keys get the prefix of their role, because brokers and controllers may have different values for the same key. */
     private static UpgradePlan asUpgradePlan(MigrationPlan plan) {
         MigrationRolls rolls = new MigrationRolls(plan, plan.brokerIds());
         return rolls.asUpgradePlan(Era.ZOOKEEPER, rolls.brokerRoll(Roll.Purpose.MIGRATION_MODE));
     }
 
+    /** The keys get the prefix of their role, because brokers and controllers may have different values for the same key. */
     private static Secrets secretsOf(MigrationPlan plan) {
         Map<String, String> settings = new TreeMap<>();
         plan.request().brokerSettings().forEach((key, value) -> settings.put("broker/" + key, value));
