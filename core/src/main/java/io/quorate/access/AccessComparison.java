@@ -61,13 +61,13 @@ final class AccessComparison {
         }
         for (Gap gap : seen.gaps()) {
             // Owning names does not require a feature that the cluster lacks.
-            if (!isDeclared && gap.kind() == Gap.Kind.UNSUPPORTED && !gap.needsNewerClient()) {
+            if (!isDeclared && gap.category() == Gap.Category.UNSUPPORTED && !gap.needsNewerClient()) {
                 continue;
             }
             drifts.add(new AccessDrift(
                     Kind.NOT_READABLE,
                     gap.subject(),
-                    Reasons.from("could not be read: " + gap.kind() + " (" + gap.cause() + ")", gap.cause()),
+                    Reasons.from("could not be read: " + gap.category() + " (" + gap.cause() + ")", gap.cause()),
                     remedy(gap, howToEnable),
                     List.of()));
         }
@@ -77,7 +77,7 @@ final class AccessComparison {
         if (gap.needsNewerClient()) {
             return "use a newer kafka-clients";
         }
-        return switch (gap.kind()) {
+        return switch (gap.category()) {
             case DENIED ->
                 FailedLogins.remedyForDenial(gap, "use a principal with DESCRIBE and DESCRIBE_CONFIGS on the cluster");
             case UNSUPPORTED -> howToEnable + ", or remove them from the policy";

@@ -43,7 +43,7 @@ final class AclEdits {
             drifts.add(new AccessDrift(
                     Kind.NOT_READABLE,
                     gap.subject(),
-                    Reasons.from("could not be read: " + gap.kind() + " (" + gap.cause() + ")", gap.cause()),
+                    Reasons.from("could not be read: " + gap.category() + " (" + gap.cause() + ")", gap.cause()),
                     "nothing is changed unless the ACLs can be read",
                     List.of()));
         }

@@ -68,7 +68,7 @@ public record ExistingAccess(AccessPolicy policy, List<String> leftOut) {
                 access.scramUsers().gaps())) {
             gaps.stream()
                     // A feature that the cluster lacks or has disabled has no entries to declare.
-                    .filter(gap -> gap.kind() != Gap.Kind.UNSUPPORTED || gap.needsNewerClient())
+                    .filter(gap -> gap.category() != Gap.Category.UNSUPPORTED || gap.needsNewerClient())
                     .forEach(gap -> leftOut.add("Could not read " + gap.describe()));
         }
         AccessPolicy.Builder policy = AccessPolicy.builder();

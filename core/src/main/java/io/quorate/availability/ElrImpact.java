@@ -62,7 +62,7 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
             state.topic(name)
                     .ifPresentOrElse(
                             topic -> addExposed(topic, partitions),
-                            () -> gaps.add(new Gap(Gap.topicSubject(name), Gap.Kind.VANISHED, "not observed")));
+                            () -> gaps.add(new Gap(Gap.topicSubject(name), Gap.Category.VANISHED, "not observed")));
         }
         return new ElrImpact(partitions, gaps);
     }
@@ -126,7 +126,8 @@ public record ElrImpact(List<TopicPartition> partitions, List<Gap> gaps) {
         return state.features()
                 .value()
                 .map(features -> features.level(FEATURE).orElse(0) > 0)
-                .orElseGet(() -> state.features().gaps().stream().anyMatch(gap -> gap.kind() != Gap.Kind.UNSUPPORTED));
+                .orElseGet(() ->
+                        state.features().gaps().stream().anyMatch(gap -> gap.category() != Gap.Category.UNSUPPORTED));
     }
 
     private static void addExposed(Topic topic, List<TopicPartition> partitions) {

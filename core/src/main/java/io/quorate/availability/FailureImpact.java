@@ -72,7 +72,7 @@ public record FailureImpact(
                                         .filter(quorum -> quorum.replica(node).isEmpty())
                                         .isPresent())
                         .forEach(node -> gaps.add(new Gap(
-                                "node " + node, Gap.Kind.VANISHED, "the cluster has no such node; check the id")));
+                                "node " + node, Gap.Category.VANISHED, "the cluster has no such node; check the id")));
         return new FailureImpact(nodes, offline, underMinIsr, QuorumImpact.of(state, nodes), gaps);
     }
 

@@ -37,7 +37,7 @@ record PartitionLosses(
                 .ifPresent(gap -> reasons.add(new UnsafeReason.NotObserved(gap)));
         state.replicaGap().ifPresent(gap -> reasons.add(new UnsafeReason.NotObserved(gap)));
         // Report every gap except those of the kind VANISHED.
-        RestartSafety.addGapReasons(state.topicConfigs(), Gap.Kind.VANISHED, reasons);
+        RestartSafety.addGapReasons(state.topicConfigs(), Gap.Category.VANISHED, reasons);
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             OptionalInt minIsr = state.minInSyncReplicas(topic.name());
             boolean reportedUnknownMinIsr = false;
@@ -99,7 +99,7 @@ record PartitionLosses(
         String subject = "min.insync.replicas of topic " + topic;
         return state.minIsr()
                 .unreported(topic)
-                .map(gap -> new Gap(subject, gap.kind(), gap.cause()))
-                .orElseGet(() -> new Gap(subject, Gap.Kind.VANISHED, "not read"));
+                .map(gap -> new Gap(subject, gap.category(), gap.cause()))
+                .orElseGet(() -> new Gap(subject, Gap.Category.VANISHED, "not read"));
     }
 }

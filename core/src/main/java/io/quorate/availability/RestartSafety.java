@@ -123,7 +123,7 @@ public final class RestartSafety {
         }
         new PartitionLosses(state, nodes, alreadyDown, down, policy).addTo(reasons);
         if (state.topics().value().isPresent()) { // otherwise, that is a reason already
-            addGapReasons(state.claims(), Gap.Kind.NOT_ASKED, reasons);
+            addGapReasons(state.claims(), Gap.Category.NOT_ASKED, reasons);
         }
         state.claims().orElse(List.of()).stream()
                 .filter(claim -> claim.role().isEmpty())
@@ -138,7 +138,7 @@ public final class RestartSafety {
     private static Set<Integer> findUnlistedBrokersWithReplicas(ClusterState state) {
         Set<Integer> hosts = new TreeSet<>();
         boolean omitsFencedBrokers = ZooKeeperMode.isKnownZooKeeperCluster(state)
-                || state.brokers().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED);
+                || state.brokers().gaps().stream().anyMatch(gap -> gap.category() == Gap.Category.UNSUPPORTED);
         if (!omitsFencedBrokers || state.brokers().value().isEmpty()) {
             return hosts;
         }
@@ -157,7 +157,7 @@ public final class RestartSafety {
     private static Set<Integer> findAndReportOtherDownBrokers(
             ClusterState state, Set<Integer> meantToBeDown, List<UnsafeReason> reasons) {
         // Kafka does not list fenced brokers before 4.0. That gap is tolerated, because the replica lists show them.
-        addGapReasons(state.brokers(), Gap.Kind.UNSUPPORTED, reasons);
+        addGapReasons(state.brokers(), Gap.Category.UNSUPPORTED, reasons);
         Set<Integer> down = new TreeSet<>();
         for (Broker broker : state.brokers().orElse(List.of())) {
             if (!meantToBeDown.contains(broker.nodeId())) {
@@ -193,9 +193,9 @@ public final class RestartSafety {
                 .toList();
         boolean hasResponded = state.brokerConfigs().orElse(Map.of()).containsKey(node)
                 || state.logDirs().orElse(Map.of()).containsKey(node)
-                || gaps.stream().anyMatch(gap -> gap.kind() == Gap.Kind.DENIED);
+                || gaps.stream().anyMatch(gap -> gap.category() == Gap.Category.DENIED);
         return gaps.stream()
-                .filter(gap -> !hasResponded && gap.kind() == Gap.Kind.UNREACHABLE)
+                .filter(gap -> !hasResponded && gap.category() == Gap.Category.UNREACHABLE)
                 .findFirst();
     }
 
@@ -208,7 +208,7 @@ public final class RestartSafety {
         Stream.concat(
                         state.brokerConfigs().gaps().stream().filter(gap -> ofOthers.contains(gap.subject())),
                         state.reassignments().gaps().stream())
-                .filter(gap -> gap.kind() == Gap.Kind.UNREACHABLE || gap.kind() == Gap.Kind.FAILED)
+                .filter(gap -> gap.category() == Gap.Category.UNREACHABLE || gap.category() == Gap.Category.FAILED)
                 .forEach(gap -> reasons.add(new UnsafeReason.NotObserved(gap)));
     }
 
@@ -241,9 +241,9 @@ public final class RestartSafety {
     }
 
     /** Adds a reason for each gap of the section, except for gaps of the ignored kind. */
-    static void addGapReasons(Observed<?> section, Gap.Kind ignoredKind, List<UnsafeReason> reasons) {
+    static void addGapReasons(Observed<?> section, Gap.Category ignoredKind, List<UnsafeReason> reasons) {
         section.gaps().stream()
-                .filter(gap -> gap.kind() != ignoredKind)
+                .filter(gap -> gap.category() != ignoredKind)
                 .forEach(gap -> reasons.add(new UnsafeReason.NotObserved(gap)));
     }
 }

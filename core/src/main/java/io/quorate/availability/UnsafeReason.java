@@ -5,7 +5,7 @@ import io.quorate.cluster.Claim;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.internal.text.Text;
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
@@ -203,7 +203,7 @@ public sealed interface UnsafeReason extends Finding {
         public Explanation explain() {
             return new Explanation(
                     gap.subject(),
-                    "could not be read: " + gap.kind() + " (" + gap.cause() + ").",
+                    "could not be read: " + gap.category() + " (" + gap.cause() + ").",
                     "Fix the cause and observe the cluster again; an unknown state is never treated as safe.");
         }
     }

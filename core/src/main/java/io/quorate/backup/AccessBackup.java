@@ -11,7 +11,7 @@ import org.apache.kafka.common.acl.AclBinding;
 /**
  * The part of a backup that contains the ACLs, the quotas and the names of SCRAM users.
  *
- * @param acls the ACLs; unavailable ({@link Gap.Kind#UNSUPPORTED}) if the cluster has no authorizer
+ * @param acls the ACLs; unavailable ({@link Gap.Category#UNSUPPORTED}) if the cluster has no authorizer
  * @param quotas the client quotas
  * @param scramUsers the iteration count of each mechanism, by user name, for example {@code SCRAM-SHA-256 -> 4096}; brokers never expose
  *     passwords, salts or keys, so users must get new passwords after a restore

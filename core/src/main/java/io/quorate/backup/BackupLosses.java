@@ -182,11 +182,11 @@ final class BackupLosses {
      */
     private List<Gap> groupGapsExceptStandingDenials() {
         Set<String> deniedBefore = older.groups().gaps().stream()
-                .filter(gap -> gap.kind() == Gap.Kind.DENIED)
+                .filter(gap -> gap.category() == Gap.Category.DENIED)
                 .map(Gap::subject)
                 .collect(Collectors.toSet());
         return newer.groups().gaps().stream()
-                .filter(gap -> gap.kind() != Gap.Kind.DENIED || !deniedBefore.contains(gap.subject()))
+                .filter(gap -> gap.category() != Gap.Category.DENIED || !deniedBefore.contains(gap.subject()))
                 .toList();
     }
 

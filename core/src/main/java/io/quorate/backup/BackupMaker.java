@@ -74,12 +74,12 @@ final class BackupMaker {
         List<Gap> gaps = new ArrayList<>();
         for (Gap unlisted : state.reassignments().gaps()) {
             for (Topic topic : state.topics().orElse(Map.of()).values()) {
-                if (unlisted.kind() != Gap.Kind.NOT_ASKED && !topic.isInternal()) {
+                if (unlisted.category() != Gap.Category.NOT_ASKED && !topic.isInternal()) {
                     ReplicationFactorEvidence.suspectPartitions(topic).stream()
                             .findFirst()
                             .map(index -> ReplicationFactorEvidence.describeDoubt(topic, index, state.reassignments()))
                             .ifPresent(doubt -> gaps.add(new Gap(
-                                    GapSubjects.replicationFactorSubject(topic.name()), unlisted.kind(), doubt)));
+                                    GapSubjects.replicationFactorSubject(topic.name()), unlisted.category(), doubt)));
                 }
             }
         }

@@ -104,7 +104,7 @@ final class BackupReader {
     private static Gap gap(JsonTree gap) {
         return new Gap(
                 gap.get("subject").text(),
-                gap.get("kind").parse(Gap.Kind::valueOf, "a gap kind"),
+                gap.get("kind").parse(Gap.Category::valueOf, "a gap kind"),
                 gap.get("cause").text());
     }
 

@@ -19,7 +19,7 @@ enum SectionStatus {
         if (section.value().isPresent()) {
             return section.isComplete() ? OK : PARTIAL;
         }
-        return section.gaps().getFirst().kind() == Gap.Kind.DENIED ? DENIED : NOT_AVAILABLE;
+        return section.gaps().getFirst().category() == Gap.Category.DENIED ? DENIED : NOT_AVAILABLE;
     }
 
     boolean hasContent() {

@@ -75,7 +75,7 @@ final class SectionWriter {
     private void writeGap(Gap gap) throws IOException {
         json.writeStartObject();
         json.writeStringField("subject", gap.subject());
-        json.writeStringField("kind", gap.kind().name());
+        json.writeStringField("kind", gap.category().name());
         json.writeStringField("cause", gap.cause());
         json.writeEndObject();
     }

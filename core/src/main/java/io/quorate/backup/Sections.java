@@ -13,7 +13,7 @@ final class Sections {
     private Sections() {}
 
     static Gap notAsked(String section) {
-        return new Gap(section, Gap.Kind.NOT_ASKED, "it was not requested");
+        return new Gap(section, Gap.Category.NOT_ASKED, "it was not requested");
     }
 
     static <K, V> Map<K, V> sorted(Map<K, V> map, Comparator<K> order) {

@@ -191,7 +191,8 @@ public final class Claims implements AutoCloseable {
                             .toList());
         } catch (KafkaException e) {
             Gap gap = AdminErrors.gap(SUBJECT, calls.explain(e));
-            return Observed.unavailable(ignoresUnreadable ? new Gap(SUBJECT, Gap.Kind.NOT_ASKED, gap.cause()) : gap);
+            return Observed.unavailable(
+                    ignoresUnreadable ? new Gap(SUBJECT, Gap.Category.NOT_ASKED, gap.cause()) : gap);
         }
     }
 
@@ -358,7 +359,7 @@ public final class Claims implements AutoCloseable {
             return call.get();
         } catch (KafkaException e) {
             Gap gap = AdminErrors.gap(SUBJECT, calls.explain(e));
-            String remedy = switch (gap.kind()) {
+            String remedy = switch (gap.category()) {
                 case DENIED ->
                     AdminErrors.isFailedLogin(e)
                             ? "Correct the login."

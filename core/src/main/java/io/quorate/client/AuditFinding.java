@@ -2,7 +2,7 @@
 package io.quorate.client;
 
 import io.quorate.internal.text.Text;
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 
 /**
  * A problem with a client setting.

@@ -197,11 +197,11 @@ final class ClientTopicRules {
 
     /** Returns why the listing may hide topics. A visibility check that was not requested ({@code NOT_ASKED}) does not count. */
     static Optional<Gap> visibilityGap(ClusterState cluster) {
-        return cluster.topicVisibility().gap().filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED);
+        return cluster.topicVisibility().gap().filter(gap -> gap.category() != Gap.Category.NOT_ASKED);
     }
 
     private static boolean isMinIsrUnreported(ClusterState cluster, String name) {
         return cluster.minIsr().unreported(name).isPresent()
-                || cluster.topicConfigs().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED);
+                || cluster.topicConfigs().gaps().stream().anyMatch(gap -> gap.category() == Gap.Category.UNSUPPORTED);
     }
 }

@@ -186,12 +186,12 @@ public final class ClusterState {
             return claims;
         }
         if (topicVisibility.hiddenTopics().contains(Claim.TOPIC)) {
-            return Observed.unavailable(new Gap("claims", Gap.Kind.DENIED, "needs READ on topic " + Claim.TOPIC));
+            return Observed.unavailable(new Gap("claims", Gap.Category.DENIED, "needs READ on topic " + Claim.TOPIC));
         }
         return usesClaims()
                 ? Observed.unavailable(new Gap(
                         "claims",
-                        Gap.Kind.UNSUPPORTED,
+                        Gap.Category.UNSUPPORTED,
                         "the cluster uses claims, which an Admin cannot read; use Quorate.connect"))
                 : gapIfClaimUseUnknown()
                         .<Observed<List<Claim>>>map(Observed::unavailable)
@@ -203,7 +203,7 @@ public final class ClusterState {
                 .filter(gap -> topics.value().isEmpty())
                 .findFirst()
                 .map(gap -> new Gap(
-                        "claims", gap.kind(), "it is not known whether the cluster uses them: " + gap.describe()));
+                        "claims", gap.category(), "it is not known whether the cluster uses them: " + gap.describe()));
     }
 
     /** {@return whether the topic {@link Claim#TOPIC} is known to exist, even if that topic is hidden from the principal} */
@@ -327,7 +327,7 @@ public final class ClusterState {
         }
 
         private static <T> Observed<T> notAsked(String section) {
-            return Observed.unavailable(new Gap(section, Gap.Kind.NOT_ASKED, "it was not requested"));
+            return Observed.unavailable(new Gap(section, Gap.Category.NOT_ASKED, "it was not requested"));
         }
 
         /**

@@ -31,7 +31,7 @@ final class ClusterText {
         text.addSection("topics", state.topics(), text::topics);
         state.topicVisibility()
                 .gap()
-                .filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED)
+                .filter(gap -> gap.category() != Gap.Category.NOT_ASKED)
                 .ifPresent(gap -> text.lines.add("    " + gap.cause()));
         text.addSection("topic configs", state.topicConfigs(), configs -> "for " + Text.count(configs.size(), "topic"));
         text.addSection(
@@ -52,7 +52,7 @@ final class ClusterText {
 
     private <T> void addSection(String name, Observed<T> section, Function<T, String> words) {
         List<Gap> gaps = section.gaps().stream()
-                .filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED)
+                .filter(gap -> gap.category() != Gap.Category.NOT_ASKED)
                 .toList();
         if (section.value().isPresent() || !gaps.isEmpty()) {
             lines.add("  " + name + ": " + section.value().map(words).orElse("unknown"));

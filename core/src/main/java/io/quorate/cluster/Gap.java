@@ -13,12 +13,12 @@ import org.apache.kafka.common.errors.TimeoutException;
  * {@code DENIED} gap, and {@code TimeoutException} for an {@code UNREACHABLE} gap.
  *
  * @param subject the requested data, for example {@code configs of topic orders}
- * @param kind the category of the failure, such as a missing resource, denied access or a timeout
+ * @param category the category of the failure, such as a missing resource, denied access or a timeout
  * @param cause the error message
  */
-public record Gap(String subject, Kind kind, String cause) {
+public record Gap(String subject, Category category, String cause) {
     /** Why something could not be read. */
-    public enum Kind {
+    public enum Category {
         /** The principal is not authorized to read the data. */
         DENIED,
         /** No response arrived in time. */
@@ -41,8 +41,9 @@ public record Gap(String subject, Kind kind, String cause) {
 
     /** Creates a gap. */
     public Gap {
-        if (kind == Kind.DENIED || kind == Kind.UNREACHABLE) {
-            cause = Reasons.typed(cause, kind == Kind.DENIED ? AuthorizationException::new : TimeoutException::new);
+        if (category == Category.DENIED || category == Category.UNREACHABLE) {
+            cause = Reasons.typed(
+                    cause, category == Category.DENIED ? AuthorizationException::new : TimeoutException::new);
         }
     }
 
@@ -76,7 +77,9 @@ public record Gap(String subject, Kind kind, String cause) {
      */
     public static Gap ofOldClient(String subject, String needed, String present) {
         return new Gap(
-                subject, Kind.UNSUPPORTED, NEEDS_CLIENT + needed + " or newer; " + present + " is on the class path");
+                subject,
+                Category.UNSUPPORTED,
+                NEEDS_CLIENT + needed + " or newer; " + present + " is on the class path");
     }
 
     /**
@@ -87,16 +90,16 @@ public record Gap(String subject, Kind kind, String cause) {
      * @return {@code true} if {@linkplain #ofOldClient an outdated kafka-clients} caused this gap, even if the gap was loaded from a backup
      */
     public boolean needsNewerClient() {
-        return kind == Kind.UNSUPPORTED && cause.startsWith(NEEDS_CLIENT);
+        return category == Category.UNSUPPORTED && cause.startsWith(NEEDS_CLIENT);
     }
 
     /** {@return a human-readable description, for example {@code quorum: UNREACHABLE (TimeoutException: ...)}} */
     public String describe() {
         // What is not found may never have existed, as after a typo.
-        if (kind == Kind.VANISHED) {
+        if (category == Category.VANISHED) {
             return Reasons.from(
                     subject + ": " + (cause.startsWith("not found") ? cause : "not found (" + cause + ")"), cause);
         }
-        return Reasons.from(subject + ": " + kind + " (" + cause + ")", cause);
+        return Reasons.from(subject + ": " + category + " (" + cause + ")", cause);
     }
 }

@@ -76,7 +76,7 @@ public final class MinIsr {
         ConfigSet configs = topics.get(topic);
         return configs == null || configs.values().containsKey(KEY)
                 ? Optional.empty()
-                : Optional.of(new Gap(KEY, Gap.Kind.UNSUPPORTED, "the cluster does not report it"));
+                : Optional.of(new Gap(KEY, Gap.Category.UNSUPPORTED, "the cluster does not report it"));
     }
 
     /**
@@ -149,7 +149,7 @@ public final class MinIsr {
                     && capsAtReplicaCount(leader).isEmpty()) {
                 return Optional.of(new Gap(
                         "effective " + KEY + " of topic " + topic.name(),
-                        Gap.Kind.FAILED,
+                        Gap.Category.FAILED,
                         "it is set above the replication factor of " + replicas + ", so brokers before Kafka 3.7 reject"
                                 + " every write with acks=all, and the release of broker " + leader + " is unknown;"
                                 + " lower it, or allow DESCRIBE_CONFIGS on the cluster"));

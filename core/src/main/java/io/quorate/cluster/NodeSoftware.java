@@ -11,7 +11,7 @@ import java.util.Map;
  * @param supportedFeatures the feature levels that the node supports, by name. A node that does not list {@code metadata.version} keeps its
  *     metadata in ZooKeeper
  * @param protocol the node's {@code inter.broker.protocol.version}. If the node has no such config, the value is unavailable with the
- *     reason {@link Gap.Kind#UNSUPPORTED}
+ *     reason {@link Gap.Category#UNSUPPORTED}
  * @param apis the supported API versions, by API key. If {@code supportedFeatures} or {@code protocol} already identifies a broker's
  *     release, Quorate does not request that broker's API versions
  */

@@ -35,14 +35,14 @@ public sealed interface Observed<T> {
     }
 
     /**
-     * {@return the value, provided that it is complete} This method tolerates {@link Gap.Kind#UNSUPPORTED} gaps, because no retry or ACL
+     * {@return the value, provided that it is complete} This method tolerates {@link Gap.Category#UNSUPPORTED} gaps, because no retry or ACL
      * would resolve them. For example, Kafka before 4.0 does not list fenced brokers.
      *
      * @throws ClusterReadException if there is a gap of another kind, or if nothing was read; the exception lists the gaps
      */
     default T orElseThrow() {
         List<Gap> missing = gaps().stream()
-                .filter(gap -> value().isEmpty() || gap.kind() != Gap.Kind.UNSUPPORTED)
+                .filter(gap -> value().isEmpty() || gap.category() != Gap.Category.UNSUPPORTED)
                 .toList();
         return value().filter(_ -> missing.isEmpty()).orElseThrow(() -> new ClusterReadException(missing));
     }

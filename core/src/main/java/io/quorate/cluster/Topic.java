@@ -184,7 +184,8 @@ public final class Topic {
     public Optional<Gap> replicaGap() {
         for (int index = 0; index < partitionCount(); index++) {
             if (replicas.size(index) == 0) {
-                return Optional.of(new Gap("replica lists", Gap.Kind.UNSUPPORTED, "the cluster does not report them"));
+                return Optional.of(
+                        new Gap("replica lists", Gap.Category.UNSUPPORTED, "the cluster does not report them"));
             }
         }
         return Optional.empty();

@@ -71,7 +71,7 @@ public final class TopicVisibility {
                 hiddenTopics,
                 Optional.of(new Gap(
                         SUBJECT,
-                        Gap.Kind.DENIED,
+                        Gap.Category.DENIED,
                         Reasons.typed(
                                 "the topic list is partial: brokers host hidden topics (" + names
                                         + "). Grant DESCRIBE on all topics, and remove any DENY ACL that overrides it",
@@ -88,7 +88,7 @@ public final class TopicVisibility {
     public static TopicVisibility unknown(Gap reason) {
         // An ACL that hides a particular name contradicts the acknowledgement, even if the topic's broker is down.
         boolean singledOut =
-                reason.kind() == Gap.Kind.DENIED && reason.subject().startsWith(Gap.topicSubject(""));
+                reason.category() == Gap.Category.DENIED && reason.subject().startsWith(Gap.topicSubject(""));
         String remedy = Reasons.isOfFailedLogin(reason.cause())
                 ? "Correct the login"
                 : singledOut
@@ -99,7 +99,7 @@ public final class TopicVisibility {
         return new TopicVisibility(
                 Status.UNKNOWN,
                 Set.of(),
-                Optional.of(new Gap(SUBJECT, reason.kind(), Reasons.from(cause, reason.cause()))),
+                Optional.of(new Gap(SUBJECT, reason.category(), Reasons.from(cause, reason.cause()))),
                 !singledOut);
     }
 

@@ -58,7 +58,7 @@ final class ConfigReads {
             return calls.configs().describeWithSynonyms(resource).get();
         } catch (KafkaException e) {
             Gap gap = AdminErrors.gap(what(resource), e);
-            boolean noTopic = Resources.isTopic(resource) && gap.kind() == Gap.Kind.VANISHED;
+            boolean noTopic = Resources.isTopic(resource) && gap.category() == Gap.Category.VANISHED;
             throw new ClusterReadException(
                     noTopic ? new MissingTopics(calls).gap(gap.subject(), resource.name()) : gap, e);
         }
@@ -75,7 +75,7 @@ final class ConfigReads {
             throw new ClusterReadException(
                     new Gap(
                             what(resource),
-                            Gap.Kind.UNREACHABLE,
+                            Gap.Category.UNREACHABLE,
                             "broker " + nodeId + " is down or does not exist; the running brokers are "
                                     + new TreeSet<>(state.onlineBrokers())),
                     null);
@@ -101,8 +101,8 @@ final class ConfigReads {
                         new Gap(
                                 "the configs of any broker",
                                 gaps.isEmpty()
-                                        ? Gap.Kind.UNREACHABLE
-                                        : gaps.getFirst().kind(),
+                                        ? Gap.Category.UNREACHABLE
+                                        : gaps.getFirst().category(),
                                 gaps.stream().map(Gap::describe).collect(Collectors.joining("; "))),
                         null);
             }
@@ -213,8 +213,8 @@ final class ConfigReads {
 
     private static boolean isUnreachable(int nodeId, List<Gap> gaps) {
         return gaps.stream()
-                .anyMatch(gap ->
-                        gap.kind() == Gap.Kind.UNREACHABLE && gap.subject().equals(brokerSubject(nodeId)));
+                .anyMatch(gap -> gap.category() == Gap.Category.UNREACHABLE
+                        && gap.subject().equals(brokerSubject(nodeId)));
     }
 
     private ClusterState observeClusterFor(ConfigUpdate change, boolean reachesTopics) {

@@ -13,9 +13,9 @@ import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Finding;
 import io.quorate.result.AbstractPlan;
 import io.quorate.result.Consent;
-import io.quorate.result.Finding;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
 import java.util.ArrayList;
@@ -177,8 +177,8 @@ public final class ElectionPlan extends AbstractPlan {
     List<Gap> refusals(Set<? extends Consent> consents) {
         Stream<Gap> missing = findMissingConsents().stream()
                 .filter(consent -> !consents.contains(consent))
-                .map(consent ->
-                        new Gap(Gap.topicSubject(consent.topic()), Gap.Kind.FAILED, missingConsent(consent.topic())));
+                .map(consent -> new Gap(
+                        Gap.topicSubject(consent.topic()), Gap.Category.FAILED, missingConsent(consent.topic())));
         return Stream.concat(problems.stream(), missing).toList();
     }
 

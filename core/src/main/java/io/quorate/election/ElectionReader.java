@@ -107,7 +107,7 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
                                                 .filter(name -> !ends.containsKey(name))
                                                 .toList())
                                 .forEachValueCollectingGaps(name -> OffsetQuery.END.subjectPrefix() + name, ends::put),
-                        missing -> missing.stream().noneMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE))
+                        missing -> missing.stream().noneMatch(gap -> gap.category() == Gap.Category.UNREACHABLE))
                 .last();
         return Observed.of(ends, gaps);
     }
@@ -161,13 +161,13 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
     /** Why a listing of all topics may be incomplete. */
     static List<Gap> listingGaps(ClusterState state) {
         return Stream.concat(state.topics().gaps().stream(), state.topicVisibility().gap().stream())
-                .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
+                .filter(gap -> gap.category() != Gap.Category.VANISHED)
                 .distinct()
                 .toList();
     }
 
     static Gap failure(TopicPartition name, String cause) {
-        return new Gap(name.toString(), Gap.Kind.FAILED, cause);
+        return new Gap(name.toString(), Gap.Category.FAILED, cause);
     }
 
     private static String offsetsOf(String groupId) {

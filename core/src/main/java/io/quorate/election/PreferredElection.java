@@ -81,7 +81,7 @@ final class PreferredElection {
         PreferredLeaders.electOneRound(due, this::send).forEach((name, error) -> {
             Gap gap = AdminErrors.gap(name.toString(), error);
             if (AdminErrors.isTransient(error)) {
-                pending.put(name, new Gap(gap.subject(), gap.kind(), "the outcome is unknown: " + gap.cause()));
+                pending.put(name, new Gap(gap.subject(), gap.category(), "the outcome is unknown: " + gap.cause()));
             } else {
                 fail(name, gap);
             }
@@ -95,7 +95,7 @@ final class PreferredElection {
                         name,
                         new Gap(
                                 name.toString(),
-                                Gap.Kind.UNREACHABLE,
+                                Gap.Category.UNREACHABLE,
                                 "the outcome is unknown: the election was sent, but no broker reported the new leader in time")));
         return reader.calls().replicas().electPreferredLeaders(batch);
     }
@@ -106,7 +106,7 @@ final class PreferredElection {
             Gap gap = Partitions.explainAbsence(state, name);
             // After a read without an answer, the partition stays pending. If its election was sent, it keeps the
             // reason that the outcome is unknown.
-            if (gap.kind() != Gap.Kind.UNREACHABLE) {
+            if (gap.category() != Gap.Category.UNREACHABLE) {
                 fail(name, gap);
             } else if (!sent.contains(name)) {
                 pending.put(name, gap);
@@ -116,7 +116,7 @@ final class PreferredElection {
         Partition now = found.get();
         int preferred = now.preferredLeader();
         if (now.replicas().isEmpty()) {
-            fail(name, new Gap(name.toString(), Gap.Kind.UNSUPPORTED, "the cluster does not report replicas"));
+            fail(name, new Gap(name.toString(), Gap.Category.UNSUPPORTED, "the cluster does not report replicas"));
         } else if (isLedAsPreferred(now)) {
             pending.remove(name);
             elected.put(name, preferred);

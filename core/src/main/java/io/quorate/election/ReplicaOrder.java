@@ -123,7 +123,7 @@ final class ReplicaOrder {
             if (now.isEmpty()) {
                 Gap why = Partitions.explainAbsence(state, name);
                 // A read without an answer is repeated by the next poll. Any other cause is final.
-                if (why.kind() != Gap.Kind.UNREACHABLE) {
+                if (why.category() != Gap.Category.UNREACHABLE) {
                     left.remove(name);
                     failures.add(notRestored(name, why.cause()));
                 }
@@ -204,7 +204,7 @@ final class ReplicaOrder {
     private Gap notRestored(TopicPartition name, String why) {
         return new Gap(
                 "replica order of " + name,
-                Gap.Kind.FAILED,
+                Gap.Category.FAILED,
                 "could not restore " + orderToRestore(name) + ": " + why
                         + ". The order decides only which replica is preferred; a reassignment restores it");
     }

@@ -55,7 +55,7 @@ final class UncleanElection {
                         .toList());
         Optional<String> mismatch = ClusterMismatch.find(plan.clusterId(), state.clusterId());
         if (mismatch.isPresent()) {
-            return ElectionResult.of(Map.of(), Set.of(), List.of(new Gap("plan", Gap.Kind.FAILED, mismatch.get())));
+            return ElectionResult.of(Map.of(), Set.of(), List.of(new Gap("plan", Gap.Category.FAILED, mismatch.get())));
         }
         UncleanPlanning now =
                 reader.planning(state, pending.keySet(), plan.basis().planning().wanted());
@@ -142,7 +142,7 @@ final class UncleanElection {
             KafkaException error = errors.get(name);
             failures.add(new Gap(
                     name.toString(),
-                    Gap.Kind.UNREACHABLE,
+                    Gap.Category.UNREACHABLE,
                     "the outcome is unknown: "
                             + (error == null
                                     ? "the controller accepted the election, but no broker reported a leader in time"
@@ -232,6 +232,6 @@ final class UncleanElection {
 
     private static Gap explained(TopicPartition name, String what, KafkaException error) {
         Gap gap = AdminErrors.gap(name.toString(), error);
-        return new Gap(gap.subject(), gap.kind(), Reasons.concat(what, gap.cause()));
+        return new Gap(gap.subject(), gap.category(), Reasons.concat(what, gap.cause()));
     }
 }

@@ -43,7 +43,7 @@ public final class ClusterReadException extends KafkaOperationException {
         return gaps;
     }
 
-    /** {@return the failed read and its cause} If the topic or group does not exist, {@link Gap#kind()} is {@link Gap.Kind#VANISHED}. */
+    /** {@return the failed read and its cause} If the topic or group does not exist, {@link Gap#category()} is {@link Gap.Category#VANISHED}. */
     public Gap gap() {
         return gaps.getFirst();
     }

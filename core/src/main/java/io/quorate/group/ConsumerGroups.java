@@ -290,7 +290,7 @@ public final class ConsumerGroups {
 
         /**
          * Reads lag only for the groups that have, or may have, a committed offset or an assignment in one of these topics. For every other
-         * group, {@link ConsumerGroup#partitions()} is unavailable with the reason {@link io.quorate.cluster.Gap.Kind#NOT_ASKED}. Skipping
+         * group, {@link ConsumerGroup#partitions()} is unavailable with the reason {@link io.quorate.cluster.Gap.Category#NOT_ASKED}. Skipping
          * these groups does not make the overall result partial. By default, lag is read for all groups.
          *
          * @param topics the topic names

@@ -76,7 +76,7 @@ final class DescribedGroups {
                     // Brokers before 4.0 describe a missing group as dead. Later ones report "not found", also for a
                     // group of another type, so the other types are tried next.
                     Optional<ListedGroup> found =
-                            consumer.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.VANISHED)
+                            consumer.gaps().stream().anyMatch(gap -> gap.category() == Gap.Category.VANISHED)
                                     ? identify(id, "share").or(() -> identify(id, "streams"))
                                     : consumer.value();
                     found.filter(group -> group.phase() != GroupPhase.DEAD).ifPresent(group -> groups.put(id, group));

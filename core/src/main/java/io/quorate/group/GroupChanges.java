@@ -336,7 +336,7 @@ public final class GroupChanges {
                 // Brokers before 4.0 describe a missing group as dead.
                 return List.of(new Gap(
                         subject,
-                        Gap.Kind.VANISHED,
+                        Gap.Category.VANISHED,
                         Reasons.typed("Group " + groupId + " not found.", GroupIdNotFoundException::new)));
             }
             // Kafka's client rejects the request for an empty group.
@@ -381,14 +381,14 @@ public final class GroupChanges {
                             + Text.named("partition", others)
                             + ". Reset the named partitions instead; or, while every partition has a leader, export the offsets"
                             + " (OffsetsCsv), call deleteOffsets, and import those to keep before a consumer starts";
-            return OperationResult.ofFailures(List.of(new Gap(subject, Gap.Kind.FAILED, reason)));
+            return OperationResult.ofFailures(List.of(new Gap(subject, Gap.Category.FAILED, reason)));
         }
         if (withOffsets.isComplete() && mayHideUnnamedOffset(partitions)) {
             String reason =
                     "not deleted, because Kafka deletes them only for whole topics, and may hide an offset in another"
                             + " partition while a share coordinator is offline. Repeat the call when every partition of"
                             + " __share_group_state has a leader, or name every partition of the topics";
-            return OperationResult.ofFailures(List.of(new Gap(subject, Gap.Kind.UNREACHABLE, reason)));
+            return OperationResult.ofFailures(List.of(new Gap(subject, Gap.Category.UNREACHABLE, reason)));
         }
         return OperationResult.ofFailures(
                 withOffsets.isComplete() ? deleteShareOffsets(groupId, partitions) : withOffsets.gaps());

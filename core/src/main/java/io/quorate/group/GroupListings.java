@@ -43,7 +43,8 @@ final class GroupListings {
     Observed<Map<String, ListedGroup>> readAll(Predicate<String> wanted, LeaderCalls leaders) {
         Observed<Map<String, ListedGroup>> listed = read(wanted);
         // The listing is already known to be incomplete, and more requests would only wait for the same brokers.
-        if (listed.value().isEmpty() || listed.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE)) {
+        if (listed.value().isEmpty()
+                || listed.gaps().stream().anyMatch(gap -> gap.category() == Gap.Category.UNREACHABLE)) {
             return listed;
         }
         // No broker lists the groups of an offline partition, and none reports an error.
@@ -53,7 +54,7 @@ final class GroupListings {
                     listed,
                     Optional.of(new Gap(
                             "groups whose coordinator is offline",
-                            Gap.Kind.UNREACHABLE,
+                            Gap.Category.UNREACHABLE,
                             "partitions " + offline
                                     + " of __consumer_offsets have no leader; start a broker that hosts them,"
                                     + " or run an unclean election if no in-sync replica returns")));

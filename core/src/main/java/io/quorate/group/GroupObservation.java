@@ -29,7 +29,7 @@ record GroupObservation(
         Observed<Map<TopicPartition, GroupCommits.Commit>> commits,
         Set<TopicPartition> partitions) {
     /** Marks a group whose lag was skipped on purpose. {@link GroupReader} leaves it out of the gaps of the whole result. */
-    static final Gap NO_READER = new Gap("lag", Gap.Kind.NOT_ASKED, "the group reads none of the selected topics");
+    static final Gap NO_READER = new Gap("lag", Gap.Category.NOT_ASKED, "the group reads none of the selected topics");
 
     static GroupObservation of(
             ListedGroup listed,
@@ -171,7 +171,7 @@ record GroupObservation(
     private PartitionLag lagOfPendingCommit(TopicPartition partition) {
         return new PartitionLag.EndUnknown(new Gap(
                 "offset of group " + id() + " in " + partition,
-                Gap.Kind.FAILED,
+                Gap.Category.FAILED,
                 "the last commit is below the log start, but a transactional commit is pending;"
                         + " records may be lost if that transaction is aborted"));
     }

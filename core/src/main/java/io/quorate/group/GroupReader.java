@@ -190,6 +190,6 @@ final class GroupReader {
 
     private static <T> Observed<T> unanswered(String groupId) {
         return Observed.unavailable(
-                new Gap("group " + groupId, Gap.Kind.NOT_ASKED, "missing from the client's response"));
+                new Gap("group " + groupId, Gap.Category.NOT_ASKED, "missing from the client's response"));
     }
 }

@@ -31,7 +31,7 @@ record PartitionCounts(Map<String, Integer> counts, List<Gap> gaps) {
         Observed<Map<String, Integer>> described = leaders.partitionCounts(unknown);
         counts.putAll(described.orElse(Map.of()));
         List<Gap> gaps = new ArrayList<>(described.gaps());
-        gaps.removeIf(gap -> gap.kind() == Gap.Kind.VANISHED);
+        gaps.removeIf(gap -> gap.category() == Gap.Category.VANISHED);
         return new PartitionCounts(counts, gaps);
     }
 

@@ -36,7 +36,7 @@ final class ResetDecision {
         // An offset of -1 means that all records are older. A lookup with a gap does not count, unless the gap is
         // NOT_ASKED, which only says that the record before the offset could not be checked.
         this.anyPartitionHasRecordSinceTime = observed.atTime().values().stream()
-                .filter(found -> found.gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.NOT_ASKED))
+                .filter(found -> found.gaps().stream().allMatch(gap -> gap.category() == Gap.Category.NOT_ASKED))
                 .anyMatch(found -> found.orElse(-1L) >= 0);
         this.request = request;
         this.observed = observed;
@@ -225,7 +225,7 @@ final class ResetDecision {
     /** Kafka says "This server does not host this topic-partition" for a misspelt topic. */
     private static String describeUnreadableLog(Gap gap) {
         String text = gap.describe()
-                + switch (gap.kind()) {
+                + switch (gap.category()) {
                     case VANISHED -> "; check that the topic and the partition exist";
                     case UNREACHABLE ->
                         " To reset without it, select the other partitions, or give an offset and use"
@@ -242,7 +242,7 @@ final class ResetDecision {
     private boolean skipsRangeCheck(TopicPartition partition, OptionalLong from, long to) {
         Observed<ResetObservation.Range> log = observed.logs().get(partition);
         return log != null
-                && log.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE)
+                && log.gaps().stream().anyMatch(gap -> gap.category() == Gap.Category.UNREACHABLE)
                 && to >= 0
                 && (request.allowsUnchecked() || keepsCurrentCommit(from, to));
     }
@@ -353,7 +353,7 @@ final class ResetDecision {
             return Optional.empty();
         }
         // UNSUPPORTED means that the lookup found no record with a timestamp.
-        if (found.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)
+        if (found.gaps().stream().anyMatch(gap -> gap.category() == Gap.Category.UNSUPPORTED)
                 && request.outOfRange() == ResetRequest.OutOfRange.REFUSE) {
             addProblem(
                     ResetProblem.Kind.UNREADABLE,

@@ -87,7 +87,8 @@ final class ResetNotes {
                 .flatMap(change ->
                         observed.atTime().getOrDefault(change.partition(), Observed.present(-1L)).gaps().stream())
                 .distinct()
-                .forEach(gap -> notes.add((gap.kind() == Gap.Kind.NOT_ASKED ? UNCHECKED : UNDATED) + gap.describe()));
+                .forEach(gap ->
+                        notes.add((gap.category() == Gap.Category.NOT_ASKED ? UNCHECKED : UNDATED) + gap.describe()));
         joinMatching(acknowledged.keySet(), partition -> true)
                 .ifPresent(names -> notes.add("the group has acknowledged records after its stored start offset in "
                         + names + ". Kafka reports how many, not which, so they are counted as if they came first"));

@@ -3,7 +3,7 @@ package io.quorate.group;
 
 import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.text.Reasons;
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;

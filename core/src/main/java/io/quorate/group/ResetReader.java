@@ -185,7 +185,8 @@ final class ResetReader {
         Observed<Map<String, ListedGroup>> listed =
                 ids.isEmpty() ? Observed.present(Map.of()) : new GroupListings(calls).find(ids);
         Set<TopicPartition> unreachable = shared.entrySet().stream()
-                .filter(log -> log.getValue().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE))
+                .filter(log ->
+                        log.getValue().gaps().stream().anyMatch(gap -> gap.category() == Gap.Category.UNREACHABLE))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
         return new Rereading(unreachable, plan -> {
@@ -240,7 +241,7 @@ final class ResetReader {
         if (described.values().stream()
                 .anyMatch(one -> one.value()
                         .map(group -> group.phase() != GroupPhase.DEAD)
-                        .orElseGet(() -> one.gaps().getFirst().kind() == Gap.Kind.UNREACHABLE))) {
+                        .orElseGet(() -> one.gaps().getFirst().category() == Gap.Category.UNREACHABLE))) {
             return standing(id, earlier, described, commitGaps);
         }
         Observed<Map<String, ListedGroup>> listed = new GroupListings(calls).find(id);
@@ -387,7 +388,7 @@ final class ResetReader {
         ListedGroup group = listed.orElse(Map.of()).get(groupId);
         if (group == null) {
             return Stream.concat(commitGaps.stream(), listed.gaps().stream())
-                    .filter(gap -> gap.kind() != Gap.Kind.UNSUPPORTED)
+                    .filter(gap -> gap.category() != Gap.Category.UNSUPPORTED)
                     .findFirst()
                     .<Observed<Optional<ResetObservation.Standing>>>map(Observed::unavailable)
                     .orElseGet(() -> Observed.present(Optional.empty()));
@@ -395,14 +396,14 @@ final class ResetReader {
         Observed<GroupDescription> described = descriptions.getOrDefault(
                 groupId,
                 Observed.unavailable(
-                        new Gap("group " + groupId, Gap.Kind.NOT_ASKED, "missing from the client's response")));
+                        new Gap("group " + groupId, Gap.Category.NOT_ASKED, "missing from the client's response")));
         return described
                 .value()
                 .map(one -> Observed.present(Optional.of(new ResetObservation.Standing(
                         one.type(), one.phase(), one.members().size(), group.protocol()))))
                 // The description can fail, for example on an unparsable assignment. If the listing shows an active
                 // group, that is enough to refuse the reset.
-                .orElseGet(() -> described.gaps().getFirst().kind() == Gap.Kind.FAILED
+                .orElseGet(() -> described.gaps().getFirst().category() == Gap.Category.FAILED
                                 && group.phase() != GroupPhase.EMPTY
                                 && group.phase() != GroupPhase.DEAD
                         ? Observed.present(Optional.of(

@@ -49,7 +49,7 @@ final class SingleGroupReader {
                             .findFirst()
                             .orElse(new Gap(
                                     "group " + groupId,
-                                    Gap.Kind.VANISHED,
+                                    Gap.Category.VANISHED,
                                     Reasons.typed(
                                             "it does not exist; check the name and the cluster",
                                             GroupIdNotFoundException::new))));

@@ -33,8 +33,8 @@ final class GapRules {
             EnumSet.of(HealthSection.QUORUM, HealthSection.TOPICS, HealthSection.TOPIC_CONFIGS);
 
     /** The kinds of gap that follow from the release, the ACLs or the request, rather than from a failure. */
-    private static final Set<Gap.Kind> BY_CHOICE =
-            EnumSet.of(Gap.Kind.UNSUPPORTED, Gap.Kind.DENIED, Gap.Kind.NOT_ASKED);
+    private static final Set<Gap.Category> BY_CHOICE =
+            EnumSet.of(Gap.Category.UNSUPPORTED, Gap.Category.DENIED, Gap.Category.NOT_ASKED);
 
     private final HealthPolicy policy;
     private final List<Gap> notObserved = new ArrayList<>();
@@ -77,7 +77,9 @@ final class GapRules {
         new TreeMap<>(more).forEach((section, gaps) -> {
             for (Gap gap : gaps) {
                 // Skip what was not requested, what was not found any more, and gaps that are already reported.
-                if (gap.kind() != Gap.Kind.NOT_ASKED && gap.kind() != Gap.Kind.VANISHED && reported.add(gap)) {
+                if (gap.category() != Gap.Category.NOT_ASKED
+                        && gap.category() != Gap.Category.VANISHED
+                        && reported.add(gap)) {
                     (isExpectedGap(section, gap, policy) ? rules.notVisible : rules.notObserved).add(gap);
                 }
             }
@@ -96,7 +98,7 @@ final class GapRules {
             notVisible.add(ZooKeeperMode.ZOOKEEPER_NOT_CHECKED);
         }
         List<Gap> denied = state.topicConfigs().gaps().stream()
-                .filter(gap -> gap.kind() == Gap.Kind.DENIED && !FailedLogins.isFailedLogin(gap))
+                .filter(gap -> gap.category() == Gap.Category.DENIED && !FailedLogins.isFailedLogin(gap))
                 .filter(gap -> GapSubjects.affectedTopic(gap)
                         .flatMap(state::topic)
                         .filter(GapRules::isInSync)
@@ -108,7 +110,7 @@ final class GapRules {
             notVisible.add(new Gap(
                     "min.insync.replicas, which needs DESCRIBE_CONFIGS on the topic and matters once a replica is out of sync"
                             + uncapped,
-                    Gap.Kind.DENIED,
+                    Gap.Category.DENIED,
                     denied.getFirst().cause()));
             notVisible.addAll(denied);
             noted.addAll(denied);
@@ -141,7 +143,8 @@ final class GapRules {
     }
 
     private static boolean isExpectedGap(HealthSection section, Gap gap, HealthPolicy policy) {
-        return gap.kind() == Gap.Kind.UNSUPPORTED || (!policy.isRequired(section) && BY_CHOICE.contains(gap.kind()));
+        return gap.category() == Gap.Category.UNSUPPORTED
+                || (!policy.isRequired(section) && BY_CHOICE.contains(gap.category()));
     }
 
     private void add(HealthSection section, Gap gap) {
@@ -155,7 +158,8 @@ final class GapRules {
         } else {
             notObserved.add(gap);
             // VANISHED means deleted during the poll or too new to be known, so the next poll will not have the gap.
-            status = status.worse(gap.kind() == Gap.Kind.VANISHED ? HealthStatus.DEGRADED : HealthStatus.UNKNOWN);
+            status = status.worse(
+                    gap.category() == Gap.Category.VANISHED ? HealthStatus.DEGRADED : HealthStatus.UNKNOWN);
         }
     }
 
@@ -175,17 +179,17 @@ final class GapRules {
      */
     private void addVisibility(TopicVisibility visibility) {
         Gap gap = visibility.gap().orElse(null);
-        if (gap == null || gap.kind() == Gap.Kind.NOT_ASKED) {
+        if (gap == null || gap.category() == Gap.Category.NOT_ASKED) {
             return;
         }
         boolean partial = visibility.status() == TopicVisibility.Status.PARTIAL;
-        boolean uncheckable = gap.kind() == Gap.Kind.UNSUPPORTED || !policy.isRequired(HealthSection.LOG_DIRS);
+        boolean uncheckable = gap.category() == Gap.Category.UNSUPPORTED || !policy.isRequired(HealthSection.LOG_DIRS);
         if (policy.visibleTopicsOnly() || (!partial && uncheckable)) {
             notVisible.add(new Gap(
                     partial
                             ? "hidden topics: the topic list is partial"
                             : "any hidden topics: the topic list is unverified, and assumeAllTopicsVisible() is not set",
-                    gap.kind(),
+                    gap.category(),
                     gap.cause()));
         } else {
             add(HealthSection.TOPICS, gap);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.health;
 
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 
 /**
  * A problem in a cluster, or a failure to read part of the cluster's state. A finding describes the impact on producers and consumers, and

@@ -68,7 +68,7 @@ final class PartitionScan {
             gaps.add(unreported.get());
         } else if (minIsr.isEmpty() && state.topicConfigs().isComplete()) {
             // The configs have no gap but lack this topic, so it was created after they were read.
-            gaps.add(new Gap(Gap.topicConfigsSubject(topic.name()), Gap.Kind.VANISHED, "not read"));
+            gaps.add(new Gap(Gap.topicConfigsSubject(topic.name()), Gap.Category.VANISHED, "not read"));
         }
         state.minIsr().unknownCap(topic).ifPresent(gaps::add);
         Map<Integer, List<Integer>> moving = addingReplicas.getOrDefault(topic.name(), Map.of());

@@ -35,12 +35,13 @@ public sealed interface QuorumFinding extends HealthFinding {
         }
 
         private boolean isFailure() {
-            return gap.kind() != Gap.Kind.DENIED && gap.kind() != Gap.Kind.NOT_ASKED;
+            return gap.category() != Gap.Category.DENIED && gap.category() != Gap.Category.NOT_ASKED;
         }
 
         @Override
         public String message() {
-            return "The metadata quorum could not be read (" + gap.kind() + ": " + FindingPhrases.truncate(gap.cause())
+            return "The metadata quorum could not be read (" + gap.category() + ": "
+                    + FindingPhrases.truncate(gap.cause())
                     + "). What brokers report about topics and each other may be out of date.";
         }
 
@@ -58,7 +59,7 @@ public sealed interface QuorumFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            return switch (gap.kind()) {
+            return switch (gap.category()) {
                 case DENIED ->
                     FailedLogins.isFailedLogin(gap)
                             ? FailedLogins.REMEDY_SENTENCES

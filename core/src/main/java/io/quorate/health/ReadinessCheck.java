@@ -68,7 +68,7 @@ final class ReadinessCheck {
     private void addAbsentTopic(String name) {
         Optional<Gap> gap = GapSubjects.gapsHidingTopic(state, name).findFirst();
         if (gap.isPresent()) {
-            (gap.get().kind() == Gap.Kind.DENIED ? down : unknown)
+            (gap.get().category() == Gap.Category.DENIED ? down : unknown)
                     .add("topic " + name + " could not be described: "
                             + gap.get().cause());
             return;
@@ -76,7 +76,7 @@ final class ReadinessCheck {
         // A listing silently omits topics that the principal may not describe.
         boolean mayBeHidden = state.topicVisibility()
                 .gap()
-                .filter(hidden -> hidden.kind() != Gap.Kind.NOT_ASKED)
+                .filter(hidden -> hidden.category() != Gap.Category.NOT_ASKED)
                 .isPresent();
         down.add("topic " + name + " was not found" + (mayBeHidden ? ", or DESCRIBE on it is denied" : ""));
     }

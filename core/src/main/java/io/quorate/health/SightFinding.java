@@ -33,7 +33,7 @@ public sealed interface SightFinding extends HealthFinding {
             return DiagnosedGap.diagnosisIn(gap)
                     .map(found -> "Cannot connect. " + found.summary())
                     .orElse((FailedLogins.isFailedLogin(gap) ? "The login failed (" : "No broker responded (")
-                            + gap.kind() + ": " + gap.cause() + ").");
+                            + gap.category() + ": " + gap.cause() + ").");
         }
 
         @Override
@@ -112,12 +112,12 @@ public sealed interface SightFinding extends HealthFinding {
                             .map(DiagnosedGap::remedy)
                             .orElseGet(() -> FailedLogins.isFailedLogin(gap)
                                     ? FailedLogins.REMEDY_SENTENCES
-                                    : remedy(gap.kind())))
+                                    : remedy(gap.category())))
                     .distinct()
                     .collect(Collectors.joining(" "));
         }
 
-        private static String remedy(Gap.Kind kind) {
+        private static String remedy(Gap.Category kind) {
             return switch (kind) {
                 case DENIED ->
                     "DENIED: grant DESCRIBE and DESCRIBE_CONFIGS on the cluster and the topics; for transactions,"
@@ -158,8 +158,8 @@ public sealed interface SightFinding extends HealthFinding {
         public String message() {
             return "Not available on this cluster: "
                     + Text.list(gaps.stream()
-                            .map(gap ->
-                                    gap.subject() + " (" + (gap.needsNewerClient() ? gap.cause() : gap.kind()) + ")")
+                            .map(gap -> gap.subject() + " (" + (gap.needsNewerClient() ? gap.cause() : gap.category())
+                                    + ")")
                             .toList())
                     + ".";
         }
@@ -179,7 +179,7 @@ public sealed interface SightFinding extends HealthFinding {
             String orClient =
                     gaps.stream().anyMatch(Gap::needsNewerClient) ? ", or kafka-clients where the finding says so" : "";
             List<Gap> unsupported = gaps.stream()
-                    .filter(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)
+                    .filter(gap -> gap.category() == Gap.Category.UNSUPPORTED)
                     .toList();
             String action = severity == HealthSeverity.INFO
                     ? "No action is needed."

@@ -68,7 +68,7 @@ final class BrokerReader {
 
         Gap gap = new Gap(
                 SUBJECT,
-                Gap.Kind.UNSUPPORTED,
+                Gap.Category.UNSUPPORTED,
                 "the client is connected to a controller, and only brokers can list brokers");
         return new Registered(calls.cluster().describe().get().clusterId(), Observed.unavailable(gap));
     }

@@ -27,7 +27,7 @@ record ChangedTopics(AdminCalls calls, TopicReader topicReader, ConfigReader con
     /** Reads such topics again. One counts as deleted only if a new listing lacks it too; otherwise its gap stays. */
     ClusterState resolve(ClusterState state, Set<String> listed) {
         Set<String> subjects = Stream.concat(state.topics().gaps().stream(), state.topicConfigs().gaps().stream())
-                .filter(gap -> gap.kind() == Gap.Kind.VANISHED)
+                .filter(gap -> gap.category() == Gap.Category.VANISHED)
                 .map(Gap::subject)
                 .collect(Collectors.toSet());
         if (subjects.isEmpty() || calls.timeLeft().compareTo(PROPAGATION) <= 0) {

@@ -100,7 +100,7 @@ final class ConfigReader {
         return () -> {
             Map<String, ConfigSet> configs = new LinkedHashMap<>();
             List<Gap> gaps = replies.forEachValueCollectingGaps(Gap::topicConfigsSubject, configs::put);
-            gaps.removeIf(gap -> gap.kind() == Gap.Kind.VANISHED
+            gaps.removeIf(gap -> gap.category() == Gap.Category.VANISHED
                     && unlisted.stream().map(Gap::topicConfigsSubject).anyMatch(gap.subject()::equals));
             return Observed.of(configs, gaps);
         };

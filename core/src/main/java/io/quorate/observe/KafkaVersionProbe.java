@@ -77,7 +77,7 @@ public final class KafkaVersionProbe {
         features.forEach((node, answer) -> found.put(node, identifyBroker(node, answer.get(), known)));
         for (int node : new TreeSet<>(controllers)) {
             if (!brokers.contains(node)) {
-                Gap byAdmin = new Gap("features of node " + node, Gap.Kind.NOT_ASKED, "not a broker");
+                Gap byAdmin = new Gap("features of node " + node, Gap.Category.NOT_ASKED, "not a broker");
                 found.put(
                         node,
                         addApiVersions(
@@ -135,7 +135,7 @@ public final class KafkaVersionProbe {
                 .value()
                 .map(seen -> seen.finalized()
                         .map(Observed::present)
-                        .orElseGet(() -> Observed.unavailable(new Gap(subject, Gap.Kind.FAILED, UNKNOWN_YET))))
+                        .orElseGet(() -> Observed.unavailable(new Gap(subject, Gap.Category.FAILED, UNKNOWN_YET))))
                 .orElseGet(() -> Observed.unavailable(ClientFeature.NODE_FEATURES.gap(subject)));
     }
 
@@ -230,25 +230,25 @@ public final class KafkaVersionProbe {
         String subject = "ApiVersions of node " + node;
         Endpoint endpoint = known.get(node);
         if (endpoint == null) {
-            return Observed.unavailable(new Gap(subject, Gap.Kind.NOT_ASKED, "its endpoint is unknown"));
+            return Observed.unavailable(new Gap(subject, Gap.Category.NOT_ASKED, "its endpoint is unknown"));
         }
         try {
             return Observed.present(SelfDescription.of(exchange.ask(endpoint)));
         } catch (IOException e) {
             return Observed.unavailable(new Gap(
                     subject,
-                    Gap.Kind.UNREACHABLE,
+                    Gap.Category.UNREACHABLE,
                     endpoint + " " + e.getClass().getSimpleName() + ": " + e.getMessage()));
         }
     }
 
     private static <T> Observed<T> noProtocol(int node) {
         return Observed.unavailable(
-                new Gap(PROTOCOL + " of node " + node, Gap.Kind.UNSUPPORTED, "this node does not report it"));
+                new Gap(PROTOCOL + " of node " + node, Gap.Category.UNSUPPORTED, "this node does not report it"));
     }
 
     private static <T> Observed<T> notAsked(int node) {
         return Observed.unavailable(
-                new Gap("ApiVersions of node " + node, Gap.Kind.NOT_ASKED, "the Admin API was sufficient"));
+                new Gap("ApiVersions of node " + node, Gap.Category.NOT_ASKED, "the Admin API was sufficient"));
     }
 }

@@ -39,7 +39,7 @@ record StaleIsrRecheck(AdminCalls calls) {
                                         state.quorum(),
                                         state.reassignments())
                                 .flatMap(section -> section.gaps().stream())
-                                .anyMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE));
+                                .anyMatch(gap -> gap.category() == Gap.Category.UNREACHABLE));
     }
 
     ClusterState resolve(ClusterState first, Set<String> listed) {
@@ -105,13 +105,14 @@ record StaleIsrRecheck(AdminCalls calls) {
      */
     static ClusterState withLaterTopics(ClusterState state, Observed<Map<String, Topic>> later) {
         boolean allowsVerdict = state.quorum().gaps().stream()
-                .noneMatch(gap -> gap.kind() == Gap.Kind.NOT_ASKED || gap.kind() == Gap.Kind.UNREACHABLE);
+                .noneMatch(
+                        gap -> gap.category() == Gap.Category.NOT_ASKED || gap.category() == Gap.Category.UNREACHABLE);
         List<Gap> gaps = new ArrayList<>(state.topics().gaps());
         later.gaps().stream()
-                .filter(gap -> allowsVerdict || gap.kind() == Gap.Kind.VANISHED)
+                .filter(gap -> allowsVerdict || gap.category() == Gap.Category.VANISHED)
                 .forEach(gaps::add);
         Set<String> failed = later.gaps().stream()
-                .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
+                .filter(gap -> gap.category() != Gap.Category.VANISHED)
                 .map(Gap::subject)
                 .collect(Collectors.toSet());
         Map<String, Topic> topics = new HashMap<>(state.topics().orElse(Map.of()));

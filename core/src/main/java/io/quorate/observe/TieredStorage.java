@@ -138,7 +138,7 @@ public final class TieredStorage {
                                 known -> offsets.put(partition, known),
                                 () -> gaps.add(new Gap(
                                         UPLOADS + partition,
-                                        Gap.Kind.FAILED,
+                                        Gap.Category.FAILED,
                                         "its leader has not loaded the remote log metadata yet"))));
         return offsets;
     }
@@ -166,7 +166,8 @@ public final class TieredStorage {
             if (set != null && set.values().keySet().containsAll(LocalLog.KEYS) && size.isPresent()) {
                 logs.put(partition, new LocalLog(its, size.getAsLong(), set));
             } else if (dirs.isComplete() && configs.isComplete()) {
-                gaps.add(new Gap(UPLOADS + partition, Gap.Kind.FAILED, "its size or its retention was not reported"));
+                gaps.add(new Gap(
+                        UPLOADS + partition, Gap.Category.FAILED, "its size or its retention was not reported"));
             }
         });
         return logs;
@@ -201,7 +202,8 @@ public final class TieredStorage {
                     Observed<Long> highest = reply.observed(UPLOADS + partition);
                     gaps.addAll(highest.gaps());
                     if (highest.orElse(0L) < 0) {
-                        gaps.add(new Gap(UPLOADS + partition, Gap.Kind.UNSUPPORTED, "its records have no timestamp"));
+                        gaps.add(new Gap(
+                                UPLOADS + partition, Gap.Category.UNSUPPORTED, "its records have no timestamp"));
                     }
                     first.put(partition, highest.orElse(-1L) < 0 ? 0 : Long.MAX_VALUE);
                 });

@@ -48,7 +48,7 @@ final class TopicReader {
             // A topic that was listed and is not described was deleted, or is so new that this broker has not heard of
             // it: a gap, too.
             List<Gap> gaps = replies.forEachValueCollectingGaps(Gap::topicSubject, topics::put);
-            gaps.removeIf(gap -> gap.kind() == Gap.Kind.VANISHED && isAbout(unlisted, gap));
+            gaps.removeIf(gap -> gap.category() == Gap.Category.VANISHED && isAbout(unlisted, gap));
             if (!leaderInDoubt.isEmpty()) {
                 // The next response has a newer list of nodes. If it fails for a topic, the first description stays.
                 describe(List.copyOf(leaderInDoubt), ConcurrentHashMap.newKeySet())

@@ -54,7 +54,8 @@ final class VisibilityCheck {
         if (found.status() != TopicVisibility.Status.UNKNOWN) {
             return found;
         }
-        boolean hasSilentBroker = state.logDirs().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE);
+        boolean hasSilentBroker =
+                state.logDirs().gaps().stream().anyMatch(gap -> gap.category() == Gap.Category.UNREACHABLE);
         return new VisibilityCheck(hasSilentBroker ? Hedging.forSmallReads(calls, state) : calls, listed)
                 .byAcls()
                 .map(gap -> unknown(gap, state.logDirs()))
@@ -80,7 +81,7 @@ final class VisibilityCheck {
      */
     private static TopicVisibility unknown(Gap ofAcls, Observed<?> dirs) {
         return TopicVisibility.unknown(
-                ofAcls.kind() == Gap.Kind.UNSUPPORTED && !dirs.isComplete()
+                ofAcls.category() == Gap.Category.UNSUPPORTED && !dirs.isComplete()
                         ? dirs.gaps().getFirst()
                         : ofAcls);
     }
@@ -109,7 +110,7 @@ final class VisibilityCheck {
                 && hosted.containsAll(listed);
         return exhaustive
                 ? TopicVisibility.complete()
-                : TopicVisibility.unknown(new Gap("log dirs", Gap.Kind.UNREACHABLE, "some could not be read"));
+                : TopicVisibility.unknown(new Gap("log dirs", Gap.Category.UNREACHABLE, "some could not be read"));
     }
 
     /** Returns why a topic may be hidden; empty if none can be. */
@@ -133,7 +134,7 @@ final class VisibilityCheck {
         Map<String, KafkaException> failures = probe(names);
         KafkaException ofAnyName = failures.get(ListingVisibility.UNUSED_NAME);
         if (ofAnyName != null && AdminErrors.isMissingAcl(ofAnyName)) {
-            return Optional.of(new Gap("topics", Gap.Kind.DENIED, "Missing ACL: DESCRIBE on all topics"));
+            return Optional.of(new Gap("topics", Gap.Category.DENIED, "Missing ACL: DESCRIBE on all topics"));
         }
         return AdminErrors.gaps(failures, Gap::topicSubject).stream().findFirst();
     }

@@ -73,7 +73,7 @@ record ClusterAccess(AdminCalls calls, ClientSettings settings, BooleanSupplier 
         if (isMissing(error)) {
             return new Gap(
                     subject,
-                    Gap.Kind.VANISHED,
+                    Gap.Category.VANISHED,
                     Reasons.typed(
                             "it does not exist; check the name and the cluster",
                             UnknownTopicOrPartitionException::new));
@@ -81,18 +81,18 @@ record ClusterAccess(AdminCalls calls, ClientSettings settings, BooleanSupplier 
         if (error instanceof InvalidTopicException) {
             return new Gap(
                     subject,
-                    Gap.Kind.FAILED,
+                    Gap.Category.FAILED,
                     Reasons.typed(
                             "\"" + topic
                                     + "\" is not a legal name: use up to 249 ASCII letters, digits, '.', '_' and '-'",
                             InvalidTopicException::new));
         }
         Gap gap = AdminErrors.gap(subject, error);
-        return gap.kind() == Gap.Kind.UNREACHABLE
+        return gap.category() == Gap.Category.UNREACHABLE
                         && DiagnosedGap.diagnosisIn(gap).isEmpty()
                 ? new Gap(
                         subject,
-                        gap.kind(),
+                        gap.category(),
                         gap.cause() + "; check bootstrap.servers, the security settings and that a broker is running")
                 : gap;
     }

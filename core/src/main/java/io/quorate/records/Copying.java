@@ -131,7 +131,8 @@ final class Copying<K, V> {
                 throw e;
             } catch (RuntimeException e) {
                 // From the caller's filter or mapping, say. Records have been written, so the caller needs the offsets.
-                failures.add(new Gap("the rest of topic " + reading.selection.topic, Gap.Kind.FAILED, e.toString()));
+                failures.add(
+                        new Gap("the rest of topic " + reading.selection.topic, Gap.Category.FAILED, e.toString()));
             }
             writing.flush();
             if (copied.get() > 0) {
@@ -157,7 +158,7 @@ final class Copying<K, V> {
             if (targets.wasDeletedSinceCheck(topic)) {
                 failures.add(new Gap(
                         Gap.topicSubject(topic),
-                        Gap.Kind.VANISHED,
+                        Gap.Category.VANISHED,
                         "it was deleted or recreated during the copy, so the records that were written before are gone."
                                 + " Continuing copies them again, and repeats the others"));
                 firstOffsets.forEach((partition, offset) -> firstLost.merge(partition, offset, Math::min));
@@ -173,7 +174,7 @@ final class Copying<K, V> {
                 .sorted(Map.Entry.comparingByValue())
                 .forEach(one ->
                         failures.add(one.getKey().toGap(reading.selection.topic, one.getValue(), read.nextOffsets())));
-        doubt().ifPresent(cause -> addDoubt(Gap.Kind.FAILED, cause));
+        doubt().ifPresent(cause -> addDoubt(Gap.Category.FAILED, cause));
         doubts.addAll(overflows);
         return new CopyResult(
                 reading.selection.topic,
@@ -267,7 +268,7 @@ final class Copying<K, V> {
                 .readToEnd();
         before.gaps.forEach(
                 gap -> addDoubt(
-                        gap.kind(),
+                        gap.category(),
                         "records outside the query may be newer: " + gap.describe()
                                 + ". If no earlier copy took them, the target needs no repair; otherwise send those keys again"));
     }
@@ -288,7 +289,7 @@ final class Copying<K, V> {
         return newest == null ? Optional.empty() : newest.doubt(reading.selection.topic);
     }
 
-    private void addDoubt(Gap.Kind kind, String cause) {
+    private void addDoubt(Gap.Category kind, String cause) {
         doubts.add(new Gap("the newest value of each key", kind, cause));
     }
 
@@ -379,7 +380,7 @@ final class Copying<K, V> {
                     : "";
             return new Gap(
                     "offset " + offset + " of " + topic + "-" + partition + " to " + gap.subject(),
-                    gap.kind(),
+                    gap.category(),
                     Reasons.concat(gap.cause(), advice));
         }
     }

@@ -127,7 +127,7 @@ final class Following {
                             && !reading.cluster.closed().getAsBoolean()) {
                         failingSince.remove(partition);
                         Gap gap = AdminErrors.gap("", error.get());
-                        reading.fail(span, gap.kind(), gap.cause());
+                        reading.fail(span, gap.category(), gap.cause());
                     }
                 });
     }

@@ -211,6 +211,6 @@ final class HeldBackRecords<K, V> {
         List<String> partitions = numbers.stream()
                 .map(number -> reading.selection.topic + "-" + number)
                 .toList();
-        return new Gap("held-back records of " + Text.list(partitions), Gap.Kind.FAILED, cause);
+        return new Gap("held-back records of " + Text.list(partitions), Gap.Category.FAILED, cause);
     }
 }

@@ -143,7 +143,7 @@ final class Reading<K, V> {
                 addGap(
                         new Gap(
                                 subject(partition),
-                                Gap.Kind.FAILED,
+                                Gap.Category.FAILED,
                                 "group " + selection.group + " has no committed offset there, so its consumers start by"
                                         + " auto.offset.reset; check the group id, choose other partitions, or use fromBeginning"));
                 continue;
@@ -190,7 +190,7 @@ final class Reading<K, V> {
             span.next = since < 0 ? span.next : Math.min(since, span.next);
             addGap(new Gap(
                     subject(span.partition) + " before offset " + span.next,
-                    Gap.Kind.UNREACHABLE,
+                    Gap.Category.UNREACHABLE,
                     "it was offline when the read started, so timestamps had to tell which records are new"));
         }
         return added;
@@ -224,7 +224,7 @@ final class Reading<K, V> {
         if (offset > highWatermark) {
             fail(
                     span,
-                    Gap.Kind.FAILED,
+                    Gap.Category.FAILED,
                     Reasons.typed(
                             "offset " + offset + " is beyond the end of the log, which is " + highWatermark,
                             OffsetOutOfRangeException::new));
@@ -299,7 +299,7 @@ final class Reading<K, V> {
         if (span.deletionIsGap) {
             addGap(new Gap(
                     subject(span.partition),
-                    Gap.Kind.VANISHED,
+                    Gap.Category.VANISHED,
                     Reasons.typed(
                             "offsets " + span.next + " to " + (next - 1) + " have been deleted; the log starts at "
                                     + logStart,
@@ -308,7 +308,7 @@ final class Reading<K, V> {
         span.next = next;
     }
 
-    void fail(Span span, Gap.Kind kind, String cause) {
+    void fail(Span span, Gap.Category kind, String cause) {
         span.failed = giveUpOrAwait(
                 span.partition, new Gap(subject(span.partition) + " from offset " + span.next, kind, cause));
     }
@@ -316,7 +316,7 @@ final class Reading<K, V> {
     /** Adds the gap. Returns false if the partition is awaited instead of given up. */
     @CanIgnoreReturnValue
     private boolean giveUpOrAwait(TopicPartition partition, Gap gap) {
-        boolean waits = following && selection.allowPartial && gap.kind() == Gap.Kind.UNREACHABLE;
+        boolean waits = following && selection.allowPartial && gap.category() == Gap.Category.UNREACHABLE;
         if (!waits) {
             stopAwaiting(partition);
         }
@@ -346,7 +346,7 @@ final class Reading<K, V> {
             }
             gaps.add(gap);
         } else if (gaps.size() == MAX_GAPS) {
-            gaps.add(new Gap(Gap.topicSubject(selection.topic), Gap.Kind.FAILED, "further gaps are not listed"));
+            gaps.add(new Gap(Gap.topicSubject(selection.topic), Gap.Category.FAILED, "further gaps are not listed"));
         }
         stopped |= !selection.allowPartial;
     }
@@ -380,7 +380,7 @@ final class Reading<K, V> {
             var handler = decoding.onUnreadable();
             if (handler == null) {
                 String cause = "cannot be deserialized (" + e + "); use onUnreadable to skip such records";
-                return new Found<>(raw, null, new Gap(subject(raw), Gap.Kind.FAILED, cause));
+                return new Found<>(raw, null, new Gap(subject(raw), Gap.Category.FAILED, cause));
             }
             unreadable++;
             handler.accept(raw, e);
@@ -393,7 +393,7 @@ final class Reading<K, V> {
             addGap(
                     new Gap(
                             "records without a timestamp, such as " + subject(raw),
-                            Gap.Kind.FAILED,
+                            Gap.Category.FAILED,
                             "from and until cannot judge them; select by offset or with a filter, or skip them with allowPartial()"));
         }
         return ageUnknown ? null : new Found<>(raw, decoded, null);
@@ -423,7 +423,7 @@ final class Reading<K, V> {
         }
         addGap(new Gap(
                 Gap.topicSubject(selection.topic),
-                Gap.Kind.VANISHED,
+                Gap.Category.VANISHED,
                 "it was deleted and created again during the read"));
         stop();
         return false;

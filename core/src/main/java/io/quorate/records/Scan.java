@@ -201,7 +201,7 @@ final class Scan implements AutoCloseable {
             if (bytes >= scanLimit) {
                 reading.addGap(new Gap(
                         "the rest of topic " + record.topic(),
-                        Gap.Kind.NOT_ASKED,
+                        Gap.Category.NOT_ASKED,
                         "gave up after " + bytes + " bytes; narrow the query, or raise its scanLimit"));
                 reading.stop();
                 return false;
@@ -268,12 +268,12 @@ final class Scan implements AutoCloseable {
         stalledNanos = 0;
         if (after.isEmpty()) {
             String cause = AdminErrors.reason(Objects.requireNonNullElse(error.getCause(), error));
-            reading.fail(span, Gap.Kind.FAILED, DamagedLog.unreadable(replicas, cause));
+            reading.fail(span, Gap.Category.FAILED, DamagedLog.unreadable(replicas, cause));
             return;
         }
         reading.addGap(new Gap(
                 "offsets " + batch + " to " + (after.get() - 1) + " of " + span.partition,
-                Gap.Kind.FAILED,
+                Gap.Category.FAILED,
                 DamagedLog.wrongChecksum(replicas, after.get())));
         if (!reading.isStopped()) {
             span.next = Math.min(after.get(), span.end);
@@ -306,7 +306,7 @@ final class Scan implements AutoCloseable {
             long position = error.offsetOutOfRangePartitions().getOrDefault(partition, span.next);
             if (failure.isPresent()) {
                 Gap gap = ClusterAccess.gap(partition.topic(), failure.get());
-                reading.fail(span, gap.kind(), "the offset is no longer in the log; " + gap.cause());
+                reading.fail(span, gap.category(), "the offset is no longer in the log; " + gap.cause());
             } else if (error instanceof LogTruncationException || reply.get() <= position) {
                 // The log start (the reply) has not passed the position, or the consumer saw the log diverge.
                 handleTruncation(span, error, leaders);
@@ -323,7 +323,7 @@ final class Scan implements AutoCloseable {
      * election, or else at the end of that log.
      */
     private void handleTruncation(Span span, OffsetOutOfRangeException error, LeaderCalls leaders) {
-        reading.fail(span, Gap.Kind.VANISHED, "the log was truncated, or the topic was created again");
+        reading.fail(span, Gap.Category.VANISHED, "the log was truncated, or the topic was created again");
         if (reading.isFollowing() && !reading.isStopped()) {
             Optional.ofNullable(
                             error instanceof LogTruncationException cut
@@ -360,8 +360,8 @@ final class Scan implements AutoCloseable {
                     .forEach((partition, reply) -> reading.fail(
                             requireNonNull(open.get(partition)),
                             reply.error().filter(ClusterAccess::isMissing).isPresent()
-                                    ? Gap.Kind.VANISHED
-                                    : Gap.Kind.UNREACHABLE,
+                                    ? Gap.Category.VANISHED
+                                    : Gap.Category.UNREACHABLE,
                             "no progress for " + patience.toMillis() + " ms; "
                                     + reply.error()
                                             .map(AdminErrors::reason)

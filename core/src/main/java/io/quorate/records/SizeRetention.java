@@ -94,12 +94,12 @@ final class SizeRetention {
         if (overflows && !targets.configsOf(topic).compacts()) {
             failure.accept(new Gap(
                     subject,
-                    Gap.Kind.FAILED,
+                    Gap.Category.FAILED,
                     "they exceed " + excess + ", so Kafka deletes the first of them." + remedy));
         } else if (overflows || probablyOverflows(sent, sizes, starts, limit, limitPlusSegment)) {
             failure.accept(new Gap(
                     subject,
-                    Gap.Kind.FAILED,
+                    Gap.Category.FAILED,
                     "they probably exceed " + excess + ", so Kafka may delete the first of them." + remedy));
         } else {
             warning.accept("the copies in " + Text.list(large) + " may exceed " + excess

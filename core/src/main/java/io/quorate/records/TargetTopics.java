@@ -189,6 +189,6 @@ final class TargetTopics {
     }
 
     private static Optional<Gap> refusal(String name, String cause) {
-        return Optional.of(new Gap(Gap.topicSubject(name), Gap.Kind.FAILED, cause));
+        return Optional.of(new Gap(Gap.topicSubject(name), Gap.Category.FAILED, cause));
     }
 }

@@ -136,7 +136,7 @@ final class Writing implements AutoCloseable {
                         deliveries.put(sent, delivery);
                         // Stop after a failure such as a timeout, because each further record could wait just as long.
                         if (delivery.failure()
-                                .filter(gap -> gap.kind() != Gap.Kind.FAILED)
+                                .filter(gap -> gap.category() != Gap.Category.FAILED)
                                 .isPresent()) {
                             blockingIndex.compareAndSet(-1, sent);
                         }
@@ -150,7 +150,7 @@ final class Writing implements AutoCloseable {
                         index,
                         _ -> Delivery.notWritten(new Gap(
                                 Gap.topicSubject(records.get(index).topic()),
-                                Gap.Kind.NOT_ASKED,
+                                Gap.Category.NOT_ASKED,
                                 "not sent because of record " + blockingIndex.get()))))
                 .toList());
     }

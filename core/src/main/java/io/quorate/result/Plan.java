@@ -2,6 +2,7 @@
 package io.quorate.result;
 
 import io.quorate.internal.planning.PlanFacts;
+import io.quorate.problem.Finding;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;

@@ -215,7 +215,7 @@ final class ConfigEffects {
         // A start-up check warns only of the defaults that it has asked for. describeDefaults names a broker that is
         // down.
         boolean wasAskedInVain = replicaDefaults.hasUnansweredBroker(state)
-                || state.brokerConfigs().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.DENIED);
+                || state.brokerConfigs().gaps().stream().anyMatch(gap -> gap.category() == Gap.Category.DENIED);
         if (hasOfflinePartitionOnUnreadBroker() || (wasAskedInVain && !replicaDefaults.areKnown(state, edit.key()))) {
             risks.addAll(
                     ConfigRisk.ofUnreadDefaults(topic, inherited.readBrokers(), risks, worstRisks(edit, allEdits)));

@@ -216,6 +216,6 @@ public record ExistingTopics(TopicPolicies policies, List<String> leftOut) {
     }
 
     private static Optional<Gap> hiddenTopics(ClusterState state) {
-        return state.topicVisibility().gap().filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED);
+        return state.topicVisibility().gap().filter(gap -> gap.category() != Gap.Category.NOT_ASKED);
     }
 }

@@ -6,7 +6,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.internal.gap.FailedLogins;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -126,7 +126,7 @@ public sealed interface TopicDrift extends Finding {
 
         @Override
         public String remedy() {
-            return switch (gap.kind()) {
+            return switch (gap.category()) {
                 case DENIED ->
                     FailedLogins.remedyForDenial(
                             gap,

@@ -125,7 +125,7 @@ final class TopicValidation {
         if (gap == null && state.topicVisibility().hiddenTopics().contains(name)) {
             gap = new Gap(
                     Gap.topicSubject(name),
-                    Gap.Kind.DENIED,
+                    Gap.Category.DENIED,
                     Reasons.typed(
                             "it exists, but this principal may not describe it", TopicAuthorizationException::new));
         }
@@ -196,7 +196,7 @@ final class TopicValidation {
         // read, that looks like too high a factor. So if one would explain every difference, report the factor as
         // unreadable instead of wrong.
         Optional<Gap> reassignmentsGap = state.reassignments().gaps().stream()
-                .filter(gap -> gap.kind() == Gap.Kind.DENIED || gap.kind() == Gap.Kind.UNREACHABLE)
+                .filter(gap -> gap.category() == Gap.Category.DENIED || gap.category() == Gap.Category.UNREACHABLE)
                 .findFirst();
         boolean reassignmentMayExplain = reassignmentsGap.isPresent();
         TreeMap<Integer, Integer> partitionCountByFactor = new TreeMap<>();
@@ -215,7 +215,7 @@ final class TopicValidation {
                                 topic.name(),
                                 new Gap(
                                         REASSIGNMENTS,
-                                        reassignmentsGap.orElseThrow().kind(),
+                                        reassignmentsGap.orElseThrow().category(),
                                         "expected replication factor " + declared + ", found "
                                                 + partitionCountByFactor.lastKey()
                                                 + " replicas, which a reassignment would explain; "
@@ -233,7 +233,7 @@ final class TopicValidation {
                     topic.name(),
                     new Gap(
                             GapSubjects.configKeySubject(key, topic.name()),
-                            Gap.Kind.UNSUPPORTED,
+                            Gap.Category.UNSUPPORTED,
                             "the brokers do not recognize this config"
                                     + TopicKeys.nearest(key)
                                             .map(near -> "; did you mean " + near + "?")
@@ -300,6 +300,6 @@ final class TopicValidation {
         }
         return state.topicConfigs().value().isEmpty()
                 ? state.topicConfigs().gaps().getFirst()
-                : new Gap(Gap.topicConfigsSubject(topic), Gap.Kind.VANISHED, "being created or deleted");
+                : new Gap(Gap.topicConfigsSubject(topic), Gap.Category.VANISHED, "being created or deleted");
     }
 }

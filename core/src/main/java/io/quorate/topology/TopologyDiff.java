@@ -4,7 +4,7 @@ package io.quorate.topology;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topology;
 
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 
 /** A risk in a valid topology, which is the layout of a cluster's nodes, racks and listeners. See {@link ClusterTopology#check()}. */
 public sealed interface TopologyFinding extends Finding permits QuorumFinding, DurabilityFinding, NodeFinding {

@@ -49,12 +49,12 @@ class AccessPolicyTest {
     void owningNamesNeedsNoFeatureButFailsIfOneIsUnreadable() {
         AccessPolicy owner = AccessPolicy.builder().owned(Ownership.of("shop*")).build();
 
-        assertThat(owner.validate(unread(new Gap("access", Gap.Kind.UNSUPPORTED, "off")))
+        assertThat(owner.validate(unread(new Gap("access", Gap.Category.UNSUPPORTED, "off")))
                         .violations())
                 .isEmpty();
         for (Gap gap : List.of(
-                new Gap("access", Gap.Kind.DENIED, "no"),
-                new Gap("access", Gap.Kind.UNREACHABLE, "late"),
+                new Gap("access", Gap.Category.DENIED, "no"),
+                new Gap("access", Gap.Category.UNREACHABLE, "late"),
                 Gap.ofOldClient("access", "4.0", "3.9"))) {
             assertThat(owner.validate(unread(gap)).violations())
                     .extracting(AccessDrift::kind)
@@ -64,7 +64,7 @@ class AccessPolicyTest {
 
     @Test
     void aDeclaredFeatureThatTheClusterLacksFailsWithItsOwnRemedy() {
-        AccessState state = unread(new Gap("access", Gap.Kind.UNSUPPORTED, "off"));
+        AccessState state = unread(new Gap("access", Gap.Category.UNSUPPORTED, "off"));
 
         Map.of(
                         "authorizer.class.name",
@@ -224,7 +224,7 @@ class AccessPolicyTest {
 
     @Test
     void whatMayNotBeSeenIsNotMissing() {
-        Gap denied = new Gap("ACLs", Gap.Kind.DENIED, "no");
+        Gap denied = new Gap("ACLs", Gap.Category.DENIED, "no");
         AccessState state = new AccessState(
                 "here",
                 new AccessBackup(Observed.unavailable(denied), Observed.present(List.of()), Observed.present(Map.of())),

@@ -5,7 +5,7 @@ import static io.quorate.architecture.Golden.assertGolden;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.access.AccessState.WithoutAcls;
-import io.quorate.result.Finding.Level;
+import io.quorate.problem.Finding.Level;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Ownership;
 import java.util.List;

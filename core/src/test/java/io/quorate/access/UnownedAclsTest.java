@@ -10,7 +10,7 @@ import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.access.AccessDrift.Kind;
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Ownership;
 import io.quorate.topic.Risk;

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -50,7 +50,7 @@ class ElrImpactTest {
 
     @Test
     void whereTheClusterKeepsNoElrThereIsNoneToLose() {
-        Gap old = new Gap("features", Gap.Kind.UNSUPPORTED, "too old");
+        Gap old = new Gap("features", Gap.Category.UNSUPPORTED, "too old");
 
         assertThat(ElrImpact.ofBrokers(state(0)).isHarmless()).isTrue();
         assertThat(ElrImpact.ofTopics(state(0), Set.of("leaderless")).isHarmless())

@@ -27,7 +27,7 @@ class IncompleteStateTest {
 
     @Test
     void anUnverifiedListNeedsAnAcknowledgement() {
-        for (Gap.Kind kind : Gap.Kind.values()) {
+        for (Gap.Category kind : Gap.Category.values()) {
             TopicVisibility unknown = Clusters.unverified(kind);
             assertThat(RestartSafety.check(state(unknown), Set.of(2)).describe())
                     .contains("Unsafe", "assumeAllTopicsVisible");

@@ -76,8 +76,8 @@ class RestartSafetyIT {
                 assertThat(reasons(withoutObservers(state), active)).isEmpty();
             }
             assertThat(limited.observe().brokerConfigs().gaps())
-                    .extracting(Gap::kind)
-                    .containsOnly(Gap.Kind.DENIED);
+                    .extracting(Gap::category)
+                    .containsOnly(Gap.Category.DENIED);
 
             cluster.kill(active);
             Await.until(() -> assertThat(activeController(admin)).isNotIn(active, -1));

@@ -115,7 +115,7 @@ class RestartSafetyTest {
 
     @Test
     void aBrokerThatRespondsOrFollowsTheMetadataLogIsRunning() {
-        Gap denied = new Gap("configs of broker 4", Gap.Kind.DENIED, "denied");
+        Gap denied = new Gap("configs of broker 4", Gap.Category.DENIED, "denied");
         ClusterState slowDisks = justAfterAFailover()
                 .logDirs(Observed.of(Map.of(), List.of(gap("log dirs of broker 4"))))
                 .build();
@@ -132,7 +132,7 @@ class RestartSafetyTest {
 
     static Stream<Gap> anUnlistedBrokerWithReplicasIsDownWhereFencedBrokersAreNotListed() {
         return Stream.of(
-                new Gap("fenced brokers", Gap.Kind.UNSUPPORTED, "UnsupportedVersionException"),
+                new Gap("fenced brokers", Gap.Category.UNSUPPORTED, "UnsupportedVersionException"),
                 Gap.ofOldClient("fenced brokers", "4.0", "3.9.1"));
     }
 
@@ -181,8 +181,8 @@ class RestartSafetyTest {
     @Test
     void aTopicThatDisappearsDuringTheLookMattersWhereItMayHaveAReplica() {
         ClusterState state = healthy(4, 2, ORDERS);
-        Gap undescribed = new Gap("topic gone", Gap.Kind.VANISHED, "UnknownTopicOrPartitionException");
-        Gap unconfigured = new Gap("configs of topic gone", Gap.Kind.VANISHED, "UnknownTopicOrPartitionException");
+        Gap undescribed = new Gap("topic gone", Gap.Category.VANISHED, "UnknownTopicOrPartitionException");
+        Gap unconfigured = new Gap("configs of topic gone", Gap.Category.VANISHED, "UnknownTopicOrPartitionException");
         ClusterState withoutConfigs = state.toBuilder()
                 .topicConfigs(Observed.of(Map.of("orders", minIsr(2)), List.of(unconfigured)))
                 .build();
@@ -297,7 +297,7 @@ class RestartSafetyTest {
                 row(
                         "configs without this topic",
                         state.toBuilder().topicConfigs(Observed.present(Map.of())),
-                        new Gap("min.insync.replicas of topic orders", Gap.Kind.VANISHED, "not read")),
+                        new Gap("min.insync.replicas of topic orders", Gap.Category.VANISHED, "not read")),
                 row("no quorum", state.toBuilder().quorum(Observed.unavailable(gap)), gap));
     }
 

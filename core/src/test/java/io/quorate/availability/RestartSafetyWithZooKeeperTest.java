@@ -26,7 +26,7 @@ class RestartSafetyWithZooKeeperTest {
 
     private static ClusterState.Builder withReplicasOn(Integer... brokers) {
         return healthy(4, 1, topic("orders", partition(0, List.of(brokers), List.of(1, 2, 3)))).toBuilder()
-                .quorum(Observed.unavailable(new Gap("quorum", Gap.Kind.UNSUPPORTED, "ZooKeeper")))
+                .quorum(Observed.unavailable(new Gap("quorum", Gap.Category.UNSUPPORTED, "ZooKeeper")))
                 .brokerConfigs(Observed.present(CONFIGS));
     }
 
@@ -37,7 +37,7 @@ class RestartSafetyWithZooKeeperTest {
 
     @Test
     void aListedBrokerThatDoesNotRespondIsUnsafeUnlessItIsKnownToBeDown() {
-        Gap silent = new Gap("configs of broker 4", Gap.Kind.UNREACHABLE, "timed out");
+        Gap silent = new Gap("configs of broker 4", Gap.Category.UNREACHABLE, "timed out");
         ClusterState.Builder state = withReplicasOn(1, 2, 3).brokerConfigs(Observed.of(CONFIGS, List.of(silent)));
 
         assertThat(reasons(state)).containsExactly(new UnsafeReason.NotObserved(silent));
@@ -52,7 +52,7 @@ class RestartSafetyWithZooKeeperTest {
 
     @ParameterizedTest
     @CsvSource({"UNREACHABLE, 1", "FAILED, 1", "DENIED, 0", "UNSUPPORTED, 0"})
-    void onlyAControllerThatDoesNotAnswerIsUnsafe(Gap.Kind kind, int expected) {
+    void onlyAControllerThatDoesNotAnswerIsUnsafe(Gap.Category kind, int expected) {
         Gap gap = new Gap("reassignments", kind, "not read");
 
         assertThat(reasons(withReplicasOn(1, 2, 3).reassignments(Observed.unavailable(gap))))

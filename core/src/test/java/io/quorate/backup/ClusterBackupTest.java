@@ -99,7 +99,7 @@ class ClusterBackupTest {
         assertThat(complete.isComplete()).isTrue();
         assertThat(complete.access().acls().value()).isEmpty();
         assertThat(complete.toBuilder()
-                        .groups(Observed.unavailable(new Gap("groups", Gap.Kind.DENIED, "no")))
+                        .groups(Observed.unavailable(new Gap("groups", Gap.Category.DENIED, "no")))
                         .build()
                         .isComplete())
                 .isFalse();
@@ -110,7 +110,7 @@ class ClusterBackupTest {
     void saysDeniedWhereItWasDenied() throws IOException {
         Path file = directory.resolve("backup.json");
         ClusterBackup denied = complete().toBuilder()
-                .topics(Observed.unavailable(new Gap("topics", Gap.Kind.DENIED, "not you")))
+                .topics(Observed.unavailable(new Gap("topics", Gap.Category.DENIED, "not you")))
                 .build();
 
         denied.writeTo(file);
@@ -235,7 +235,7 @@ class ClusterBackupTest {
                 state().toBuilder().topicConfigs(Observed.present(Map.of())).build();
         ClusterBackup.Builder backup = ClusterBackup.of(state, groups()).toBuilder()
                 .access(new AccessBackup(
-                        Observed.unavailable(new Gap("acls", Gap.Kind.UNSUPPORTED, "SecurityDisabledException")),
+                        Observed.unavailable(new Gap("acls", Gap.Category.UNSUPPORTED, "SecurityDisabledException")),
                         Observed.present(List.of()),
                         Observed.present(Map.of())));
         for (ConfigScope scope : ConfigScope.values()) {

@@ -228,7 +228,7 @@ class NightlyBackupTest {
     }
 
     private ClusterBackup denied(String... visibleGroups) {
-        Gap hidden = new Gap("groups", Gap.Kind.DENIED, "no DESCRIBE on all groups");
+        Gap hidden = new Gap("groups", Gap.Category.DENIED, "no DESCRIBE on all groups");
         return next().groups(Observed.of(groups(1, visibleGroups), List.of(hidden)))
                 .build();
     }
@@ -275,6 +275,6 @@ class NightlyBackupTest {
     }
 
     private static Gap gap(String subject) {
-        return new Gap(subject, Gap.Kind.UNREACHABLE, "no response");
+        return new Gap(subject, Gap.Category.UNREACHABLE, "no response");
     }
 }

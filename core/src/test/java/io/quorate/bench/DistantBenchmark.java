@@ -147,7 +147,7 @@ public final class DistantBenchmark {
                 .hasSize(GROUPS)
                 .allMatch(group -> group.offsets().value().isPresent()
                         && group.offsets().gaps().stream()
-                                .allMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED
+                                .allMatch(gap -> gap.category() == Gap.Category.UNSUPPORTED
                                         && gap.subject().startsWith("highest timestamp")));
     }
 

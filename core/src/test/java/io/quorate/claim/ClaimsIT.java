@@ -239,8 +239,8 @@ class ClaimsIT {
         grant("healer", ResourceType.CLUSTER, "kafka-cluster", AclOperation.DESCRIBE);
         try (Quorate healer = Quorate.connect(settings)) {
             Await.until(() -> assertThat(healer.claims().observe().gaps())
-                    .extracting(Gap::kind)
-                    .containsExactly(Gap.Kind.DENIED));
+                    .extracting(Gap::category)
+                    .containsExactly(Gap.Category.DENIED));
             assertThatThrownBy(() -> healer.claims().takeForRun(Claims.Work.CHANGE, Set.of(1), "moving"))
                     .hasMessageContaining("Grant READ and WRITE on topic __quorate_claims");
             healer.claims()
@@ -263,8 +263,8 @@ class ClaimsIT {
     void aPrincipalThatCannotTellGetsAGap() throws Exception {
         try (Quorate stranger = Quorate.connect(cluster.principal("stranger"))) {
             Await.until(() -> assertThat(stranger.claims().observe().gaps())
-                    .extracting(Gap::kind)
-                    .containsExactly(Gap.Kind.DENIED));
+                    .extracting(Gap::category)
+                    .containsExactly(Gap.Category.DENIED));
         }
     }
 

@@ -300,7 +300,7 @@ class ClientAuditOfClusterTest {
         assertFinding(producer(cluster.build(), "acks=all", "ordres"), "P10", Severity.ERROR, "correct the name");
         assertFinding(
                 producer(
-                        cluster.topicVisibility(Clusters.unverified(Gap.Kind.DENIED))
+                        cluster.topicVisibility(Clusters.unverified(Gap.Category.DENIED))
                                 .build(),
                         "acks=all",
                         "ledger"),

@@ -5,7 +5,7 @@ import static io.quorate.architecture.Golden.assertGolden;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Clusters;
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

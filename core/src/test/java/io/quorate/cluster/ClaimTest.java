@@ -75,16 +75,16 @@ class ClaimTest {
                 .topicVisibility(TopicVisibility.partial(Set.of(Claim.TOPIC)))
                 .build();
 
-        assertThat(optedIn().claims().gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.UNSUPPORTED);
+        assertThat(optedIn().claims().gaps()).extracting(Gap::category).containsExactly(Gap.Category.UNSUPPORTED);
         assertThat(hidden.usesClaims()).isTrue();
-        assertThat(hidden.claims().gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.DENIED);
+        assertThat(hidden.claims().gaps()).extracting(Gap::category).containsExactly(Gap.Category.DENIED);
     }
 
     @Test
     void claimsAreUnknownIfTheirTopicCouldNotBeRead() {
         ClusterState.Builder state = Clusters.healthy(3, 2).toBuilder();
-        Gap own = new Gap(Gap.topicSubject(Claim.TOPIC), Gap.Kind.UNREACHABLE, "timed out");
-        Gap other = new Gap(Gap.topicSubject("orders"), Gap.Kind.UNREACHABLE, "timed out");
+        Gap own = new Gap(Gap.topicSubject(Claim.TOPIC), Gap.Category.UNREACHABLE, "timed out");
+        Gap other = new Gap(Gap.topicSubject("orders"), Gap.Category.UNREACHABLE, "timed out");
 
         assertThat(state.topics(Observed.unavailable(other)).build().claims().value())
                 .isEmpty();

@@ -28,7 +28,7 @@ class ClusterStateTest {
 
         assertThat(sections(blank)).hasSize(9).allSatisfy(section -> {
             assertThat(section.value()).isEmpty();
-            assertThat(section.gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.NOT_ASKED);
+            assertThat(section.gaps()).extracting(Gap::category).containsExactly(Gap.Category.NOT_ASKED);
         });
         assertThat(blank.onlineBrokers()).isEmpty();
         assertThat(blank.broker(1)).isEmpty();

@@ -109,7 +109,7 @@ public final class Clusters {
     }
 
     public static Gap gap(String subject) {
-        return new Gap(subject, Gap.Kind.UNREACHABLE, "TimeoutException: no answer");
+        return new Gap(subject, Gap.Category.UNREACHABLE, "TimeoutException: no answer");
     }
 
     /** The topic {@code ledger} is hidden. */
@@ -117,7 +117,7 @@ public final class Clusters {
         return TopicVisibility.partial(Set.of("ledger"));
     }
 
-    public static TopicVisibility unverified(Gap.Kind kind) {
+    public static TopicVisibility unverified(Gap.Category kind) {
         return TopicVisibility.unknown(new Gap("log dirs", kind, "no"));
     }
 

@@ -57,7 +57,7 @@ class ImmutableValuesTest extends ImmutableValues {
                 new TopicConsent("a", Risk.DATA_LOSS),
                 ClientSecurity.tls(),
                 Listener.clients("OUTSIDE", 9094, SecurityProtocol.PLAINTEXT),
-                ClusterHealth.unreachable(new Gap("brokers", Gap.Kind.UNREACHABLE, "no answer"), Instant.EPOCH));
+                ClusterHealth.unreachable(new Gap("brokers", Gap.Category.UNREACHABLE, "no answer"), Instant.EPOCH));
     }
 
     @Override

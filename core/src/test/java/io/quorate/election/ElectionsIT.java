@@ -223,8 +223,8 @@ class ElectionsIT {
         assertThat(elections()
                         .electPreferred(Set.of(first("typo"), new TopicPartition("denied", 7)))
                         .failures())
-                .map(Gap::kind)
-                .containsExactly(Gap.Kind.VANISHED, Gap.Kind.VANISHED);
+                .map(Gap::category)
+                .containsExactly(Gap.Category.VANISHED, Gap.Category.VANISHED);
         ElectionPlan plan = elections().planUnclean(Set.of(first("typo"), first("denied")));
         assertThat(elections().apply(plan, consent("denied")).describe()).contains("Leaders elected: 0", "typo-0");
         assertThat(elections().planUnclean().choices())

@@ -41,7 +41,7 @@ class UncleanPlanningTest {
     private static final Partition OFFLINE =
             Partition.builder(0).replicas(List.of(4, 2, 3)).elr(List.of(4)).build();
     private static final Gap DENIED =
-            new Gap("log dirs of broker 3", Gap.Kind.DENIED, "Missing ACL: DESCRIBE on the cluster");
+            new Gap("log dirs of broker 3", Gap.Category.DENIED, "Missing ACL: DESCRIBE on the cluster");
     private static final Observed<Map<String, Map<TopicPartition, Long>>> COMMITS =
             Observed.of(Map.of("billing", Map.of(ORDERS, 100L)), List.of(Clusters.gap("offsets of group audit")));
 
@@ -113,7 +113,7 @@ class UncleanPlanningTest {
 
     @Test
     void sizeIsNoEvidenceWhereRecordsAreRemoved() {
-        Gap denied = new Gap("producer state of broker 3", Gap.Kind.DENIED, "Missing ACL: READ on topic orders");
+        Gap denied = new Gap("producer state of broker 3", Gap.Category.DENIED, "Missing ACL: READ on topic orders");
         for (var configs : List.of(
                 configs("cleanup.policy", "compact"),
                 configs("retention.ms", "1000"),

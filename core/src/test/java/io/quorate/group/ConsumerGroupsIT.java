@@ -533,7 +533,8 @@ class ConsumerGroupsIT {
         assertThat(ends.lag(gone, 4))
                 .isInstanceOfSatisfying(
                         PartitionLag.EndUnknown.class,
-                        unknown -> assertThat(unknown.gap().kind()).isIn(Gap.Kind.VANISHED, Gap.Kind.UNREACHABLE));
+                        unknown -> assertThat(unknown.gap().category())
+                                .isIn(Gap.Category.VANISHED, Gap.Category.UNREACHABLE));
     }
 
     @Test

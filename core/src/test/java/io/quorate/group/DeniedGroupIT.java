@@ -54,8 +54,8 @@ class DeniedGroupIT {
         Admin root = KAFKA.cluster().admin();
         assertThat(Quorate.using(root).groups().observe()).isEqualTo(Observed.present(Map.of()));
         assertThat(Quorate.using(root).groups().observe("billing").gaps())
-                .extracting(Gap::kind)
-                .containsExactly(Gap.Kind.VANISHED);
+                .extracting(Gap::category)
+                .containsExactly(Gap.Category.VANISHED);
         Live.get(
                 root.createTopics(List.of(new NewTopic("orders", 1, (short) 1), new NewTopic("invoices", 1, (short) 1)))
                         .all());
@@ -88,7 +88,7 @@ class DeniedGroupIT {
                 .contains(ResetProblem.Kind.UNREADABLE)
                 .doesNotContain(ResetProblem.Kind.GROUP_MISSING);
         assertThat(plan.describe()).contains("DENIED");
-        assertThat(ops.groups().list().gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.DENIED);
+        assertThat(ops.groups().list().gaps()).extracting(Gap::category).containsExactly(Gap.Category.DENIED);
     }
 
     @Test
@@ -130,7 +130,9 @@ class DeniedGroupIT {
                         .plan(Map.of(new TopicPartition("invoices", 0), 0L))
                         .describe())
                 .contains("Missing ACL: DESCRIBE on topic invoices");
-        assertThat(ops.groups().observe("payroll").gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.DENIED);
+        assertThat(ops.groups().observe("payroll").gaps())
+                .extracting(Gap::category)
+                .containsExactly(Gap.Category.DENIED);
         assertThat(ops.groupChanges().planAll(new ResetTarget.Earliest()))
                 .extracting(one -> one.request().groupId())
                 .containsExactly("billing", "*");

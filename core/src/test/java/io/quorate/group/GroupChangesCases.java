@@ -367,7 +367,7 @@ abstract class GroupChangesCases {
                 .singleElement()
                 .satisfies(gap -> {
                     assertThat(gap.subject()).isEqualTo("members of group never-there");
-                    assertThat(gap.kind()).isEqualTo(Gap.Kind.VANISHED);
+                    assertThat(gap.category()).isEqualTo(Gap.Category.VANISHED);
                 });
     }
 

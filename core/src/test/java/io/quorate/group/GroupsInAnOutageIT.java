@@ -134,7 +134,7 @@ class GroupsInAnOutageIT {
 
         assertThat(requireNonNull(groups.get("billing")).members()).hasValue(0);
         assertThat(observed.gaps())
-                .filteredOn(gap -> gap.kind() == Gap.Kind.FAILED)
+                .filteredOn(gap -> gap.category() == Gap.Category.FAILED)
                 .singleElement()
                 .satisfies(gap -> assertThat(gap.describe()).contains("group odd", "assignment cannot be parsed"));
         assertThat(lag(groups, "audit", "orders")).isEqualTo(new PartitionLag.Lag(1));

@@ -120,7 +120,7 @@ class KafkaToolsIT {
                         .plan(ConfigUpdate.of(Configs.topic(typo)).set("retention.ms", "1000")))
                 .isInstanceOfSatisfying(
                         ClusterReadException.class,
-                        e -> assertThat(e.gap().kind()).isEqualTo(Gap.Kind.VANISHED))
+                        e -> assertThat(e.gap().category()).isEqualTo(Gap.Category.VANISHED))
                 .hasMessage("Could not read the configs of topic invoises: it does not exist; did you mean invoices?");
 
         Admin unlisting = replacing(cluster, "listTopics", arguments -> {
@@ -261,7 +261,7 @@ class KafkaToolsIT {
                     .contains("GROUP " + ours.get(1), topic + " " + ours.get(2));
             assertThat(KafkaTools.lines(groups.describeTableOrThrow(topic))).endsWith(ours.get(1), ours.get(2));
         }
-        assertThat(groups.observe("typo").gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.VANISHED);
+        assertThat(groups.observe("typo").gaps()).extracting(Gap::category).containsExactly(Gap.Category.VANISHED);
         assertThat(groups.describeTable("typo")).startsWith("Could not read group typo: not found");
         assertThatThrownBy(() -> groups.describeTableOrThrow("typo"))
                 .isInstanceOf(ClusterReadException.class)

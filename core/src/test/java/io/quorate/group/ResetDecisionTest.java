@@ -10,7 +10,7 @@ import io.quorate.cluster.Clusters;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.PlanOrigin;
 import io.quorate.internal.planning.StoredPlanJson;
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

@@ -66,7 +66,7 @@ class BrokerSettingsFindingsTest {
                 .clusterDefaults(Observed.present(configs(Source.DYNAMIC_CLUSTER_DEFAULT, defaults)));
 
         assertThat(Seen.check(state).status()).isEqualTo(reported ? HealthStatus.DEGRADED : HealthStatus.HEALTHY);
-        state.brokerConfigs(Observed.unavailable(new Gap("broker configs", Gap.Kind.DENIED, "no ACL")));
+        state.brokerConfigs(Observed.unavailable(new Gap("broker configs", Gap.Category.DENIED, "no ACL")));
         assertThat(Seen.check(state).findingIds()).doesNotContain("cluster-defaults-ignored");
     }
 

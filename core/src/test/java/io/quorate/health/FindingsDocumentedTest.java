@@ -13,7 +13,7 @@ import io.quorate.cluster.TieredPartition;
 import io.quorate.group.transaction.OpenTransaction;
 import io.quorate.health.InternalTopicsUncreatable.InternalTopic;
 import io.quorate.health.LogDirFinding.Place;
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ class FindingsDocumentedTest {
             new SightFinding.Unreachable(Clusters.gap("cluster")),
             new SightFinding.NotObserved(List.of(Clusters.gap("log dirs of broker 3")), HealthStatus.UNKNOWN),
             new SightFinding.NotVisible(
-                    List.of(new Gap("log dirs", Gap.Kind.UNSUPPORTED, "too old")), HealthSeverity.INFO),
+                    List.of(new Gap("log dirs", Gap.Category.UNSUPPORTED, "too old")), HealthSeverity.INFO),
             new QuorumFinding.Unreadable(Clusters.gap("quorum")),
             new QuorumFinding.WithoutLeader(1, List.of(1, 2, 3)),
             new QuorumFinding.Degraded(List.of(3), 3, 0, List.of()),
@@ -91,8 +91,8 @@ class FindingsDocumentedTest {
                     new TreeMap<>(Map.of(InternalTopic.OFFSETS, 3, InternalTopic.TRANSACTIONS, 3)), 1),
             new ExpiringCertificates(
                     Map.of(1, Clusters.NOW.plusSeconds(3600), 2, Clusters.NOW.minusSeconds(60)), Clusters.NOW),
-            new UnreadCertificates(
-                    List.of(new Gap("certificate of broker 3", Gap.Kind.FAILED, "no TLS handshake with kafka-3:9093"))),
+            new UnreadCertificates(List.of(
+                    new Gap("certificate of broker 3", Gap.Category.FAILED, "no TLS handshake with kafka-3:9093"))),
             new SettingFinding.UpgradeUnfinished(1, 2),
             new TieredStorageFinding.UploadsBehind(List.of(new TieredPartition(
                     ORDERS.getFirst(),

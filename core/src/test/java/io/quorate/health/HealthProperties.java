@@ -72,7 +72,7 @@ class HealthProperties {
 
     @Property(tries = 300)
     void aClusterThatWasNotSeenCompletelyIsNotHealthy(
-            @ForAll HealthSection hidden, @ForAll Gap.Kind kind, @ForAll("topics") Topic topic) {
+            @ForAll HealthSection hidden, @ForAll Gap.Category kind, @ForAll("topics") Topic topic) {
         Gap gap = new Gap(hidden.name().toLowerCase(Locale.ROOT).replace('_', ' '), kind, "no answer");
         ClusterState state = hide(Seen.with(topic), hidden, gap);
 
@@ -82,12 +82,12 @@ class HealthProperties {
                         Observed.of(List.of(), hidden == HealthSection.TRANSACTIONS ? List.of(gap) : List.of()),
                         Observed.of(List.of(), hidden == HealthSection.TIERED_STORAGE ? List.of(gap) : List.of()));
 
-        if (hidden.in(state).isEmpty() && (kind == Gap.Kind.NOT_ASKED || kind == Gap.Kind.VANISHED)) {
+        if (hidden.in(state).isEmpty() && (kind == Gap.Category.NOT_ASKED || kind == Gap.Category.VANISHED)) {
             // These two parts are optional, and a deleted topic has neither.
             assertThat(health.findingIds()).isEqualTo(Seen.check(state).findingIds());
             return;
         }
-        boolean harmless = kind == Gap.Kind.UNSUPPORTED
+        boolean harmless = kind == Gap.Category.UNSUPPORTED
                 && hidden != HealthSection.QUORUM
                 && hidden != HealthSection.TOPICS
                 && hidden != HealthSection.TOPIC_CONFIGS;
@@ -95,7 +95,7 @@ class HealthProperties {
             assertThat(health.status()).isNotEqualTo(HealthStatus.HEALTHY);
         }
         assertThat(health.findings()).as("said in any case").isNotEmpty();
-        assertThat(health.isStale()).isEqualTo(hidden == HealthSection.QUORUM && kind != Gap.Kind.UNSUPPORTED);
+        assertThat(health.isStale()).isEqualTo(hidden == HealthSection.QUORUM && kind != Gap.Category.UNSUPPORTED);
     }
 
     @Property(tries = 100)

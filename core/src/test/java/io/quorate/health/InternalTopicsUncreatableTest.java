@@ -62,7 +62,7 @@ class InternalTopicsUncreatableTest {
 
     @Test
     void whatCouldNotBeReadIsNotTakenToBeAbsent() {
-        Gap denied = new Gap("section", Gap.Kind.DENIED, "no ACL");
+        Gap denied = new Gap("section", Gap.Category.DENIED, "no ACL");
 
         assertNotReported(threeBrokers(factors(4, 4)).brokers(Observed.unavailable(denied)));
         assertNotReported(threeBrokers(factors(4, 4)).topics(Observed.unavailable(denied)));

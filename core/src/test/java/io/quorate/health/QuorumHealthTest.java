@@ -39,7 +39,7 @@ class QuorumHealthTest {
 
     @Test
     void aQuorumThatMayNotBeReadIsUnknownAndStale() {
-        Gap denied = new Gap("quorum", Gap.Kind.DENIED, "ClusterAuthorizationException");
+        Gap denied = new Gap("quorum", Gap.Category.DENIED, "ClusterAuthorizationException");
 
         ClusterHealth health = Seen.check(Seen.healthy().toBuilder().quorum(Observed.unavailable(denied)));
 
@@ -50,7 +50,7 @@ class QuorumHealthTest {
 
     @Test
     void aQuorumThatNobodyAskedForIsUnknown() {
-        Gap notAsked = new Gap("quorum", Gap.Kind.NOT_ASKED, "it was not requested");
+        Gap notAsked = new Gap("quorum", Gap.Category.NOT_ASKED, "it was not requested");
 
         ClusterHealth health = Seen.check(Seen.healthy().toBuilder().quorum(Observed.unavailable(notAsked)));
 

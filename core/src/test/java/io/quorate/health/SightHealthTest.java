@@ -49,7 +49,7 @@ class SightHealthTest {
     @Test
     void aTopicThatVanishedWhileWeLookedDegrades() {
         ClusterState seen = Seen.healthy();
-        Gap gone = new Gap(Gap.topicSubject("gone"), Gap.Kind.VANISHED, "UnknownTopicOrPartitionException");
+        Gap gone = new Gap(Gap.topicSubject("gone"), Gap.Category.VANISHED, "UnknownTopicOrPartitionException");
 
         ClusterHealth health =
                 Seen.check(seen.toBuilder().topics(Observed.of(seen.topics().orElse(Map.of()), List.of(gone))));
@@ -92,7 +92,7 @@ class SightHealthTest {
     @Test
     void anOldReleaseThatDoesNotTellOfLessIsHealthy() {
         ClusterState seen = Seen.healthy();
-        Gap noFenced = new Gap("fenced brokers", Gap.Kind.UNSUPPORTED, "UnsupportedVersionException");
+        Gap noFenced = new Gap("fenced brokers", Gap.Category.UNSUPPORTED, "UnsupportedVersionException");
 
         ClusterHealth health = Seen.check(seen.toBuilder()
                 .brokers(Observed.of(seen.brokers().orElse(List.of()), List.of(noFenced)))
@@ -107,8 +107,8 @@ class SightHealthTest {
     @Test
     void whatIsMeantNotToBeSeenIsExcusedByChoiceAndNotByFailure() {
         ClusterState denied = Seen.healthy().toBuilder()
-                .logDirs(Observed.unavailable(new Gap("log dirs", Gap.Kind.DENIED, "ClusterAuthorization")))
-                .quorum(Observed.unavailable(new Gap("quorum", Gap.Kind.NOT_ASKED, "nobody asked")))
+                .logDirs(Observed.unavailable(new Gap("log dirs", Gap.Category.DENIED, "ClusterAuthorization")))
+                .quorum(Observed.unavailable(new Gap("quorum", Gap.Category.NOT_ASKED, "nobody asked")))
                 .build();
         ClusterState failed = Seen.healthy().toBuilder()
                 .logDirs(Observed.unavailable(Clusters.gap("log dirs")))
@@ -132,7 +132,7 @@ class SightHealthTest {
 
     @Test
     void whatKafkaSaidIsCutWhereItIsLong() {
-        Gap talkative = new Gap("log dirs", Gap.Kind.FAILED, "x".repeat(10_000));
+        Gap talkative = new Gap("log dirs", Gap.Category.FAILED, "x".repeat(10_000));
 
         assertThat(Seen.check(Seen.healthy().toBuilder().logDirs(Observed.unavailable(talkative)))
                         .describe())
@@ -167,7 +167,7 @@ class SightHealthTest {
     }
 
     private static <T> Observed<T> unsupported(String section) {
-        return Observed.unavailable(new Gap(section, Gap.Kind.UNSUPPORTED, "UnsupportedVersionException"));
+        return Observed.unavailable(new Gap(section, Gap.Category.UNSUPPORTED, "UnsupportedVersionException"));
     }
 
     @Test
@@ -187,14 +187,14 @@ class SightHealthTest {
     @Test
     void anUnverifiedTopicListIsReportedIfTheCheckWasRequested() {
         ClusterState.Builder state = Seen.healthy().toBuilder();
-        assertThat(Seen.check(state.topicVisibility(Clusters.unverified(Gap.Kind.NOT_ASKED)))
+        assertThat(Seen.check(state.topicVisibility(Clusters.unverified(Gap.Category.NOT_ASKED)))
                         .findings())
                 .isEmpty();
-        assertThat(Seen.check(state.topicVisibility(Clusters.unverified(Gap.Kind.UNSUPPORTED)))
+        assertThat(Seen.check(state.topicVisibility(Clusters.unverified(Gap.Category.UNSUPPORTED)))
                         .describe())
                 .startsWith("HEALTHY")
                 .contains("unverified");
-        assertThat(Seen.check(state.topicVisibility(Clusters.unverified(Gap.Kind.DENIED)))
+        assertThat(Seen.check(state.topicVisibility(Clusters.unverified(Gap.Category.DENIED)))
                         .status())
                 .isEqualTo(HealthStatus.UNKNOWN);
         assertThat(HealthCheck.with(BLIND).check(state.build()).describe())
@@ -230,15 +230,15 @@ class SightHealthTest {
 
     @Test
     void aDeniedMinIsrMattersOnceAReplicaIsOutOfSync() {
-        assertThat(withoutConfigs(Gap.Kind.DENIED, 1, 2, 3).describe())
+        assertThat(withoutConfigs(Gap.Category.DENIED, 1, 2, 3).describe())
                 .startsWith("HEALTHY")
                 .contains("configs of topic orders", "DESCRIBE_CONFIGS")
                 .doesNotContain("ignoring");
-        assertThat(withoutConfigs(Gap.Kind.DENIED, 1, 2).status()).isEqualTo(HealthStatus.UNKNOWN);
-        assertThat(withoutConfigs(Gap.Kind.UNREACHABLE, 1, 2, 3).status()).isEqualTo(HealthStatus.UNKNOWN);
+        assertThat(withoutConfigs(Gap.Category.DENIED, 1, 2).status()).isEqualTo(HealthStatus.UNKNOWN);
+        assertThat(withoutConfigs(Gap.Category.UNREACHABLE, 1, 2, 3).status()).isEqualTo(HealthStatus.UNKNOWN);
     }
 
-    private static ClusterHealth withoutConfigs(Gap.Kind kind, Integer... isr) {
+    private static ClusterHealth withoutConfigs(Gap.Category kind, Integer... isr) {
         List<Gap> gaps = List.of(new Gap(Gap.topicConfigsSubject("orders"), kind, "error"));
         ClusterHealth health = Seen.check(
                 Seen.with(Clusters.topic("orders", Clusters.partition(0, List.of(1, 2, 3), List.of(isr)))).toBuilder()
@@ -250,7 +250,7 @@ class SightHealthTest {
 
     @Test
     void aZooKeeperClusterNeedsNoQuorum() {
-        ClusterState state = withoutQuorum(Gap.Kind.UNSUPPORTED, "process.roles", "");
+        ClusterState state = withoutQuorum(Gap.Category.UNSUPPORTED, "process.roles", "");
 
         assertThat(Seen.check(state).describe())
                 .startsWith("HEALTHY")
@@ -274,14 +274,14 @@ class SightHealthTest {
         "UNSUPPORTED, zookeeper.connect, ''",
         "UNSUPPORTED, zookeeper.metadata.migration.enable, true"
     })
-    void aQuorumThatMayExistRemainsAGap(Gap.Kind kind, String key, String value) {
+    void aQuorumThatMayExistRemainsAGap(Gap.Category kind, String key, String value) {
         ClusterState state = withoutQuorum(kind, key, value);
 
         assertThat(Seen.check(state).status()).isNotEqualTo(HealthStatus.HEALTHY);
         assertThat(RestartSafety.check(state, Set.of(2)).isSafe()).isFalse();
     }
 
-    private static ClusterState withoutQuorum(Gap.Kind kind, String key, String value) {
+    private static ClusterState withoutQuorum(Gap.Category kind, String key, String value) {
         Map<String, ConfigValue> file = new HashMap<>();
         file.put("zookeeper.connect", new ConfigValue("localhost:2181", ConfigValue.Source.STATIC_BROKER));
         file.put(key, new ConfigValue(value, ConfigValue.Source.STATIC_BROKER));

@@ -33,7 +33,7 @@ class TopicReadinessTest {
 
     @Test
     void minIsrIsNeededOnlyWhileAReplicaIsOutOfSync() {
-        Gap denied = new Gap(Gap.topicConfigsSubject("orders"), Gap.Kind.DENIED, "Missing ACL: DESCRIBE_CONFIGS");
+        Gap denied = new Gap(Gap.topicConfigsSubject("orders"), Gap.Category.DENIED, "Missing ACL: DESCRIBE_CONFIGS");
 
         expect(
                 configs(withIsr(1, 2, 3), Observed.of(Map.of(), List.of(denied))),
@@ -51,9 +51,9 @@ class TopicReadinessTest {
     void aMissingOrDeniedTopicIsDownAndATransientGapIsUnknown() {
         expect(healthy(3, 2), DOWN, "topic orders was not found");
         expect(healthy(3, 2).toBuilder().topicVisibility(Clusters.hidden()).build(), DOWN, "DESCRIBE on it is denied");
-        expect(withGap("orders", Gap.Kind.DENIED), DOWN, "could not be described");
-        expect(withGap("orders", Gap.Kind.UNREACHABLE), UNKNOWN, "could not be described");
-        expect(withGap("other", Gap.Kind.UNREACHABLE), DOWN, "was not found");
+        expect(withGap("orders", Gap.Category.DENIED), DOWN, "could not be described");
+        expect(withGap("orders", Gap.Category.UNREACHABLE), UNKNOWN, "could not be described");
+        expect(withGap("other", Gap.Category.UNREACHABLE), DOWN, "was not found");
         expect(ClusterState.builder("c", Clusters.NOW).build(), UNKNOWN, "not requested");
     }
 
@@ -89,7 +89,7 @@ class TopicReadinessTest {
         return healthy(3, 2, topic("orders", partition(0, ALL, List.of(isr)), partition(1, ALL, List.of(isr))));
     }
 
-    private static ClusterState withGap(String topic, Gap.Kind kind) {
+    private static ClusterState withGap(String topic, Gap.Category kind) {
         return healthy(3, 2).toBuilder()
                 .topics(Observed.of(Map.of(), List.of(new Gap(Gap.topicSubject(topic), kind, "no"))))
                 .build();

@@ -133,7 +133,7 @@ class ConnectionDiagnosisTest {
 
     @Test
     void codeThatPollsReusesTheDiagnosis() throws Exception {
-        Gap gap = new Gap("brokers", Gap.Kind.UNREACHABLE, "TimeoutException");
+        Gap gap = new Gap("brokers", Gap.Category.UNREACHABLE, "TimeoutException");
         Diagnoses diagnoses;
         Gap first;
         try (OtherService web = OtherService.saying(HTTP)) {

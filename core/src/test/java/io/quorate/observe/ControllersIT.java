@@ -101,8 +101,9 @@ class ControllersIT {
             assertThat(quorum(state).voters()).hasSize(3);
             assertThat(state.features().isComplete()).isTrue();
             assertThat(List.of(state.brokers(), state.topics(), state.brokerConfigs(), state.logDirs()))
-                    .allSatisfy(section ->
-                            assertThat(section.gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.UNSUPPORTED));
+                    .allSatisfy(section -> assertThat(section.gaps())
+                            .extracting(Gap::category)
+                            .containsExactly(Gap.Category.UNSUPPORTED));
             assertThat(HealthCheck.with(HealthPolicy.defaults()).check(state).findingIds())
                     .contains("not-visible")
                     .doesNotContain("not-observed", "quorum-degraded");
@@ -154,7 +155,7 @@ class ControllersIT {
                 .as("the survivor still believes in the dead")
                 .contains(leader, survivor);
         assertThat(orders.isr()).contains(leader);
-        assertThat(frozen.quorum().gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.UNREACHABLE);
+        assertThat(frozen.quorum().gaps()).extracting(Gap::category).containsExactly(Gap.Category.UNREACHABLE);
         assertThat(frozen.reassignments().value()).isEmpty();
         assertThat(List.of(1, 2, 3))
                 .noneMatch(id -> RestartSafety.check(frozen, Set.of(id)).isSafe());

@@ -105,7 +105,7 @@ class DeadBrokersIT {
 
         assertThat(observing).as("Kafka's client by itself waits for a minute").isLessThan(Duration.ofSeconds(30));
         assertThat(justDead.logDirs().gaps()).extracting(Gap::subject).containsExactly("log dirs of broker 3");
-        assertThat(justDead.logDirs().gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.UNREACHABLE);
+        assertThat(justDead.logDirs().gaps()).extracting(Gap::category).containsExactly(Gap.Category.UNREACHABLE);
         assertThat(justDead.brokerConfigs().value().orElseThrow()).containsOnlyKeys(1, 2);
         assertThat(justDead.topics().isComplete()).isTrue();
 

@@ -22,7 +22,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 class StaleIsrRecheckTest {
-    private static final Gap TIMED_OUT = new Gap(Gap.topicSubject("orders"), Gap.Kind.UNREACHABLE, "timed out");
+    private static final Gap TIMED_OUT = new Gap(Gap.topicSubject("orders"), Gap.Category.UNREACHABLE, "timed out");
     private static final ClusterState FIRST = ClusterState.builder("cluster", Instant.EPOCH)
             .brokers(Observed.present(List.of(broker(1, false), broker(2, false), broker(3, false), broker(4, true))))
             .topics(Observed.present(orders(1, 2)))
@@ -31,9 +31,9 @@ class StaleIsrRecheckTest {
     @Test
     void onlyATimeoutOrALateAnswerCostsRequests() {
         assertThat(StaleIsrRecheck.isNeeded(FIRST, Duration.ofSeconds(1))).isFalse();
-        assertThat(StaleIsrRecheck.isNeeded(withConfigsGap(Gap.Kind.DENIED), Duration.ZERO))
+        assertThat(StaleIsrRecheck.isNeeded(withConfigsGap(Gap.Category.DENIED), Duration.ZERO))
                 .isFalse();
-        assertThat(StaleIsrRecheck.isNeeded(withConfigsGap(Gap.Kind.UNREACHABLE), Duration.ZERO))
+        assertThat(StaleIsrRecheck.isNeeded(withConfigsGap(Gap.Category.UNREACHABLE), Duration.ZERO))
                 .isTrue();
         assertThat(StaleIsrRecheck.isNeeded(FIRST, Duration.ofSeconds(9))).isTrue();
     }
@@ -59,7 +59,7 @@ class StaleIsrRecheckTest {
     @Test
     void anIsrThatCannotBeReadAgainAllowsNoStopButFailsNoOtherUse() {
         ClusterState askedForQuorum = FIRST.toBuilder()
-                .quorum(Observed.unavailable(new Gap("quorum", Gap.Kind.UNSUPPORTED, "ZooKeeper")))
+                .quorum(Observed.unavailable(new Gap("quorum", Gap.Category.UNSUPPORTED, "ZooKeeper")))
                 .build();
         for (Observed<Map<String, Topic>> later : List.<Observed<Map<String, Topic>>>of(
                 Observed.unavailable(TIMED_OUT), Observed.of(Map.of(), List.of(TIMED_OUT)))) {
@@ -85,7 +85,7 @@ class StaleIsrRecheckTest {
         assertThat(StaleIsrRecheck.mayHaveReassignments(outOfSync)).isTrue();
     }
 
-    private static ClusterState withConfigsGap(Gap.Kind kind) {
+    private static ClusterState withConfigsGap(Gap.Category kind) {
         return FIRST.toBuilder()
                 .brokerConfigs(Observed.of(Map.of(), List.of(new Gap("configs of broker 2", kind, "no answer"))))
                 .build();

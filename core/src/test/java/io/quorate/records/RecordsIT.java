@@ -222,7 +222,7 @@ class RecordsIT {
                 }
             });
 
-            assertThat(result.gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.VANISHED);
+            assertThat(result.gaps()).extracting(Gap::category).containsExactly(Gap.Category.VANISHED);
             assertThat(result.describe()).contains("incomplete", "to 7 have been deleted");
             assertThat(seen).startsWith("0").endsWith("8", "9").doesNotContain("7");
         }

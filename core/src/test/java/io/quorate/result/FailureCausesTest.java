@@ -19,8 +19,8 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class FailureCausesTest {
-    private static final Gap OLD = new Gap("fenced brokers", Gap.Kind.UNSUPPORTED, "too old");
-    private static final Gap DOWN = new Gap("groups of broker 2", Gap.Kind.UNREACHABLE, "offline");
+    private static final Gap OLD = new Gap("fenced brokers", Gap.Category.UNSUPPORTED, "too old");
+    private static final Gap DOWN = new Gap("groups of broker 2", Gap.Category.UNREACHABLE, "offline");
     private static final Gap DENIED = AdminErrors.gap("group a", new GroupAuthorizationException("no"));
 
     @Test
@@ -50,7 +50,7 @@ class FailureCausesTest {
 
     @Test
     void aTextThatOnlyLooksLikeAnErrorHasNoCause() {
-        Gap gap = new Gap("group a", Gap.Kind.FAILED, "GroupAuthorizationException: no");
+        Gap gap = new Gap("group a", Gap.Category.FAILED, "GroupAuthorizationException: no");
 
         assertThat(gap.cause()).isEqualTo(DENIED.cause());
         assertThatThrownBy(OperationResult.ofFailures(List.of(gap))::requireSuccess)

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.Test;
 class ToJsonTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final Gap DENIED =
-            new Gap("offsets of group audit", Gap.Kind.DENIED, "Missing ACL: DESCRIBE on group audit");
+            new Gap("offsets of group audit", Gap.Category.DENIED, "Missing ACL: DESCRIBE on group audit");
 
     @Test
     void aStateSaysWhatCouldNotBeReadAndHasNoSecrets() throws IOException {
@@ -155,7 +155,7 @@ class ToJsonTest {
     @Test
     void everyResultHasSuccessAndText() {
         OperationResult result =
-                OperationResult.ofFailures(List.of(new Gap("group \"ü\\", Gap.Kind.FAILED, "two\nlines")));
+                OperationResult.ofFailures(List.of(new Gap("group \"ü\\", Gap.Category.FAILED, "two\nlines")));
 
         assertThat(parse(result.toJson())).isEqualTo(Map.of("success", false, "text", result.describe()));
     }

@@ -124,7 +124,7 @@ class ExistingTopicsTest {
 
     @Test
     void aFactorThatMayBeThatOfAMoveIsLeftOut() {
-        ClusterState denied = listing(Observed.unavailable(new Gap("reassignments", Gap.Kind.DENIED, "no ACL")));
+        ClusterState denied = listing(Observed.unavailable(new Gap("reassignments", Gap.Category.DENIED, "no ACL")));
         ClusterBackup backup = ClusterBackup.of(denied, Observed.present(Map.of()));
 
         assertNoFactor(ExistingTopics.of(denied), "could not be checked (no ACL)");

@@ -111,8 +111,8 @@ class HarmTest {
         assertThat(fails(wide.failingIfUnsafe(), unclean.state())).isFalse();
         for (Seen seen : List.of(
                 unclean,
-                new Seen().unreadable("scratch", Gap.Kind.UNREACHABLE),
-                new Seen().topic("scratch", 1, Map.of()).unreadableConfigs("scratch", Gap.Kind.VANISHED))) {
+                new Seen().unreadable("scratch", Gap.Category.UNREACHABLE),
+                new Seen().topic("scratch", 1, Map.of()).unreadableConfigs("scratch", Gap.Category.VANISHED))) {
             assertThat(fails(durable, seen.state())).isEqualTo(own);
             assertThat(fails(durable.failingIfUnsafe(), seen.state())).isEqualTo(own);
         }
@@ -155,10 +155,10 @@ class HarmTest {
         TopicPolicies joined = declare("coPartitionedWith: theirs").failingIfUnsafe();
         ClusterState state = new Seen()
                 .topic("orders", 1, Map.of())
-                .unreadable("theirs", Gap.Kind.DENIED)
+                .unreadable("theirs", Gap.Category.DENIED)
                 .state();
         ClusterState unlisted = state.toBuilder()
-                .topics(Observed.unavailable(new Gap("topics", Gap.Kind.UNREACHABLE, "timed out")))
+                .topics(Observed.unavailable(new Gap("topics", Gap.Category.UNREACHABLE, "timed out")))
                 .build();
 
         assertThat(fails(joined, state)).isTrue();
@@ -184,19 +184,19 @@ class HarmTest {
                 "retention: 7d",
                 new Seen()
                         .topic("orders", 1, Map.of())
-                        .unreadableConfigs("orders", Gap.Kind.DENIED)
+                        .unreadableConfigs("orders", Gap.Category.DENIED)
                         .state(),
                 false);
         assertHarm(
                 "retention: 7d",
                 new Seen()
                         .topic("orders", 1, Map.of())
-                        .unreadableConfigs("orders", Gap.Kind.UNREACHABLE)
+                        .unreadableConfigs("orders", Gap.Category.UNREACHABLE)
                         .state(),
                 true);
         assertHarm(
                 "partitions: 1",
-                new Seen().unreadable("orders", Gap.Kind.DENIED).state(),
+                new Seen().unreadable("orders", Gap.Category.DENIED).state(),
                 true);
         assertHarm("partitions: 1", new Seen().state(), true);
     }
@@ -230,7 +230,7 @@ class HarmTest {
     @Test
     void anExtraReplicaThatMayBeMovingIsNotVerifiedWithoutTheListOfReassignments() {
         ClusterState denied = oneOutOfSync().toBuilder()
-                .reassignments(Observed.unavailable(new Gap("reassignments", Gap.Kind.DENIED, "Missing ACL")))
+                .reassignments(Observed.unavailable(new Gap("reassignments", Gap.Category.DENIED, "Missing ACL")))
                 .build();
 
         assertHarm("replicationFactor: 2", denied, false);

@@ -91,7 +91,7 @@ class PlanReportTest {
     @Test
     void whatIsNotKnownOrFailedIsAnErrorAndNothingToDoIsNone() {
         TopicReport unknown = TopicValidationTest.report(
-                new Seen().unreadable("a", Gap.Kind.DENIED).state(), TopicPolicy.named("a"));
+                new Seen().unreadable("a", Gap.Category.DENIED).state(), TopicPolicy.named("a"));
         TopicReport good =
                 TopicValidationTest.report(new Seen().topic("a", 1, Map.of()).state(), TopicPolicy.named("a"));
 

@@ -219,7 +219,7 @@ class RiskByEffectTest {
     @Test
     void growingATopicThatMayBeCompactedNeedsBothConsents() {
         TopicReport report = TopicValidationTest.report(
-                retaining(-1).unreadableConfigs("a", Gap.Kind.DENIED).state(),
+                retaining(-1).unreadableConfigs("a", Gap.Category.DENIED).state(),
                 TopicPolicy.named("a").partitions(2));
 
         assertThat(plan(report, Risk.DATA_LOSS).steps()).isEmpty();

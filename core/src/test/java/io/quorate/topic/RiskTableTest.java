@@ -204,10 +204,10 @@ class RiskTableTest {
                 .build();
         Seen seen = new Seen().topic(topic, configs).brokerConfigs(KafkaLog.described(Map.of()), Seen.ALL);
         if (has.containsKey("denied")) {
-            seen.unreadable(has.get("denied"), Gap.Kind.DENIED);
+            seen.unreadable(has.get("denied"), Gap.Category.DENIED);
         }
         if (has.containsKey("deniedConfigs")) {
-            seen.unreadableConfigs(has.get("deniedConfigs"), Gap.Kind.DENIED);
+            seen.unreadableConfigs(has.get("deniedConfigs"), Gap.Category.DENIED);
         }
         return seen;
     }

@@ -48,12 +48,12 @@ final class Seen {
         return this;
     }
 
-    Seen unreadable(String topic, Gap.Kind kind) {
+    Seen unreadable(String topic, Gap.Category kind) {
         topicGaps.add(new Gap(Gap.topicSubject(topic), kind, "said Kafka"));
         return this;
     }
 
-    Seen unreadableConfigs(String topic, Gap.Kind kind) {
+    Seen unreadableConfigs(String topic, Gap.Category kind) {
         configs.remove(topic);
         configGaps.add(new Gap(Gap.topicConfigsSubject(topic), kind, "said Kafka"));
         return this;

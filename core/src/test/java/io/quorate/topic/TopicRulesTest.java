@@ -147,7 +147,7 @@ class TopicRulesTest {
 
     @Test
     void aRuleThatCouldNotBeCheckedIsToldAndNeverKept() {
-        Seen seen = new Seen().topic("a", 1, GOOD).unreadableConfigs("a", Gap.Kind.DENIED);
+        Seen seen = new Seen().topic("a", 1, GOOD).unreadableConfigs("a", Gap.Category.DENIED);
 
         assertThat(check(TopicRules.builder().noUncleanLeaderElection().build(), seen)
                         .isAsDeclared())

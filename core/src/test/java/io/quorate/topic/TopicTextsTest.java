@@ -5,7 +5,7 @@ import static io.quorate.architecture.Golden.assertGolden;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Gap;
-import io.quorate.result.Finding.Level;
+import io.quorate.problem.Finding.Level;
 import io.quorate.topic.yaml.TopicPolicyFile;
 import io.quorate.topic.yaml.TopicPolicyFileException;
 import java.util.List;
@@ -39,7 +39,7 @@ class TopicTextsTest {
                                     "compression.type",
                                     Seen.inherited("lz4")))
                     .topic("shop.old", 1, Map.of())
-                    .unreadable("shop.secret", Gap.Kind.DENIED)
+                    .unreadable("shop.secret", Gap.Category.DENIED)
                     .state());
 
     @Test

@@ -44,8 +44,8 @@ class TopicValidationTest {
     @Test
     void absentDeniedAndUnreachableAreThreeAnswers() {
         ClusterState state = new Seen()
-                .unreadable("secret", Gap.Kind.DENIED)
-                .unreadable("slow", Gap.Kind.UNREACHABLE)
+                .unreadable("secret", Gap.Category.DENIED)
+                .unreadable("slow", Gap.Category.UNREACHABLE)
                 .state();
 
         TopicReport report =
@@ -60,8 +60,8 @@ class TopicValidationTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Gap.Kind.class)
-    void whateverCouldNotBeReadHasARemedyAndIsNeverAsDeclared(Gap.Kind kind) {
+    @EnumSource(Gap.Category.class)
+    void whateverCouldNotBeReadHasARemedyAndIsNeverAsDeclared(Gap.Category kind) {
         TopicReport report = report(new Seen().unreadable("orders", kind).state(), TopicPolicy.named("orders"));
 
         assertThat(report.isAsDeclared()).isFalse();
@@ -73,7 +73,8 @@ class TopicValidationTest {
     void whereNoTopicsCouldBeReadNothingIsAsDeclared() {
         TopicReport report = report(
                 Clusters.healthy(1, 1).toBuilder()
-                        .topics(io.quorate.cluster.Observed.unavailable(new Gap("topics", Gap.Kind.UNREACHABLE, "x")))
+                        .topics(io.quorate.cluster.Observed.unavailable(
+                                new Gap("topics", Gap.Category.UNREACHABLE, "x")))
                         .build(),
                 TopicPolicy.named("orders"));
 
@@ -236,7 +237,7 @@ class TopicValidationTest {
     void configsThatCouldNotBeReadAreNotKnown() {
         ClusterState state = new Seen()
                 .topic("a", 1, Map.of())
-                .unreadableConfigs("a", Gap.Kind.DENIED)
+                .unreadableConfigs("a", Gap.Category.DENIED)
                 .state();
 
         assertThat(only(report(state, TopicPolicy.named("a").config("segment.ms", "1")), "a")
@@ -332,7 +333,7 @@ class TopicValidationTest {
     @Test
     void whatCouldNotBeReadOfTopicsThatNobodyNamedIsTold() {
         TopicReport report =
-                report(new Seen().unreadable("other", Gap.Kind.UNREACHABLE).state(), TopicPolicy.matching(".*"));
+                report(new Seen().unreadable("other", Gap.Category.UNREACHABLE).state(), TopicPolicy.matching(".*"));
 
         assertThat(report.violations()).hasSize(1);
     }

@@ -84,7 +84,7 @@ final class AssignmentCheck {
     }
 
     static Gap failure(TopicPartition name, String cause) {
-        return new Gap(name.toString(), Gap.Kind.FAILED, cause);
+        return new Gap(name.toString(), Gap.Category.FAILED, cause);
     }
 
     private static Optional<Gap> misplaced(ClusterState state, TopicPartition name, int broker, String wanted) {

@@ -161,7 +161,8 @@ final class Cancellation {
                 .forEach((name, error) -> {
                     Gap gap = AdminErrors.gap(name.toString(), error);
                     retryOrFail(
-                            name, new Gap(name.toString(), gap.kind(), describeWrongOrder(name) + ": " + gap.cause()));
+                            name,
+                            new Gap(name.toString(), gap.category(), describeWrongOrder(name) + ": " + gap.cause()));
                 });
     }
 
@@ -285,8 +286,8 @@ final class Cancellation {
     }
 
     private void retryOrFail(TopicPartition name, Gap gap) {
-        Gap own = new Gap(name.toString(), gap.kind(), gap.cause());
-        if (gap.kind() == Gap.Kind.UNREACHABLE) {
+        Gap own = new Gap(name.toString(), gap.category(), gap.cause());
+        if (gap.category() == Gap.Category.UNREACHABLE) {
             unresolved.put(name, sent.contains(name) ? unknown(name, gap.cause()) : own);
         } else {
             fail(name, own);
@@ -299,7 +300,7 @@ final class Cancellation {
     }
 
     private static Gap unknown(TopicPartition name, String cause) {
-        return new Gap(name.toString(), Gap.Kind.UNREACHABLE, "the outcome is unknown: " + cause);
+        return new Gap(name.toString(), Gap.Category.UNREACHABLE, "the outcome is unknown: " + cause);
     }
 
     private static List<Integer> originals(OngoingReassignment move) {

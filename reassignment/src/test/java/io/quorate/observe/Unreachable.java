@@ -10,6 +10,6 @@ public final class Unreachable {
 
     public static ClusterObservationException cluster() {
         return new ClusterObservationException(
-                new Gap("brokers", Gap.Kind.UNREACHABLE, "TimeoutException: no answer"), new TimeoutException());
+                new Gap("brokers", Gap.Category.UNREACHABLE, "TimeoutException: no answer"), new TimeoutException());
     }
 }

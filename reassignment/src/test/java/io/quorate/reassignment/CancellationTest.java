@@ -94,7 +94,7 @@ class CancellationTest {
                 List.of(),
                 List.of(),
                 new ThrottleReport(
-                        List.of(), List.of(new Gap("throttle of broker 2", Gap.Kind.UNREACHABLE, "offline"))));
+                        List.of(), List.of(new Gap("throttle of broker 2", Gap.Category.UNREACHABLE, "offline"))));
         ReassignmentPlan plan = ReassignmentPlanner.plan(
                 States.withTopic(States.cluster(1, 2, 3), "orders", List.of(List.of(1, 2))),
                 ReassignmentRequest.of(ReassignmentGoal.explicitTarget(TargetReplicas.of("orders", 0, List.of(1, 3)))));

@@ -80,7 +80,10 @@ final class Connections implements AutoCloseable {
         } catch (ClusterObservationException e) {
             String cause = DiagnosedGap.withoutDiagnosis(e.gap()).cause(); // the refusal has the whole diagnosis
             throw new UnreachableException(
-                    e.gap().kind() == Gap.Kind.UNREACHABLE && !AdminErrors.isDefinite(e) ? timedOut(cause) : cause, e);
+                    e.gap().category() == Gap.Category.UNREACHABLE && !AdminErrors.isDefinite(e)
+                            ? timedOut(cause)
+                            : cause,
+                    e);
         } catch (KafkaException e) {
             throw new UnreachableException(String.valueOf(e.getMessage()), e);
         } catch (IllegalArgumentException e) {
@@ -131,7 +134,7 @@ final class Connections implements AutoCloseable {
     }
 
     static boolean isUnreachable(TopicDrift drift) {
-        return drift instanceof TopicDrift.NotReadable unread && unread.gap().kind() == Gap.Kind.UNREACHABLE;
+        return drift instanceof TopicDrift.NotReadable unread && unread.gap().category() == Gap.Category.UNREACHABLE;
     }
 
     private String timedOut(String cause) {

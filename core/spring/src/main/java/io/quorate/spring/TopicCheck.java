@@ -325,7 +325,7 @@ final class TopicCheck {
      */
     private boolean isDeniedReadOfBeanTopic(TopicDrift drift) {
         return drift instanceof TopicDrift.NotReadable unread
-                && unread.gap().kind() == Gap.Kind.DENIED
+                && unread.gap().category() == Gap.Category.DENIED
                 && GapSubjects.isOfTopic(unread.gap(), drift.topic())
                 && cluster.bean(drift.topic()).isPresent()
                 && !cluster.isInProperties(drift.topic());

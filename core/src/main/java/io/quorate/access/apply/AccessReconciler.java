@@ -289,7 +289,7 @@ public final class AccessReconciler {
                                 .map(drift -> new AccessChanges.LeftOut(drift, drift.remedy())))
                 .forEach(left -> results.add(OperationResult.ofFailures(List.of(new Gap(
                         left.drift().subject(),
-                        Gap.Kind.NOT_ASKED,
+                        Gap.Category.NOT_ASKED,
                         Reasons.from(
                                 left.drift().describe() + " (" + left.reason() + ")",
                                 left.reason(),

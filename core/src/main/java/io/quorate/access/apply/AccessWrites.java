@@ -75,7 +75,7 @@ final class AccessWrites {
     }
 
     static Outcome outcome(Gap gap) {
-        return switch (gap.kind()) {
+        return switch (gap.category()) {
             case DENIED -> Outcome.DENIED;
             case UNREACHABLE -> Outcome.UNREACHABLE;
             default -> Outcome.REFUSED_BY_BROKER;

@@ -176,7 +176,7 @@ final class CommitRule {
                 return true;
             }
             List<Gap> gaps = cluster.records().isComplete()
-                    ? List.of(new Gap("record at offset " + commit, Gap.Kind.NOT_ASKED, "it was not read"))
+                    ? List.of(new Gap("record at offset " + commit, Gap.Category.NOT_ASKED, "it was not read"))
                     : cluster.records().gaps().subList(0, 1);
             findings.addUnverified(subject, Gaps.describe(gaps), "Give the observer of each cluster a consumer");
             return false;

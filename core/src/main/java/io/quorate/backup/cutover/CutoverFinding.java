@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 
 /**
  * A violation of a cutover rule, or data that could not be read. A cutover switches clients from a cluster to its mirror, and each rule is

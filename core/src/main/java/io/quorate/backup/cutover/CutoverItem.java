@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

@@ -115,7 +115,7 @@ final class DrainedPartition {
                         partition.toString(),
                         "the source may hold records from offset " + source.end()
                                 + " on, which the mirror may not have seen: " + gap.cause(),
-                        gap.kind() == Gap.Kind.NOT_ASKED
+                        gap.category() == Gap.Category.NOT_ASKED
                                 ? GIVE_CONSUMER
                                 : "Keep the mirror running, and check again when the producers have stopped and the followers"
                                         + " of this partition have caught up"));

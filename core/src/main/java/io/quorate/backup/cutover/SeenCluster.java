@@ -143,7 +143,7 @@ public final class SeenCluster {
         }
 
         private static <T> Observed<T> notAsked(String section) {
-            return Observed.unavailable(new Gap(section, Gap.Kind.NOT_ASKED, "it was not requested"));
+            return Observed.unavailable(new Gap(section, Gap.Category.NOT_ASKED, "it was not requested"));
         }
 
         /**

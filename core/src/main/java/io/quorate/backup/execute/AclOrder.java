@@ -45,7 +45,7 @@ final class AclOrder {
             Map<AclBinding, String> reasons = order.findWaiting(done);
             // These steps still wait and were never sent, which the kind NOT_ASKED expresses.
             left.forEach(step -> failures.put(
-                    step, new Gap(step.subject(), Gap.Kind.NOT_ASKED, reasons.get(aclOf(step)) + "; plan again")));
+                    step, new Gap(step.subject(), Gap.Category.NOT_ASKED, reasons.get(aclOf(step)) + "; plan again")));
         }
         return failures;
     }

@@ -55,8 +55,8 @@ record ConfigWriteGuard(RestorePlan plan, RestoreTarget target) {
                     .or(() -> findBlindPin(step, now))
                     .or(() ->
                             outdated.getOrDefault(step, List.of()).stream().reduce((one, other) -> one + "; " + other))
-                    .ifPresent(reason ->
-                            objections.put(step, new Gap(step.subject(), Gap.Kind.FAILED, reason + "; plan again")));
+                    .ifPresent(reason -> objections.put(
+                            step, new Gap(step.subject(), Gap.Category.FAILED, reason + "; plan again")));
         }
         return objections;
     }

@@ -57,7 +57,7 @@ public sealed interface StepResult extends OperationResult {
         @Override
         public String describe() {
             return Reasons.from(
-                    "failed: " + step.describe() + ": " + gap.kind() + " (" + gap.cause() + ")", gap.cause());
+                    "failed: " + step.describe() + ": " + gap.category() + " (" + gap.cause() + ")", gap.cause());
         }
     }
 

@@ -128,7 +128,8 @@ public final class ClusterExport {
     private ClusterBackup withMissedGroups(ClusterState state, ClusterBackup backup) {
         List<Gap> gaps = new ArrayList<>(backup.groups().gaps());
         // The groups are already known to be incomplete, and more requests would only wait for the same brokers.
-        if (backup.groups().value().isEmpty() || gaps.stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE)) {
+        if (backup.groups().value().isEmpty()
+                || gaps.stream().anyMatch(gap -> gap.category() == Gap.Category.UNREACHABLE)) {
             return backup;
         }
         Map<String, GroupBackup> groups = new TreeMap<>(backup.groups().orElse(Map.of()));
@@ -147,7 +148,7 @@ public final class ClusterExport {
             String id = gap.subject().replaceFirst("^group ", "");
             // A short-lived group that is already deleted leaves nothing to save. One that has changed its type still
             // has offsets.
-            if (gap.kind() == Gap.Kind.VANISHED && missedIds.contains(id) && !hasOffsets(groups.get(id))) {
+            if (gap.category() == Gap.Category.VANISHED && missedIds.contains(id) && !hasOffsets(groups.get(id))) {
                 groups.remove(id);
             } else {
                 gaps.add(gap);

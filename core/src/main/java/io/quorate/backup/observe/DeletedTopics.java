@@ -63,7 +63,7 @@ final class DeletedTopics {
      * partition can also end in. It excludes a denial, because a denied topic is missing from the listing although it exists.
      */
     private static boolean mayBeCausedByDeletion(Gap gap, Predicate<String> topics) {
-        return (gap.kind() == Gap.Kind.VANISHED || gap.kind() == Gap.Kind.UNREACHABLE)
+        return (gap.category() == Gap.Category.VANISHED || gap.category() == Gap.Category.UNREACHABLE)
                 && GapSubjects.affectedTopic(gap).filter(topics).isPresent();
     }
 }

@@ -56,7 +56,7 @@ final class DynamicConfigs {
                 .sorted()
                 .map(nodeId -> new Gap(
                         ConfigScope.BROKER.subject(String.valueOf(nodeId)),
-                        Gap.Kind.UNREACHABLE,
+                        Gap.Category.UNREACHABLE,
                         "the broker is fenced, and only it can report them. " + LostNodeRemedies.REMOVE_BROKER))
                 .toList();
         return read(ConfigScope.BROKER, names, offline);

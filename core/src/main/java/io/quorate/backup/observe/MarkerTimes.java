@@ -79,11 +79,11 @@ record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
             if (found.isPresent()) {
                 times.put(at, Observed.present(found));
             } else if (!nearest.containsKey(at)) {
-                times.put(at, Observed.of(kept, List.of(new Gap(subject, Gap.Kind.UNREACHABLE, unreadCause))));
+                times.put(at, Observed.of(kept, List.of(new Gap(subject, Gap.Category.UNREACHABLE, unreadCause))));
             } else if (Objects.requireNonNull(logs.get(at.partition())).end() - at.offset() > 1) {
                 // More than a last marker is unread. The log has no better time to save, so the backup stays complete.
                 String cause = "the backup found no committed record near that offset";
-                times.put(at, Observed.of(kept, List.of(new Gap(subject, Gap.Kind.UNSUPPORTED, cause))));
+                times.put(at, Observed.of(kept, List.of(new Gap(subject, Gap.Category.UNSUPPORTED, cause))));
             }
         }
         return times;

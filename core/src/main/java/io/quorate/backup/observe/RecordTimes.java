@@ -110,7 +110,7 @@ final class RecordTimes {
                 position,
                 Observed.unavailable(new Gap(
                         subject(position),
-                        Gap.Kind.UNREACHABLE,
+                        Gap.Category.UNREACHABLE,
                         "not found within " + patience + " for all offsets"))));
     }
 

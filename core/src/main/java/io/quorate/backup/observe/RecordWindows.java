@@ -50,7 +50,8 @@ record RecordWindows(AdminCalls calls, @Nullable Records records, Time time) {
                     .forEach((topic, reply) -> {
                         var allowed = reply.observed(topic);
                         if (allowed.orElse(Set.of()).contains(AclOperation.READ)
-                                || allowed.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE)) {
+                                || allowed.gaps().stream()
+                                        .anyMatch(gap -> gap.category() == Gap.Category.UNREACHABLE)) {
                             topics.add(topic);
                         }
                     });

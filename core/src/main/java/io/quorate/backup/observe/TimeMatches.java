@@ -81,7 +81,7 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
         answers.replaceAll((at, answer) -> {
             String topic = at.partition().topic();
             return signs.containsKey(topic)
-                    ? withDoubtGap(at, answer, Gap.Kind.FAILED, "topic " + topic + " " + signs.get(topic))
+                    ? withDoubtGap(at, answer, Gap.Category.FAILED, "topic " + topic + " " + signs.get(topic))
                     : answer;
         });
         return answers;
@@ -112,7 +112,7 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
                         withDoubtGap(
                                 at,
                                 answer,
-                                Gap.Kind.VANISHED,
+                                Gap.Category.VANISHED,
                                 "compaction has removed the records that could confirm it"));
             }
         });
@@ -131,7 +131,8 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
                         .isPresent();
     }
 
-    private static Observed<Long> withDoubtGap(PartitionTime at, Observed<Long> answer, Gap.Kind kind, String sign) {
+    private static Observed<Long> withDoubtGap(
+            PartitionTime at, Observed<Long> answer, Gap.Category kind, String sign) {
         Gap gap = new Gap("record of " + at.time() + " in " + at.partition(), kind, sign);
         return Observations.withOnlyGaps(answer, List.of(gap));
     }

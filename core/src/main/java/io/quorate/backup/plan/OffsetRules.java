@@ -414,7 +414,7 @@ final class OffsetRules {
         }
         // Compaction explains a sign of the kind VANISHED.
         Optional<Gap> sign = found.gaps().stream()
-                .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
+                .filter(gap -> gap.category() != Gap.Category.VANISHED)
                 .findFirst();
         String doubt = "if the saved time is that of a transaction marker, offset " + offset + " may skip records: "
                 + sign.map(Gap::cause)

@@ -8,7 +8,7 @@ import io.quorate.internal.planning.DriftText;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.ByPartition;
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;

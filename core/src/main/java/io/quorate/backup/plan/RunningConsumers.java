@@ -70,7 +70,7 @@ final class RunningConsumers {
                 String unseen = Phrases.group(Text.printable(id)) + " had members in the backup and could not be read"
                         + (gaps.isEmpty() ? "" : " (" + gaps.getFirst().describe() + ")");
                 // Creating a topic needs no access to groups, so a denial must not prevent it.
-                if (!gaps.isEmpty() && gaps.stream().allMatch(gap -> gap.kind() == Gap.Kind.DENIED)) {
+                if (!gaps.isEmpty() && gaps.stream().allMatch(gap -> gap.category() == Gap.Category.DENIED)) {
                     steps.warn(item, unseen + "; " + HARM);
                 } else if (!gaps.isEmpty() || there != null) {
                     victims.add(unseen);
@@ -94,7 +94,7 @@ final class RunningConsumers {
 
     private List<Gap> gapsThatMayHideMembers(Optional<GroupBackup> there) {
         return Stream.concat(current.gaps().stream(), there.stream().flatMap(group -> group.offsets().gaps().stream()))
-                .filter(gap -> gap.kind() != Gap.Kind.UNSUPPORTED)
+                .filter(gap -> gap.category() != Gap.Category.UNSUPPORTED)
                 .toList();
     }
 

@@ -114,10 +114,10 @@ final class Steps {
      */
     <T> Optional<T> savedOrReportGaps(RestoreSection section, Observed<T> saved) {
         for (Gap gap : saved.gaps()) {
-            if (gap.kind() != Gap.Kind.UNSUPPORTED || gap.needsNewerClient()) {
+            if (gap.category() != Gap.Category.UNSUPPORTED || gap.needsNewerClient()) {
                 addNotPossible(
                         new RestoreItem.Other(section, gap.subject()),
-                        "not in the backup: " + gap.kind() + " (" + gap.cause() + ")");
+                        "not in the backup: " + gap.category() + " (" + gap.cause() + ")");
             }
         }
         return saved.value();
@@ -137,7 +137,7 @@ final class Steps {
         if (gap.needsNewerClient()) {
             return "restore with a newer kafka-clients, or exclude the section";
         }
-        return gap.kind() == Gap.Kind.UNSUPPORTED
+        return gap.category() == Gap.Category.UNSUPPORTED
                 ? "enable it at the target, or exclude the section"
                 : READ_ACCESS_REMEDY;
     }

@@ -206,7 +206,7 @@ final class TopicRestoreRules {
         return target.cluster().topics().gaps().stream()
                 .filter(gap -> !replicaGap.equals(Optional.of(gap)))
                 .filter(gap -> !GapSubjects.isOfReplicationFactor(gap))
-                .filter(gap -> gap.kind() != Gap.Kind.DENIED
+                .filter(gap -> gap.category() != Gap.Category.DENIED
                         || GapSubjects.parseTopicSubject(gap.subject()).isEmpty()
                         || GapSubjects.isOfTopic(gap, name))
                 .toList();

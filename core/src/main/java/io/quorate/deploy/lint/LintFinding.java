@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 
 /**
  * A problem that {@link ManifestLint} found in a deployment file, such as a Compose file. The problem can break something at run time.

@@ -2,7 +2,7 @@
 package io.quorate.deploy.lint;
 
 import io.quorate.internal.text.Text;
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

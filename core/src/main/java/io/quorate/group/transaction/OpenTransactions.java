@@ -138,15 +138,15 @@ public final class OpenTransactions {
         found.removeIf(open -> isYoung(open, now));
         // Without READ, a partition's producers cannot be listed. Drop that gap if a lookup by timestamp shows that its
         // open transactions are too young to be reported.
-        if (onlyOverdue && found.isEmpty() && unread.stream().anyMatch(gap -> gap.kind() == Gap.Kind.DENIED)) {
+        if (onlyOverdue && found.isEmpty() && unread.stream().anyMatch(gap -> gap.category() == Gap.Category.DENIED)) {
             Set<TopicPartition> young = LastStableOffsets.heldOnlySince(
                     calls.leaders(topics), held, RecordTime.clampedMinus(now, openFor), now);
             Set<String> subjects = young.stream().map(ProducerStates::subject).collect(Collectors.toSet());
-            unread.removeIf(gap ->
-                    gap.kind() == Gap.Kind.DENIED && (young.size() == held.size() || subjects.contains(gap.subject())));
+            unread.removeIf(gap -> gap.category() == Gap.Category.DENIED
+                    && (young.size() == held.size() || subjects.contains(gap.subject())));
         }
         gaps.addAll(unread);
-        gaps.removeIf(gap -> gap.kind() == Gap.Kind.VANISHED); // a deleted topic has no open transactions
+        gaps.removeIf(gap -> gap.category() == Gap.Category.VANISHED); // a deleted topic has no open transactions
         if (!found.isEmpty()) {
             found = withWaitingGroups(found, gaps);
         }

@@ -84,7 +84,7 @@ final class ProducerStates {
 
     /** Whether the gap says that a broker did not answer the request to list its transactions. */
     static boolean isUnreachableListing(Gap gap) {
-        return gap.kind() == Gap.Kind.UNREACHABLE && gap.subject().equals(LISTING_SUBJECT);
+        return gap.category() == Gap.Category.UNREACHABLE && gap.subject().equals(LISTING_SUBJECT);
     }
 
     /** No broker lists the transactions of an offline partition, and none reports an error. */
@@ -97,7 +97,7 @@ final class ProducerStates {
                 .filter(offline -> !offline.isEmpty())
                 .map(offline -> new Gap(
                         "transactions whose coordinator is offline",
-                        Gap.Kind.UNREACHABLE,
+                        Gap.Category.UNREACHABLE,
                         "partitions " + offline + " of __transaction_state have no leader"));
     }
 

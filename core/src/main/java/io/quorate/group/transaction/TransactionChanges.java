@@ -103,7 +103,7 @@ public final class TransactionChanges {
         List<String> problems =
                 plan.isExecutable() ? findClusterMismatch(plan).stream().toList() : plan.problems();
         if (!problems.isEmpty()) {
-            problems.forEach(problem -> failures.add(new Gap("plan", Gap.Kind.FAILED, problem)));
+            problems.forEach(problem -> failures.add(new Gap("plan", Gap.Category.FAILED, problem)));
             return new TransactionResult(List.of(), failures);
         }
         List<OpenTransaction> now = new ProducerStates(calls)
@@ -135,7 +135,7 @@ public final class TransactionChanges {
             if (stillOpen.isPresent() && stillOpen.get().standing() != open.standing()) {
                 failures.add(new Gap(
                         TransactionPlan.subject(open),
-                        Gap.Kind.FAILED,
+                        Gap.Category.FAILED,
                         Reasons.typed(
                                 "its state has changed from " + open.standing() + " to "
                                         + stillOpen.get().standing() + "; plan again",
@@ -148,7 +148,7 @@ public final class TransactionChanges {
                 if (stillOpen.isPresent() ? differsFromPlanned(stillOpen.get(), open) : !leaderKnowsProducer(open)) {
                     failures.add(new Gap(
                             TransactionPlan.subject(open),
-                            Gap.Kind.FAILED,
+                            Gap.Category.FAILED,
                             Reasons.typed(
                                     "the partition has no such transaction: the plan is for another cluster, or the topic was"
                                             + " recreated; check bootstrap.servers, and plan again",

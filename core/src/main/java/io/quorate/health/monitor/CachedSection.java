@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CachedSection<T> {
     /** The gaps that an early retry would not cure, because an ACL is missing or the request is not supported. */
-    static final Set<Gap.Kind> LASTING_GAP_KINDS = EnumSet.of(Gap.Kind.DENIED, Gap.Kind.UNSUPPORTED);
+    static final Set<Gap.Category> LASTING_GAP_KINDS = EnumSet.of(Gap.Category.DENIED, Gap.Category.UNSUPPORTED);
 
     /** The last read that had a value, or the last failed read if none had one. Null before the first read. */
     private @Nullable Observed<T> section;
@@ -37,7 +37,7 @@ final class CachedSection<T> {
      */
     void recordRead(Observed<T> read, Instant at) {
         lastAttemptAt = at;
-        needsRetry = read.gaps().stream().anyMatch(gap -> !LASTING_GAP_KINDS.contains(gap.kind()));
+        needsRetry = read.gaps().stream().anyMatch(gap -> !LASTING_GAP_KINDS.contains(gap.category()));
         if (read.value().isPresent() || value().isEmpty()) {
             section = read;
             readAt = at;

@@ -40,7 +40,7 @@ final class DeniedConfigs {
             Optional.ofNullable(denialsByTopic.get(topic)).ifPresent(gaps::add);
             // A failed login also causes a DENIED gap, but says nothing about the ACLs.
             gaps.stream()
-                    .filter(gap -> gap.kind() == Gap.Kind.DENIED
+                    .filter(gap -> gap.category() == Gap.Category.DENIED
                             && !FailedLogins.isFailedLogin(gap)
                             && gap.subject().equals(Gap.topicConfigsSubject(topic)))
                     .forEach(gap -> denialsByTopic.put(topic, gap));

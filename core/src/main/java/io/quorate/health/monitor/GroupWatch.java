@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupWatch {
     private static final Observed<Map<String, GroupHealth>> PENDING =
-            Observed.unavailable(new Gap("groups", Gap.Kind.UNREACHABLE, "they are still being read"));
+            Observed.unavailable(new Gap("groups", Gap.Category.UNREACHABLE, "they are still being read"));
 
     private record Read(GroupRead result, Instant endedAt) {}
 
@@ -95,7 +95,7 @@ final class GroupWatch {
                     windows.add(result.groups(), result.evidence(), read.get().endedAt());
             readAt = startedAt;
             deniedBackoff =
-                    lastResult.value().isEmpty() && lastResult.gaps().getFirst().kind() == Gap.Kind.DENIED
+                    lastResult.value().isEmpty() && lastResult.gaps().getFirst().category() == Gap.Category.DENIED
                             ? Collections.min(List.of(
                                     deniedBackoff.multipliedBy(2).plus(settings.interval()), settings.configInterval()))
                             : Duration.ZERO;

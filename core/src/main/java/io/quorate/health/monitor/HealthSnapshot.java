@@ -178,11 +178,11 @@ public final class HealthSnapshot {
         private @Nullable ClusterState state;
         private Map<Section, Instant> readAt = Map.of();
         private Observed<Map<String, GroupHealth>> groups =
-                Observed.unavailable(new Gap("groups", Gap.Kind.NOT_ASKED, "they were not requested"));
+                Observed.unavailable(new Gap("groups", Gap.Category.NOT_ASKED, "they were not requested"));
         private Observed<List<OpenTransaction>> transactions =
-                Observed.unavailable(new Gap("transactions", Gap.Kind.NOT_ASKED, "they were not requested"));
+                Observed.unavailable(new Gap("transactions", Gap.Category.NOT_ASKED, "they were not requested"));
         private Observed<List<TieredPartition>> tiered =
-                Observed.unavailable(new Gap("uploads", Gap.Kind.NOT_ASKED, "they were not requested"));
+                Observed.unavailable(new Gap("uploads", Gap.Category.NOT_ASKED, "they were not requested"));
         private Instant groupsAt;
         private Instant transactionsAt;
         private Instant tieredAt;

@@ -69,7 +69,7 @@ final class MonitorCycle {
     private @Nullable ProbeReport lastProbeReport;
 
     /** Why the last failed poll failed. Skipped polls report this cause again. */
-    private Gap lastFailureGap = new Gap("cluster", Gap.Kind.NOT_ASKED, "not polled yet");
+    private Gap lastFailureGap = new Gap("cluster", Gap.Category.NOT_ASKED, "not polled yet");
 
     /** Whether the last failed poll failed because of the client's settings, such as its password. See {@link #testBootstrapToEndPause}. */
     private boolean settingsRejected;

@@ -96,7 +96,7 @@ final class OwnTopics {
         // Downgrade UP to UNKNOWN if SilentBrokers has found a listed broker that does not respond: the metadata that
         // makes the topics look usable may then be outdated.
         return state.brokers().gaps().stream()
-                .filter(gap -> gap.kind() == Gap.Kind.UNREACHABLE && readiness.status() == Status.UP)
+                .filter(gap -> gap.category() == Gap.Category.UNREACHABLE && readiness.status() == Status.UP)
                 .findFirst()
                 .map(silentBrokerGap -> new TopicReadiness(Status.UNKNOWN, silentBrokerGap.describe()))
                 .orElse(readiness);
@@ -126,7 +126,7 @@ final class OwnTopics {
         if (gap.isEmpty() && expected.mayComeLater().contains(name) && !everSeen.contains(name)) {
             return Optional.of("topic " + name + " does not exist yet");
         }
-        return gap.filter(found -> found.kind() == Gap.Kind.DENIED
+        return gap.filter(found -> found.category() == Gap.Category.DENIED
                         && expected.mayBeHidden().contains(name)
                         && !permissions.wasEverUsable(name))
                 .map(denied -> "the monitor's principal may not describe topic " + name);

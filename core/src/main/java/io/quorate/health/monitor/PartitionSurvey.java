@@ -76,7 +76,8 @@ final class PartitionSurvey<T> {
                 troubled && !clusterImproved ? pause.multipliedBy(2).plus(settings.interval()) : Duration.ZERO;
         troubled = lastResult.orElse(List.of()).stream().anyMatch(isProblem)
                 || lastResult.gaps().stream()
-                        .anyMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE || gap.kind() == Gap.Kind.FAILED);
+                        .anyMatch(gap ->
+                                gap.category() == Gap.Category.UNREACHABLE || gap.category() == Gap.Category.FAILED);
         pause = troubled
                 ? Collections.min(List.of(backoff, settings.logDirInterval(), settings.configInterval()))
                 : settings.configInterval();

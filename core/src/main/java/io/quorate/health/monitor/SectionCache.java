@@ -109,7 +109,7 @@ final class SectionCache {
                         .isAfter(now)
                 || visibility
                         .flatMap(TopicVisibility::gap)
-                        .filter(gap -> gap.kind() == Gap.Kind.UNREACHABLE)
+                        .filter(gap -> gap.category() == Gap.Category.UNREACHABLE)
                         .isPresent();
     }
 
@@ -203,7 +203,7 @@ final class SectionCache {
         Set<String> answered = new HashSet<>();
         configs.orElse(Map.of()).keySet().stream().map(Gap::topicConfigsSubject).forEach(answered::add);
         configs.gaps().stream()
-                .filter(gap -> CachedSection.LASTING_GAP_KINDS.contains(gap.kind()))
+                .filter(gap -> CachedSection.LASTING_GAP_KINDS.contains(gap.category()))
                 .map(Gap::subject)
                 .forEach(answered::add);
         state.topics().orElse(Map.of()).forEach((name, topic) -> {

@@ -58,7 +58,7 @@ final class SilentBrokers {
                 gaps.add(
                         new Gap(
                                 "broker " + broker,
-                                Gap.Kind.UNREACHABLE,
+                                Gap.Category.UNREACHABLE,
                                 "it is listed as online but does not respond; check it, the network, and the quorum or ZooKeeper, without which a dead broker stays listed"));
             }
         });

@@ -64,7 +64,7 @@ final class TailProofs {
             Tail tail = Objects.requireNonNull(tails.get(partition));
             var state = reply.observed(() -> "producers of " + partition);
             if (state.value().isEmpty()) {
-                if (state.gaps().stream().noneMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE)) {
+                if (state.gaps().stream().noneMatch(gap -> gap.category() == Gap.Category.UNREACHABLE)) {
                     contents.put(tail, Content.UNKNOWN);
                 }
                 return;

@@ -219,14 +219,15 @@ public final class AdminErrors {
 
     /** The gap that an error leaves. */
     public static Gap gap(String subject, Throwable error) {
-        Gap.Kind kind = switch (classify(error)) {
-            case RETRIABLE, OUTCOME_UNKNOWN -> Gap.Kind.UNREACHABLE;
-            case DENIED -> Gap.Kind.DENIED;
-            case UNSUPPORTED -> Gap.Kind.UNSUPPORTED;
-            case NOT_FOUND -> Gap.Kind.VANISHED;
-            case ALREADY_DONE, REJECTED -> Gap.Kind.FAILED;
+        Gap.Category kind = switch (classify(error)) {
+            case RETRIABLE, OUTCOME_UNKNOWN -> Gap.Category.UNREACHABLE;
+            case DENIED -> Gap.Category.DENIED;
+            case UNSUPPORTED -> Gap.Category.UNSUPPORTED;
+            case NOT_FOUND -> Gap.Category.VANISHED;
+            case ALREADY_DONE, REJECTED -> Gap.Category.FAILED;
         };
-        return new Gap(subject, kind, Reasons.concat(kind == Gap.Kind.VANISHED ? "not found, " : "", reason(error)));
+        return new Gap(
+                subject, kind, Reasons.concat(kind == Gap.Category.VANISHED ? "not found, " : "", reason(error)));
     }
 
     /** The gaps that the failures of a write leave. */

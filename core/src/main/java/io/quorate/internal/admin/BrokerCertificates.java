@@ -78,7 +78,7 @@ public final class BrokerCertificates {
                 } catch (ExecutionException | CancellationException _) {
                     gaps.add(new Gap(
                             "certificate of broker " + broker.nodeId(),
-                            Gap.Kind.FAILED,
+                            Gap.Category.FAILED,
                             "no TLS handshake with " + BootstrapAddresses.format(broker.endpoint())));
                 }
             }

@@ -123,7 +123,7 @@ public record HiddenShareOffsets(AdminCalls calls, List<TopicPartition> offline,
     private static Gap gap(String groupId, List<TopicPartition> leaderless) {
         return new Gap(
                 GapSubjects.hiddenShareOffsetsSubject(groupId),
-                Gap.Kind.UNREACHABLE,
+                Gap.Category.UNREACHABLE,
                 "Kafka may hide start offsets while it can reach no leader for " + Text.list(leaderless));
     }
 }

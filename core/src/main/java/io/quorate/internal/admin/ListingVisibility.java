@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * treat a listing as complete, and add the {@link Gap} that it returns to their result.
  *
  * <p>A request for one name is denied whether or not that resource exists. So this class describes {@link #UNUSED_NAME}. The answer "not
- * found" ({@code Gap.Kind.VANISHED}) shows that the principal may describe any name. A denial, or any other error, becomes the gap.
+ * found" ({@code Gap.Category.VANISHED}) shows that the principal may describe any name. A denial, or any other error, becomes the gap.
  *
  * <p>This test does not detect a DENY ACL that hides only some resources. For topics, {@code VisibilityCheck} does, with more requests.
  */
@@ -45,7 +45,7 @@ public final class ListingVisibility {
 
     /** Returns why the list of topics may be incomplete; empty if the principal may describe the unused name. */
     public Optional<Gap> findHiddenTopicsGap() {
-        return gapOfDescribingTopic(UNUSED_NAME).filter(gap -> gap.kind() != Gap.Kind.VANISHED);
+        return gapOfDescribingTopic(UNUSED_NAME).filter(gap -> gap.category() != Gap.Category.VANISHED);
     }
 
     /**
@@ -111,13 +111,13 @@ public final class ListingVisibility {
 
     private boolean lacksOffsetsTopic() {
         return gapOfDescribingTopic("__consumer_offsets")
-                .filter(gap -> gap.kind() == Gap.Kind.VANISHED)
+                .filter(gap -> gap.category() == Gap.Category.VANISHED)
                 .isPresent();
     }
 
     /** Returns why a group's committed offsets may be incomplete: Kafka omits those in topics that the principal may not describe. */
     public Optional<Gap> findHiddenCommitsGap() {
-        return findHiddenTopicsGap().map(gap -> new Gap(HIDDEN_COMMITS_SUBJECT, gap.kind(), gap.cause()));
+        return findHiddenTopicsGap().map(gap -> new Gap(HIDDEN_COMMITS_SUBJECT, gap.category(), gap.cause()));
     }
 
     /** Whether the gap is one that {@link #findHiddenCommitsGap} returns. */
@@ -140,7 +140,7 @@ public final class ListingVisibility {
                                         .only()
                                         .error()),
                         HIDDEN_GROUPS_SUBJECT)
-                .filter(gap -> gap.kind() != Gap.Kind.VANISHED);
+                .filter(gap -> gap.category() != Gap.Category.VANISHED);
     }
 
     /**
@@ -153,7 +153,7 @@ public final class ListingVisibility {
                                 .only()
                                 .error(),
                         "transactional ids that this principal may not describe")
-                .filter(gap -> gap.kind() != Gap.Kind.VANISHED);
+                .filter(gap -> gap.category() != Gap.Category.VANISHED);
     }
 
     /**
@@ -171,7 +171,7 @@ public final class ListingVisibility {
                 .describe(ids)
                 .forEachValueCollectingGaps(id -> "transactions whose coordinator is offline", (id, found) -> {})
                 .stream()
-                .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
+                .filter(gap -> gap.category() != Gap.Category.VANISHED)
                 .findFirst();
     }
 
@@ -196,7 +196,7 @@ public final class ListingVisibility {
     /** Converts an error to a gap. In its text, "*" replaces the unused name, so that a missing ACL is reported for all resources. */
     private static Optional<Gap> toGap(Optional<KafkaException> error, String subject) {
         return error.map(cause -> AdminErrors.gap(subject, cause))
-                .map(gap ->
-                        new Gap(subject, gap.kind(), Reasons.from(gap.cause().replace(UNUSED_NAME, "*"), gap.cause())));
+                .map(gap -> new Gap(
+                        subject, gap.category(), Reasons.from(gap.cause().replace(UNUSED_NAME, "*"), gap.cause())));
     }
 }

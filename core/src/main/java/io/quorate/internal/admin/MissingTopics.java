@@ -36,7 +36,7 @@ public final class MissingTopics {
     }
 
     public Gap gap(String subject, String topic) {
-        return new Gap(subject, Gap.Kind.VANISHED, Reasons.concat("it ", describe(topic)));
+        return new Gap(subject, Gap.Category.VANISHED, Reasons.concat("it ", describe(topic)));
     }
 
     /** Returns the topic that was probably meant, among those that the principal may describe. */

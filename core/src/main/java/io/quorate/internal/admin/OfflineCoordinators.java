@@ -36,7 +36,7 @@ final class OfflineCoordinators {
     static Predicate<String> safeToLookUp(AdminCalls calls) {
         LeaderCalls leaders = calls.leaders(List.of());
         boolean topicExistsOrIsHidden = leaders.partitionCounts(Set.of(OFFSETS_TOPIC)).gaps().stream()
-                .allMatch(gap -> gap.kind() == Gap.Kind.DENIED);
+                .allMatch(gap -> gap.category() == Gap.Category.DENIED);
         Function<String, Optional<KafkaException>> offlineError = errorsForIds(leaders, OFFSETS_TOPIC);
         return groupId -> topicExistsOrIsHidden && offlineError.apply(groupId).isEmpty();
     }

@@ -63,7 +63,7 @@ public final class ShareOffsets {
             AdminCalls calls, String groupId, Set<String> topics) {
         Observed<Map<String, Integer>> counts = calls.leaders(List.of()).partitionCounts(topics);
         Optional<Gap> unknownCount = counts.gaps().stream()
-                .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
+                .filter(gap -> gap.category() != Gap.Category.VANISHED)
                 .findFirst();
         if (unknownCount.isPresent()) {
             return Observed.unavailable(unknownCount.get());

@@ -132,7 +132,7 @@ final class TimeLookup {
                     // with a timestamp is not old, or a producer's last write had none.
                     boolean mayLackTimestamps = (precedingTimestamp != null
                                     && precedingTimestamp.gaps().stream()
-                                            .noneMatch(gap -> gap.kind() == Gap.Kind.NOT_ASKED))
+                                            .noneMatch(gap -> gap.category() == Gap.Category.NOT_ASKED))
                             ? !isOld(partition, precedingTimestamp.orElse(-1L))
                             : !firstIsOld
                                     || (producerState != null
@@ -149,7 +149,7 @@ final class TimeLookup {
                     }
                     if (firstTimestamped.offset() < 0 && kafkaOffset < 0) {
                         // Neither search found a record with a timestamp, so the age of the whole log is unknown.
-                        results.put(partition, unknownAgeFrom(partition, start, Gap.Kind.UNSUPPORTED));
+                        results.put(partition, unknownAgeFrom(partition, start, Gap.Category.UNSUPPORTED));
                     } else {
                         // Step 4, starting from the first record with a timestamp. If that record is not old, the range
                         // is empty and the result is the log's start.
@@ -192,7 +192,7 @@ final class TimeLookup {
     private void bisect(Map<TopicPartition, Search> openSearches) {
         while (!openSearches.isEmpty()) {
             openSearches.forEach((partition, search) ->
-                    results.put(partition, unknownAgeFrom(partition, search.offsetAfterOld, Gap.Kind.FAILED)));
+                    results.put(partition, unknownAgeFrom(partition, search.offsetAfterOld, Gap.Category.FAILED)));
             openSearches.values().removeIf(search -> search.highTime - search.lowTime <= 1);
             var answers = listOffsetsAndRecordFailures(
                     OffsetQuery.atTime(partition ->
@@ -211,8 +211,8 @@ final class TimeLookup {
     }
 
     /** Returns the offset as a partial result, whose gap says that the age of the records from that offset on is unknown. */
-    private static Observed<Long> unknownAgeFrom(TopicPartition partition, long from, Gap.Kind kind) {
-        String cause = kind == Gap.Kind.UNSUPPORTED
+    private static Observed<Long> unknownAgeFrom(TopicPartition partition, long from, Gap.Category kind) {
+        String cause = kind == Gap.Category.UNSUPPORTED
                 ? "a search by time finds no record with a timestamp"
                 : "records there may have no timestamp, or could not be read";
         return Observed.of(from, List.of(new Gap("age of " + partition + " from offset " + from, kind, cause)));

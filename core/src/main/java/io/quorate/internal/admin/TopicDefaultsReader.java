@@ -84,14 +84,14 @@ public final class TopicDefaultsReader {
         return state.broker(broker).filter(Broker::isOnline).isPresent()
                 && !state.brokerConfigs().orElse(Map.of()).containsKey(broker)
                 && brokerConfigGaps.stream()
-                        .noneMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE
+                        .noneMatch(gap -> gap.category() == Gap.Category.UNREACHABLE
                                 && gap.subject().equals("configs of broker " + broker));
     }
 
     /** The settings of an application's own client are unknown, so no other can be created. Its principal may have the cluster's ACL. */
     private Map<Integer, ConfigSet> readBrokerConfigs(
             Collection<Integer> brokers, List<Gap> earlierGaps, Duration limit) {
-        if (earlierGaps.stream().anyMatch(gap -> gap.kind() == Gap.Kind.DENIED)) {
+        if (earlierGaps.stream().anyMatch(gap -> gap.category() == Gap.Category.DENIED)) {
             return Map.of();
         }
         return calls.withoutRetries()

@@ -79,6 +79,7 @@ public final class ControllerElections {
         return state.features()
                 .value()
                 .map(features -> features.level("metadata.version").isEmpty())
-                .orElseGet(() -> state.features().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED));
+                .orElseGet(() ->
+                        state.features().gaps().stream().anyMatch(gap -> gap.category() == Gap.Category.UNSUPPORTED));
     }
 }

@@ -123,7 +123,7 @@ public final class InheritedConfigs {
      */
     public static Optional<Gap> gapThatMayHideTopics(ClusterState state) {
         return state.topics().gaps().stream()
-                .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
+                .filter(gap -> gap.category() != Gap.Category.VANISHED)
                 .findFirst()
                 .or(() -> state.topicVisibility().gap());
     }

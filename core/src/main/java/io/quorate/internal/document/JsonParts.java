@@ -38,7 +38,7 @@ public final class JsonParts {
         return array(
                 gaps,
                 gap -> JsonObject.of("subject", gap.subject())
-                        .put("kind", gap.kind())
+                        .put("kind", gap.category())
                         .put("cause", gap.cause()));
     }
 

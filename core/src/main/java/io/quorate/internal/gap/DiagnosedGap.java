@@ -20,7 +20,7 @@ public record DiagnosedGap(String summary, String remedy) {
     public Gap addTo(Gap gap) {
         return new Gap(
                 gap.subject(),
-                gap.kind(),
+                gap.category(),
                 Reasons.from(addTo(withoutDiagnosis(gap).cause()), gap.cause()));
     }
 
@@ -34,7 +34,7 @@ public record DiagnosedGap(String summary, String remedy) {
                 ? gap
                 : new Gap(
                         gap.subject(),
-                        gap.kind(),
+                        gap.category(),
                         Reasons.from(gap.cause().substring(0, gap.cause().indexOf(SUMMARY_LABEL)), gap.cause()));
     }
 

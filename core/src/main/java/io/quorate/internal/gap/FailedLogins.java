@@ -24,7 +24,7 @@ public final class FailedLogins {
      * the wording of that cause.
      */
     public static boolean isFailedLogin(Gap gap) {
-        return gap.kind() == Gap.Kind.DENIED && Reasons.isOfFailedLogin(gap.cause());
+        return gap.category() == Gap.Category.DENIED && Reasons.isOfFailedLogin(gap.cause());
     }
 
     /** Returns the remedy for a {@code DENIED} gap, as a clause: that for a failed login, or else the given one. */

@@ -21,7 +21,7 @@ public final class UnknownGroups {
     public static Gap gapFor(Collection<String> ids) {
         return new Gap(
                 SUBJECT,
-                Gap.Kind.UNSUPPORTED,
+                Gap.Category.UNSUPPORTED,
                 "needs kafka-clients and Quorate releases that can read "
                         + Text.named("group", ids.stream().map(Text::printable).toList()));
     }

@@ -15,7 +15,7 @@ import java.util.Map;
 public final class ZooKeeperMode {
     /** The gap that health reports in place of the quorum's gap. No Kafka release can supply what is missing. */
     public static final Gap ZOOKEEPER_NOT_CHECKED =
-            new Gap("quorum: ZooKeeper itself is not checked", Gap.Kind.UNSUPPORTED, "the cluster uses ZooKeeper");
+            new Gap("quorum: ZooKeeper itself is not checked", Gap.Category.UNSUPPORTED, "the cluster uses ZooKeeper");
 
     private ZooKeeperMode() {}
 
@@ -34,7 +34,7 @@ public final class ZooKeeperMode {
      */
     public static boolean hasOnlyZooKeeperBrokers(ClusterState state) {
         var brokers = state.brokerConfigs().orElse(Map.of()).values();
-        return state.quorum().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)
+        return state.quorum().gaps().stream().anyMatch(gap -> gap.category() == Gap.Category.UNSUPPORTED)
                 && !brokers.isEmpty()
                 && brokers.stream().allMatch(ZooKeeperMode::usesZooKeeper);
     }

@@ -34,7 +34,7 @@ public final class ClaimWarning {
         }
         // Warn of unreadable claims only if the claims were asked for and the topics could be read.
         return state.claims().gaps().stream()
-                .filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED
+                .filter(gap -> gap.category() != Gap.Category.NOT_ASKED
                         && state.topics().value().isPresent())
                 .findFirst()
                 .map(gap -> "The run cannot proceed while claims are unreadable: "

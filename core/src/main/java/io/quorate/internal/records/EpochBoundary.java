@@ -58,7 +58,7 @@ public final class EpochBoundary {
      */
     void acceptHighestTimestamp(Observed<ListOffsetsResultInfo> answer) {
         failure = answer.gaps().stream()
-                .filter(gap -> gap.kind() == Gap.Kind.UNREACHABLE)
+                .filter(gap -> gap.category() == Gap.Category.UNREACHABLE)
                 .findFirst()
                 .orElse(null);
         answer.value()

@@ -41,10 +41,10 @@ public record PrecedingRecords(@Nullable Records records) {
         try {
             // The gap is made even if every partition was found; the caller then does not use it.
             return records != null && read(records, topic, ends, found)
-                    ? new Gap(subject, Gap.Kind.FAILED, "the read was incomplete")
-                    : new Gap(subject, Gap.Kind.NOT_ASKED, "needs Quorate.connect and READ on the topic");
+                    ? new Gap(subject, Gap.Category.FAILED, "the read was incomplete")
+                    : new Gap(subject, Gap.Category.NOT_ASKED, "needs Quorate.connect and READ on the topic");
         } catch (IllegalArgumentException e) { // settings that only a consumer refuses
-            return new Gap(subject, Gap.Kind.NOT_ASKED, String.valueOf(e.getMessage()));
+            return new Gap(subject, Gap.Category.NOT_ASKED, String.valueOf(e.getMessage()));
         }
     }
 
@@ -73,6 +73,6 @@ public record PrecedingRecords(@Nullable Records records) {
                 }
             }
         });
-        return near.gaps().stream().noneMatch(gap -> gap.kind() == Gap.Kind.DENIED);
+        return near.gaps().stream().noneMatch(gap -> gap.category() == Gap.Category.DENIED);
     }
 }

@@ -36,7 +36,7 @@ public final class Partitions {
         if (topic.isPresent()) {
             return new Gap(
                     name.toString(),
-                    Gap.Kind.VANISHED,
+                    Gap.Category.VANISHED,
                     Reasons.typed(
                             "the partition does not exist; the topic's partition count is "
                                     + topic.get().partitionCount(),
@@ -44,10 +44,10 @@ public final class Partitions {
         }
         return GapSubjects.gapsHidingTopic(state, name.topic())
                 .findFirst()
-                .map(gap -> new Gap(name.toString(), gap.kind(), gap.cause()))
+                .map(gap -> new Gap(name.toString(), gap.category(), gap.cause()))
                 .orElseGet(() -> new Gap(
                         name.toString(),
-                        Gap.Kind.VANISHED,
+                        Gap.Category.VANISHED,
                         Reasons.typed("the topic does not exist", UnknownTopicOrPartitionException::new)));
     }
 

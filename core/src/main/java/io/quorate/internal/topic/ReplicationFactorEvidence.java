@@ -85,7 +85,7 @@ public final class ReplicationFactorEvidence {
                 .map(index -> describeDoubt(topic, index, reassignments)
                         + ", so new partitions could get too many replicas; reassign those of a lost broker, and add"
                         + " partitions when all replicas are in sync"
-                        + (gap.kind() == Gap.Kind.DENIED && !FailedLogins.isFailedLogin(gap)
+                        + (gap.category() == Gap.Category.DENIED && !FailedLogins.isFailedLogin(gap)
                                 ? ", or grant DESCRIBE on the cluster"
                                 : ""));
     }

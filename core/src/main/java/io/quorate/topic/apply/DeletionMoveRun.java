@@ -217,7 +217,7 @@ final class DeletionMoveRun {
             Map<TopicPartition, Long> starts) {
         var commits = observed.orElse(Map.of());
         Set<String> hidden = observed.gaps().stream()
-                .filter(gap -> gap.kind() == Gap.Kind.DENIED)
+                .filter(gap -> gap.category() == Gap.Category.DENIED)
                 .map(Gap::subject)
                 .collect(Collectors.toSet());
         List<AffectedGroup> behind = new ArrayList<>();

@@ -139,7 +139,7 @@ final class DeletionReader {
                         if (lookup.value().isEmpty()) {
                             // The lookup gave no offset, which blocks the plan.
                             addProblem(gap);
-                        } else if (gap.kind() == Gap.Kind.NOT_ASKED) {
+                        } else if (gap.category() == Gap.Category.NOT_ASKED) {
                             // The preceding record could not be read (no consumer, or no READ on the topic), and was
                             // assumed to be old.
                             notes.add("could not check for records without a timestamp after the old ones, which would"
@@ -226,7 +226,9 @@ final class DeletionReader {
     private void addProblem(Gap gap) {
         problems.add(Reasons.from(
                 gap.describe()
-                        + (gap.kind() == Gap.Kind.UNREACHABLE ? " To delete from the others, plan their offsets." : ""),
+                        + (gap.category() == Gap.Category.UNREACHABLE
+                                ? " To delete from the others, plan their offsets."
+                                : ""),
                 gap.cause()));
     }
 

@@ -232,7 +232,7 @@ final class DeletionRules {
         Set<String> gapSubjectsInPlan =
                 plan.groups().gaps().stream().map(Gap::subject).collect(Collectors.toSet());
         replanned.groups().gaps().stream()
-                .filter(gap -> gap.kind() != Gap.Kind.VANISHED && !gapSubjectsInPlan.contains(gap.subject()))
+                .filter(gap -> gap.category() != Gap.Category.VANISHED && !gapSubjectsInPlan.contains(gap.subject()))
                 .forEach(gap ->
                         problems.add(Reasons.from("could not check the groups again: " + gap.describe(), gap.cause())));
         return problems;

@@ -14,8 +14,8 @@ import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.records.TruncationSearch;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Finding;
 import io.quorate.result.AbstractPlan;
-import io.quorate.result.Finding;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
 import io.quorate.topic.apply.DeletionMoves.Choice;
@@ -341,7 +341,7 @@ public final class RecordDeletionPlan extends AbstractPlan {
         List<Gap> gaps = json.get("gaps")
                 .list(gap -> new Gap(
                         gap.get("subject").text(),
-                        gap.get("kind").enumConstant(Gap.Kind.class),
+                        gap.get("kind").enumConstant(Gap.Category.class),
                         gap.get("cause").text()));
         return new RecordDeletionPlan(
                         json.get("clusterId").text(),

@@ -227,7 +227,7 @@ public final class StartUpResult implements OperationResult {
     private List<String> notes() {
         ClusterState state = details.after().state();
         Stream<String> unchecked = state.topicVisibility().gap().stream()
-                .filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED)
+                .filter(gap -> gap.category() != Gap.Category.NOT_ASKED)
                 .map(gap -> "Rules and patterns were not verified for all topics: " + gap.cause() + ".");
         return Stream.of(
                         describeSteps(false),

@@ -54,7 +54,8 @@ final class StartUpRetry {
      * such as a listener with the wrong protocol, only {@link #waitingForTopics} retries.
      */
     boolean retriesAfter(ClusterObservationException failure) {
-        return failure.gap().kind() == Gap.Kind.UNREACHABLE && (waitsForOthers || !AdminErrors.isDefinite(failure));
+        return failure.gap().category() == Gap.Category.UNREACHABLE
+                && (waitsForOthers || !AdminErrors.isDefinite(failure));
     }
 
     /** Returns the reason to try again, or empty if another attempt would find the same. A call may use up one of the confirmations. */
@@ -66,7 +67,7 @@ final class StartUpRetry {
             // creating or deleting it, and a caller that fails on every drift would count that.
             return describeFirst(result.after().violations().stream()
                             .filter(drift -> drift instanceof TopicDrift.NotReadable unread
-                                    && unread.gap().kind() == Gap.Kind.VANISHED))
+                                    && unread.gap().category() == Gap.Category.VANISHED))
                     .filter(_ -> confirmationsLeft-- > 0);
         }
         if (!waitsForOthers && isRejectedForGood(relevantDrifts, result)) {
@@ -101,7 +102,8 @@ final class StartUpRetry {
     private boolean mayBeTemporary(TopicDrift drift, ReconcileResult result) {
         return switch (drift) {
             case TopicDrift.NotReadable unread ->
-                unread.gap().kind() == Gap.Kind.UNREACHABLE || unread.gap().kind() == Gap.Kind.VANISHED;
+                unread.gap().category() == Gap.Category.UNREACHABLE
+                        || unread.gap().category() == Gap.Category.VANISHED;
             case TopicDrift.Missing missing ->
                 mode == Mode.VALIDATE ? waitsForOthers : needsMoreBrokers(missing, result);
             case TopicDrift.Recreated _,

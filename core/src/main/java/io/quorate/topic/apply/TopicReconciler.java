@@ -248,7 +248,7 @@ public final class TopicReconciler {
         changes.leftOut()
                 .forEach(left -> results.add(OperationResult.ofFailures(List.of(new Gap(
                         left.drift().topic(),
-                        Gap.Kind.NOT_ASKED,
+                        Gap.Category.NOT_ASKED,
                         Reasons.from(
                                 left.drift().describe() + " (" + left.reason() + ")",
                                 left.reason(),

@@ -75,7 +75,7 @@ final class TopicSurvey {
         byBroker.forEach((broker, dirs) -> dirs.forEach(dir -> {
             dir.problem()
                     .ifPresent(problem -> gaps.add(
-                            new Gap("log dir " + dir.path() + " of broker " + broker, Gap.Kind.FAILED, problem)));
+                            new Gap("log dir " + dir.path() + " of broker " + broker, Gap.Category.FAILED, problem)));
             dir.sizes().forEach((partition, bytes) -> sizes.merge(partition.topic(), bytes, Long::sum));
         }));
         // Collect the brokers of all replicas; the online ones are removed below.
@@ -89,10 +89,10 @@ final class TopicSurvey {
         }
         offline.removeAll(state.onlineBrokers());
         offline.forEach(
-                broker -> gaps.add(new Gap("log dirs of broker " + broker, Gap.Kind.UNREACHABLE, "it is offline")));
+                broker -> gaps.add(new Gap("log dirs of broker " + broker, Gap.Category.UNREACHABLE, "it is offline")));
         gaps.addAll(state.topics().gaps());
         if (gaps.isEmpty() && !unreported.isEmpty()) {
-            gaps.add(new Gap("sizes of topics " + unreported, Gap.Kind.UNSUPPORTED, "no log dir reports them"));
+            gaps.add(new Gap("sizes of topics " + unreported, Gap.Category.UNSUPPORTED, "no log dir reports them"));
         }
         return Observed.of(Collections.unmodifiableMap(sizes), gaps);
     }

@@ -49,7 +49,7 @@ final class Usability {
     private static boolean areConfigsWithheld(ClusterState state, String topic) {
         return state.topicConfigs().gaps().stream()
                 .anyMatch(gap -> GapSubjects.isOfConfigs(gap, topic)
-                        && (gap.kind() == Gap.Kind.DENIED || gap.kind() == Gap.Kind.UNSUPPORTED));
+                        && (gap.category() == Gap.Category.DENIED || gap.category() == Gap.Category.UNSUPPORTED));
     }
 
     private static Optional<String> reasonChangeNotVisible(ClusterState state, Topic topic, TopicStep step) {

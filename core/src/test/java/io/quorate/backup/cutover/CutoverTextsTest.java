@@ -4,8 +4,8 @@ package io.quorate.backup.cutover;
 import static io.quorate.architecture.Golden.assertGolden;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.result.Finding;
-import io.quorate.result.Finding.Level;
+import io.quorate.problem.Finding;
+import io.quorate.problem.Finding.Level;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class LogRulesTest {
     @Test
     void recordsThatMayWaitAtTheSourceAreUnknownEvenIfTheTopicIsAccepted() {
-        var waiting = Map.of(ORDERS, new Gap("end", Gap.Kind.UNREACHABLE, "no confirmation"));
+        var waiting = Map.of(ORDERS, new Gap("end", Gap.Category.UNREACHABLE, "no confirmation"));
         var accepting = Move.builder().acceptUnknown(CutoverRule.DRAINED, "orders", "compared by key");
 
         CutoverReport report =
@@ -32,7 +32,7 @@ class LogRulesTest {
 
     @Test
     void anUnconfirmedEndOfTheTargetOrOfATopicThatStaysDoesNotMatter() {
-        Gap gap = new Gap("end", Gap.Kind.UNREACHABLE, "no confirmation");
+        Gap gap = new Gap("end", Gap.Category.UNREACHABLE, "no confirmation");
         Move move = new Move()
                 .source(side -> side.unconfirmedEnds(Map.of(new TopicPartition("other", 0), gap)))
                 .target(side -> side.unconfirmedEnds(Map.of(ORDERS, gap)));

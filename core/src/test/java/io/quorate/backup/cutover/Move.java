@@ -100,7 +100,7 @@ final class Move {
     }
 
     static <T> Observed<T> notRead() {
-        return Observed.unavailable(new Gap("it", Gap.Kind.DENIED, "ClusterAuthorizationException: no"));
+        return Observed.unavailable(new Gap("it", Gap.Category.DENIED, "ClusterAuthorizationException: no"));
     }
 
     static ClusterBackup backup(SeenCluster cluster) {

@@ -146,7 +146,7 @@ class TopicCutoverRulesTest {
         assertThat(move.check(Move.builder().topics("orders"::equals)).obstacles())
                 .extracting(CutoverItem::rule)
                 .containsExactly(CutoverRule.MIN_ISR_MET);
-        assertThat(move.sourceState(state -> state.topicVisibility(Clusters.unverified(Gap.Kind.UNSUPPORTED)))
+        assertThat(move.sourceState(state -> state.topicVisibility(Clusters.unverified(Gap.Category.UNSUPPORTED)))
                         .item(CutoverRule.DRAINED)
                         .describe())
                 .contains("assumeAllTopicsVisible");

@@ -36,7 +36,7 @@ class AclOrderTest {
     void aFailedDenyHoldsBackOnlyWhatItRestricts() {
         List<RestoreStep> steps = List.of(WIDE, EXCEPTION, OTHER);
 
-        assertThat(order(steps, Map.of(EXCEPTION, new Gap("acl", Gap.Kind.UNREACHABLE, "timed out")))
+        assertThat(order(steps, Map.of(EXCEPTION, new Gap("acl", Gap.Category.UNREACHABLE, "timed out")))
                         .write(steps))
                 .containsOnlyKeys(WIDE, EXCEPTION);
         assertThat(requests).containsExactly(List.of(EXCEPTION, OTHER));

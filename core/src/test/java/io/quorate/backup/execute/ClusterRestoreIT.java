@@ -211,7 +211,7 @@ class ClusterRestoreIT {
                     Quorate.using(admin), backup -> backup.topics().value().isPresent());
 
             assertThat(seen.topics().value().orElseThrow()).containsOnlyKeys("shown");
-            assertThat(seen.topics().gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.DENIED);
+            assertThat(seen.topics().gaps()).extracting(Gap::category).containsExactly(Gap.Category.DENIED);
             assertDenied(seen.configs(ConfigScope.TOPIC));
         } finally {
             Live.get(live.admin().deleteAcls(List.of(acl.toFilter())).all());
@@ -273,7 +273,7 @@ class ClusterRestoreIT {
 
     private static void assertDenied(Observed<?> section) {
         assertThat(section.value()).isEmpty();
-        assertThat(section.gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.DENIED);
+        assertThat(section.gaps()).extracting(Gap::category).containsExactly(Gap.Category.DENIED);
     }
 
     private static void fill() throws Exception {

@@ -48,8 +48,8 @@ class AppendTimeBoundTest {
 
     @Test
     void aFailedLookupCommitsNothing() {
-        RestorePlan plan =
-                plan("LogAppendTime", 92, 10, Observed.unavailable(new Gap("orders-0", Gap.Kind.FAILED, "no leader")));
+        RestorePlan plan = plan(
+                "LogAppendTime", 92, 10, Observed.unavailable(new Gap("orders-0", Gap.Category.FAILED, "no leader")));
 
         assertThat(plan.writes()).isEmpty();
         assertThat(plan.describe()).contains("the time of the backup could not be read", "plan again");

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 class OffsetRulesTest {
     private static final TopicPartition ORDERS_0 = new TopicPartition("orders", 0);
-    private static final Gap DENIED = new Gap("things", Gap.Kind.DENIED, "not you");
+    private static final Gap DENIED = new Gap("things", Gap.Category.DENIED, "not you");
 
     private final SimulatedCluster source = new SimulatedCluster("one", 3);
     private final SimulatedCluster target = new SimulatedCluster("one", 3);
@@ -236,7 +236,7 @@ class OffsetRulesTest {
         target.billed(2);
         GroupBackup saved =
                 Objects.requireNonNull(source.backup().groups().orElseThrow().get("billing"));
-        Gap stored = new Gap("check for transaction markers at 6 of orders-0", Gap.Kind.UNREACHABLE, "too late");
+        Gap stored = new Gap("check for transaction markers at 6 of orders-0", Gap.Category.UNREACHABLE, "too late");
         var group = new GroupBackup(
                 saved.typeName(), saved.phase(), Observed.of(saved.offsets().orElseThrow(), List.of(stored)));
         ClusterBackup backup = source.backup().toBuilder()
@@ -263,8 +263,8 @@ class OffsetRulesTest {
     private RestorePlan doubted(RestoreOptions options) {
         RestoreTarget seen = target.target(source.backup());
         var times = new HashMap<>(seen.byTime());
-        times.replaceAll(
-                (at, found) -> Observed.of(found.orElseThrow(), List.of(new Gap("record", Gap.Kind.FAILED, "none"))));
+        times.replaceAll((at, found) ->
+                Observed.of(found.orElseThrow(), List.of(new Gap("record", Gap.Category.FAILED, "none"))));
         return RestorePlanner.plan(
                 source.backup(), new RestoreTarget(seen.state(), seen.cluster(), seen.logs(), times), options);
     }

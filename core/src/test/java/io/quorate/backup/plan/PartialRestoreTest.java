@@ -75,7 +75,7 @@ class PartialRestoreTest {
     @Test
     void anUnconfirmedFactorIsRecordedAndKeepsNoTopicFromBeingCreated() {
         ClusterState unlisted = behind("other").toBuilder()
-                .reassignments(Observed.unavailable(new Gap("reassignments", Gap.Kind.DENIED, "no")))
+                .reassignments(Observed.unavailable(new Gap("reassignments", Gap.Category.DENIED, "no")))
                 .build();
 
         assertThat(backup(unlisted).topics().gaps())
@@ -90,7 +90,7 @@ class PartialRestoreTest {
 
     private ClusterState denying(String topic) {
         return empty.toBuilder()
-                .topics(Observed.of(Map.of(), List.of(new Gap(Gap.topicSubject(topic), Gap.Kind.DENIED, "no"))))
+                .topics(Observed.of(Map.of(), List.of(new Gap(Gap.topicSubject(topic), Gap.Category.DENIED, "no"))))
                 .build();
     }
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RestorePlannerTest {
-    private static final Gap DENIED = new Gap("things", Gap.Kind.DENIED, "not you");
+    private static final Gap DENIED = new Gap("things", Gap.Category.DENIED, "not you");
 
     private final SimulatedCluster source = new SimulatedCluster("one", 3);
     private final SimulatedCluster target = new SimulatedCluster("one", 3);
@@ -339,7 +339,7 @@ class RestorePlannerTest {
         ClusterBackup backup = source.backup();
         RestoreTarget seen = target.target(backup);
         AccessBackup blind = new AccessBackup(
-                Observed.unavailable(new Gap("acls", Gap.Kind.UNSUPPORTED, "no authorizer")),
+                Observed.unavailable(new Gap("acls", Gap.Category.UNSUPPORTED, "no authorizer")),
                 Observed.unavailable(DENIED),
                 Observed.unavailable(DENIED));
         ClusterBackup.Builder cluster = seen.cluster().toBuilder()

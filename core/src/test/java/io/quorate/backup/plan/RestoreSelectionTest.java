@@ -33,7 +33,7 @@ class RestoreSelectionTest {
     private final ClusterBackup backup = ClusterBackup.builder("cluster", Instant.EPOCH)
             .topics(Observed.of(
                     Map.of("orders", topic, "other", topic),
-                    List.of(new Gap(Gap.topicSubject("secret"), Gap.Kind.DENIED, "denied"))))
+                    List.of(new Gap(Gap.topicSubject("secret"), Gap.Category.DENIED, "denied"))))
             .configs(ConfigScope.BROKER, Observed.present(Map.of("1", ConfigBackup.of(Map.of("num.io.threads", "9")))))
             .groups(Observed.present(
                     Map.of("named", ofBoth, "reader", ofBoth, "bystander", group(Map.of(OTHER, offset)))))

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.backup.execute.RestoreResult;
 import io.quorate.backup.plan.SimulatedCluster.SimulatedTopic;
-import io.quorate.result.Finding;
-import io.quorate.result.Finding.Level;
+import io.quorate.problem.Finding;
+import io.quorate.problem.Finding.Level;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

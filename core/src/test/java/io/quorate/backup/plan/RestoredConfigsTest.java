@@ -74,7 +74,7 @@ class RestoredConfigsTest {
         assertThat(plan().writes()).hasSize(writes);
 
         var hidden = target.state().toBuilder()
-                .topics(Observed.of(Map.of(), List.of(new Gap("topics", Gap.Kind.DENIED, "hidden"))))
+                .topics(Observed.of(Map.of(), List.of(new Gap("topics", Gap.Category.DENIED, "hidden"))))
                 .build();
         RestoreTarget blind = new RestoreTarget(hidden, target.backup(), Map.of(), Map.of());
         assertThat(RestorePlanner.plan(source.backup(), blind, RestoreOptions.defaults())

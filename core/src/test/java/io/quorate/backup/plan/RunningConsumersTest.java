@@ -88,7 +88,7 @@ class RunningConsumersTest {
 
     @ParameterizedTest
     @CsvSource({"UNREACHABLE, 0", "DENIED, 1"})
-    void anUnreadableGroupNeedsConsentUnlessOnlyAnAclIsMissing(Gap.Kind kind, int writes) {
+    void anUnreadableGroupNeedsConsentUnlessOnlyAnAclIsMissing(Gap.Category kind, int writes) {
         ClusterBackup seen = cluster.backup().toBuilder()
                 .groups(Observed.of(Map.of(), List.of(new Gap("groups", kind, "no answer"))))
                 .build();
@@ -103,7 +103,7 @@ class RunningConsumersTest {
     @Test
     void theRemedyForAnUnreadableGroupIsNotOnlyToStopIt() {
         ClusterBackup seen = cluster.backup().toBuilder()
-                .groups(Observed.of(Map.of(), List.of(new Gap("groups", Gap.Kind.UNREACHABLE, "no answer"))))
+                .groups(Observed.of(Map.of(), List.of(new Gap("groups", Gap.Category.UNREACHABLE, "no answer"))))
                 .build();
 
         RestorePlan plan =

@@ -5,7 +5,7 @@ import static io.quorate.architecture.Golden.assertGolden;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.deploy.ServerProperties;
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 import io.quorate.topology.ClusterTopology;
 import java.util.List;
 import java.util.stream.Stream;

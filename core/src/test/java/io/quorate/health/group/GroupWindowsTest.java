@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 @CanIgnoreReturnValue
 class GroupWindowsTest {
-    private static final Gap SILENT = new Gap("coordinator", Gap.Kind.UNREACHABLE, "TimeoutException");
+    private static final Gap SILENT = new Gap("coordinator", Gap.Category.UNREACHABLE, "TimeoutException");
 
     private final Looks looks = new Looks();
 

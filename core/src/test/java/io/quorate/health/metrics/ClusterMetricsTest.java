@@ -69,7 +69,7 @@ class ClusterMetricsTest {
 
     @Test
     void transactionsAndUploadsThatWereReadInPartAreNotZero() {
-        List<Gap> gaps = List.of(new Gap("orders-0", Gap.Kind.DENIED, "no"));
+        List<Gap> gaps = List.of(new Gap("orders-0", Gap.Category.DENIED, "no"));
         metrics.see(HealthSnapshot.builder(Faults.none().snapshot().health(), Faults.NOW)
                 .transactions(Observed.of(List.of(), gaps))
                 .tieredStorage(Observed.of(List.of(), gaps), Faults.NOW.minusSeconds(70))

@@ -42,7 +42,7 @@ import org.apache.kafka.common.Uuid;
 /** Three combined nodes with two topics and a group, and what is wrong with them; in numbers that real clusters showed. */
 final class Faults {
     static final Instant NOW = Instant.parse("2026-11-21T11:00:00Z");
-    private static final Gap TIMEOUT = new Gap("quorum", Gap.Kind.UNREACHABLE, "TimeoutException: nobody answered");
+    private static final Gap TIMEOUT = new Gap("quorum", Gap.Category.UNREACHABLE, "TimeoutException: nobody answered");
 
     private final Set<Integer> dead = new HashSet<>();
     private final Map<String, ConfigSet> configs = new HashMap<>();

@@ -29,7 +29,7 @@ class AdminSourceTest {
                 closed.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
                 servers.set("127.0.0.1:" + closed.getLocalPort());
 
-                Gap gap = source.addDiagnosis(new Gap("brokers", Gap.Kind.UNREACHABLE, "TimeoutException"));
+                Gap gap = source.addDiagnosis(new Gap("brokers", Gap.Category.UNREACHABLE, "TimeoutException"));
 
                 assertThat(gap.cause()).contains(servers.get() + ": The connection was refused");
             }

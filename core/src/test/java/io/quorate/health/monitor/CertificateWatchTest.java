@@ -68,7 +68,7 @@ class CertificateWatchTest {
         Instant end = certificate.getNotAfter().toInstant();
         AtomicInteger reads = new AtomicInteger();
         Observed<Map<Integer, X509Certificate>> failed =
-                Observed.of(Map.of(), List.of(new Gap("certificate of broker 1", Gap.Kind.FAILED, "silent")));
+                Observed.of(Map.of(), List.of(new Gap("certificate of broker 1", Gap.Category.FAILED, "silent")));
         try (CertificateWatch watch = new CertificateWatch(state -> {
             boolean first = reads.incrementAndGet() == 1;
             return Optional.of(() -> first ? Observed.present(Map.of(1, certificate)) : failed);

@@ -37,7 +37,7 @@ class GroupDifferTest {
     @Test
     void aGroupThatIsGoneIsForgottenUnlessTheListIsNotComplete() {
         look(GroupStatus.STOPPED);
-        Gap gap = new Gap("groups", Gap.Kind.UNREACHABLE, "TimeoutException");
+        Gap gap = new Gap("groups", Gap.Category.UNREACHABLE, "TimeoutException");
 
         assertThat(differ.updateAndListChanges(Observed.unavailable(gap), NOW)).isEmpty();
         assertThat(look(GroupStatus.STOPPED)).isEmpty();

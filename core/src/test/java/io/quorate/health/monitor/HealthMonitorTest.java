@@ -200,7 +200,7 @@ class HealthMonitorTest {
     @Test
     void whatCanNoLongerBeReadIsShownForAWhileAndThenMissing() {
         look();
-        source.logDirs = Observed.unavailable(new Gap("log dirs", Gap.Kind.UNREACHABLE, "TimeoutException"));
+        source.logDirs = Observed.unavailable(new Gap("log dirs", Gap.Category.UNREACHABLE, "TimeoutException"));
         look(17);
         assertThat(snapshot().state().orElseThrow().logDirs().isComplete()).isTrue();
         assertThat(snapshot().readAt().get(Section.LOG_DIRS)).isEqualTo(NOW);

@@ -135,7 +135,7 @@ class OwnTopicsTest {
     }
 
     private static Gap late(String subject) {
-        return new Gap(subject, Gap.Kind.UNREACHABLE, "timed out");
+        return new Gap(subject, Gap.Category.UNREACHABLE, "timed out");
     }
 
     @Test

@@ -50,7 +50,7 @@ class PartitionSurveyTest {
 
     @Test
     void aReadingThatFailsIsNotHealthyAndIsRepeatedSooner() {
-        answer(Observed.unavailable(new Gap("transactions", Gap.Kind.UNREACHABLE, "timed out")));
+        answer(Observed.unavailable(new Gap("transactions", Gap.Category.UNREACHABLE, "timed out")));
 
         HealthSnapshot last = looks(20);
 
@@ -62,8 +62,8 @@ class PartitionSurveyTest {
 
     @Test
     void aFailureIsForgottenAsSoonAsTheClusterRecovers() {
-        source.logDirs = Observed.unavailable(new Gap("log dirs", Gap.Kind.UNREACHABLE, "timed out"));
-        answer(Observed.unavailable(new Gap("transactions", Gap.Kind.UNREACHABLE, "timed out")));
+        source.logDirs = Observed.unavailable(new Gap("log dirs", Gap.Category.UNREACHABLE, "timed out"));
+        answer(Observed.unavailable(new Gap("transactions", Gap.Category.UNREACHABLE, "timed out")));
         ClusterHealth blind = looks(7).health();
         assertThat(blind.status()).isEqualTo(HealthStatus.UNKNOWN);
         assertThat(blind.findingIds()).containsOnlyOnce("not-observed");
@@ -76,7 +76,7 @@ class PartitionSurveyTest {
 
     @Test
     void whatIsDeniedIsDegradedUnlessThePolicyExcusesIt() {
-        answer(Observed.of(List.of(), List.of(new Gap("producers of orders-0", Gap.Kind.DENIED, "no"))));
+        answer(Observed.of(List.of(), List.of(new Gap("producers of orders-0", Gap.Category.DENIED, "no"))));
         assertThat(looks(3).health().status()).isEqualTo(HealthStatus.DEGRADED);
         assertThat(askedAt).hasSize(1);
 

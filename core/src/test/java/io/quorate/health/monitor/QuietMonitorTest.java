@@ -100,7 +100,7 @@ class QuietMonitorTest {
 
     @Test
     void groupsThatAreAllDeniedAreSeldomReadUntilTheyArePermitted() {
-        source.groups = Observed.unavailable(new Gap("groups", Gap.Kind.DENIED, "Missing ACL"));
+        source.groups = Observed.unavailable(new Gap("groups", Gap.Category.DENIED, "Missing ACL"));
         poll(100);
         assertThat(source.calls).filteredOn("groups"::equals).hasSizeLessThan(10);
         assertThat(cycle.poll().snapshot().groups().gaps()).isEqualTo(source.groups.gaps());

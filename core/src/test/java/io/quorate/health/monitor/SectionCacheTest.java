@@ -25,9 +25,9 @@ import org.junit.jupiter.api.Test;
 class SectionCacheTest {
     private static final Set<Section> CONFIGS = EnumSet.of(Section.TOPIC_CONFIGS);
     private static final Gap SILENT =
-            new Gap(Gap.topicConfigsSubject("orders"), Gap.Kind.UNREACHABLE, "TimeoutException");
+            new Gap(Gap.topicConfigsSubject("orders"), Gap.Category.UNREACHABLE, "TimeoutException");
     private static final Gap DENIED =
-            new Gap(Gap.topicConfigsSubject("orders"), Gap.Kind.DENIED, "TopicAuthorizationException");
+            new Gap(Gap.topicConfigsSubject("orders"), Gap.Category.DENIED, "TopicAuthorizationException");
 
     private final SectionCache kept = new SectionCache(Duration.ofMinutes(5), Duration.ofMinutes(1));
 
@@ -108,12 +108,14 @@ class SectionCacheTest {
         ClusterState.Builder read =
                 state(Observed.present(Map.of())).toBuilder().logDirs(Observed.present(Map.of()));
         kept.store(
-                read.topicVisibility(Clusters.unverified(Gap.Kind.UNREACHABLE)).build(), EnumSet.allOf(Section.class));
+                read.topicVisibility(Clusters.unverified(Gap.Category.UNREACHABLE))
+                        .build(),
+                EnumSet.allOf(Section.class));
         assertThat(kept.dueSections(NOW.plusSeconds(10))).contains(Section.LOG_DIRS);
 
         kept.store(read.topicVisibility(Clusters.hidden()).build(), EnumSet.allOf(Section.class));
-        ClusterState unchecked =
-                read.topicVisibility(Clusters.unverified(Gap.Kind.NOT_ASKED)).build();
+        ClusterState unchecked = read.topicVisibility(Clusters.unverified(Gap.Category.NOT_ASKED))
+                .build();
         kept.store(unchecked, EnumSet.of(Section.LOG_DIRS));
         assertThat(kept.pruneAndFillIn(unchecked, NOW).topicVisibility().hiddenTopics())
                 .containsExactly("ledger");

@@ -165,7 +165,7 @@ class StateDifferTest {
         look(1, ALL);
         look(1, List.of(1, 2));
         ClusterState blind = ClusterState.builder("c", NOW)
-                .topics(Observed.unavailable(new Gap("topics", Gap.Kind.UNREACHABLE, "TimeoutException")))
+                .topics(Observed.unavailable(new Gap("topics", Gap.Category.UNREACHABLE, "TimeoutException")))
                 .build();
 
         assertThat(differ.updateAndListChanges(blind)).isEmpty();
@@ -175,7 +175,7 @@ class StateDifferTest {
     @Test
     void aTopicThatIsGoneIsForgottenUnlessTheListIsNotComplete() {
         look(1, ALL);
-        Gap gap = new Gap("topic orders", Gap.Kind.UNREACHABLE, "TimeoutException");
+        Gap gap = new Gap("topic orders", Gap.Category.UNREACHABLE, "TimeoutException");
         differ.updateAndListChanges(ClusterState.builder("c", NOW)
                 .topics(Observed.of(Map.of(), List.of(gap)))
                 .build());

@@ -102,7 +102,7 @@ class RawAdminProperties implements AutoCloseable {
                 assertSame(group, raw.get(), isolation);
             } else {
                 assertThat(group.lag()).isEmpty();
-                assertThat(seen.gaps()).extracting(Gap::kind).contains(Gap.Kind.DENIED);
+                assertThat(seen.gaps()).extracting(Gap::category).contains(Gap.Category.DENIED);
             }
         }
         covers("type", List.of(GroupType.CLASSIC, GroupType.CONSUMER, GroupType.SHARE, GroupType.STREAMS));

@@ -68,7 +68,9 @@ class ShareOffsetBackupTest {
         GroupBackup group = backUp(second -> second.setErrorCode(Errors.LEADER_NOT_AVAILABLE.code()));
 
         assertThat(group.offsets().orElse(Map.of())).containsOnlyKeys(FIRST);
-        assertThat(group.offsets().gaps()).extracting(Gap::kind).contains(Gap.Kind.DENIED, Gap.Kind.UNREACHABLE);
+        assertThat(group.offsets().gaps())
+                .extracting(Gap::category)
+                .contains(Gap.Category.DENIED, Gap.Category.UNREACHABLE);
     }
 
     @Test
@@ -116,7 +118,7 @@ class ShareOffsetBackupTest {
         GroupBackup group = backUp(second -> second.setStartOffset(-1));
 
         assertThat(group.offsets().orElse(Map.of())).containsOnlyKeys(FIRST);
-        assertThat(group.offsets().gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.DENIED);
+        assertThat(group.offsets().gaps()).extracting(Gap::category).containsExactly(Gap.Category.DENIED);
     }
 
     private GroupBackup backUp(UnaryOperator<DescribeShareGroupOffsetsResponsePartition> reportSecond)

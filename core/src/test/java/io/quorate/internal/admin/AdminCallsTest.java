@@ -97,7 +97,7 @@ class AdminCallsTest {
                 .observed(key -> key);
 
         assertThat(read.orElse(Map.of())).containsOnlyKeys("a");
-        assertThat(read.gaps()).containsExactly(new Gap("b", Gap.Kind.UNREACHABLE, "TimeoutException: second"));
+        assertThat(read.gaps()).containsExactly(new Gap("b", Gap.Category.UNREACHABLE, "TimeoutException: second"));
     }
 
     @Test

@@ -51,22 +51,22 @@ class AdminErrorsTest {
 
     @ParameterizedTest
     @MethodSource
-    void tellsDeniedUnreachableUnsupportedAndVanishedApart(Throwable error, Gap.Kind kind) {
-        assertThat(AdminErrors.gap("topic orders", error).kind()).isEqualTo(kind);
+    void tellsDeniedUnreachableUnsupportedAndVanishedApart(Throwable error, Gap.Category kind) {
+        assertThat(AdminErrors.gap("topic orders", error).category()).isEqualTo(kind);
     }
 
     static Stream<Arguments> tellsDeniedUnreachableUnsupportedAndVanishedApart() {
         return Stream.of(
-                Arguments.of(new ClusterAuthorizationException("no"), Gap.Kind.DENIED),
-                Arguments.of(new SaslAuthenticationException("no"), Gap.Kind.DENIED),
-                Arguments.of(new UnsupportedVersionException("old"), Gap.Kind.UNSUPPORTED),
-                Arguments.of(new SecurityDisabledException("no authorizer"), Gap.Kind.UNSUPPORTED),
-                Arguments.of(new UnknownTopicOrPartitionException("gone"), Gap.Kind.VANISHED),
-                Arguments.of(new UnknownTopicIdException("gone"), Gap.Kind.VANISHED),
-                Arguments.of(new GroupIdNotFoundException("gone"), Gap.Kind.VANISHED),
-                Arguments.of(new TimeoutException("late"), Gap.Kind.UNREACHABLE),
-                Arguments.of(new InvalidRequestException("bad"), Gap.Kind.FAILED),
-                Arguments.of(new IllegalStateException("bug"), Gap.Kind.FAILED));
+                Arguments.of(new ClusterAuthorizationException("no"), Gap.Category.DENIED),
+                Arguments.of(new SaslAuthenticationException("no"), Gap.Category.DENIED),
+                Arguments.of(new UnsupportedVersionException("old"), Gap.Category.UNSUPPORTED),
+                Arguments.of(new SecurityDisabledException("no authorizer"), Gap.Category.UNSUPPORTED),
+                Arguments.of(new UnknownTopicOrPartitionException("gone"), Gap.Category.VANISHED),
+                Arguments.of(new UnknownTopicIdException("gone"), Gap.Category.VANISHED),
+                Arguments.of(new GroupIdNotFoundException("gone"), Gap.Category.VANISHED),
+                Arguments.of(new TimeoutException("late"), Gap.Category.UNREACHABLE),
+                Arguments.of(new InvalidRequestException("bad"), Gap.Category.FAILED),
+                Arguments.of(new IllegalStateException("bug"), Gap.Category.FAILED));
     }
 
     @Test

@@ -183,7 +183,9 @@ class KafkaTrapsIT {
                 .listOffsets(OffsetQuery.END, List.of(new TopicPartition("short0", 7), new TopicPartition("typo", 0)))
                 .observed(TopicPartition::toString);
 
-        assertThat(offsets.gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.VANISHED, Gap.Kind.VANISHED);
+        assertThat(offsets.gaps())
+                .extracting(Gap::category)
+                .containsExactly(Gap.Category.VANISHED, Gap.Category.VANISHED);
         assertThat(requests(cluster, "Metadata") - before).isLessThan(10);
     }
 

@@ -41,7 +41,7 @@ class TruncationSearchTest {
             return Map.of(
                     ORDERS,
                     time == TruncationSearch.HIGHEST_TIMESTAMP && !hasHighestTimestamps
-                            ? Observed.unavailable(new Gap("lookup", Gap.Kind.UNSUPPORTED, "too old"))
+                            ? Observed.unavailable(new Gap("lookup", Gap.Category.UNSUPPORTED, "too old"))
                             : Observed.present(lookUp(time, segmentTime, firstNew)));
         });
 

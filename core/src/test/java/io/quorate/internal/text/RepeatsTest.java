@@ -101,7 +101,7 @@ class RepeatsTest {
 
     @Test
     void aResultThatHasOnlyTextKeepsItWhole() {
-        var result = OperationResult.ofFailures(many(100, i -> new Gap("group g" + i, Gap.Kind.DENIED, "denied")));
+        var result = OperationResult.ofFailures(many(100, i -> new Gap("group g" + i, Gap.Category.DENIED, "denied")));
 
         assertThat(result.toJson()).contains("g99");
         assertThatThrownBy(result::throwIfFailed).message().hasLineCount(1).contains("99 more");

@@ -12,7 +12,7 @@ import io.quorate.election.ElectionPlan;
 import io.quorate.group.ResetPlan;
 import io.quorate.group.ResetRequest;
 import io.quorate.group.ResetTarget;
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 import io.quorate.result.OperationResult;
 import io.quorate.result.Plan;
 import io.quorate.topic.Mode;

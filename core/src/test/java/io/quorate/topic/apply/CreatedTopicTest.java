@@ -62,7 +62,7 @@ class CreatedTopicTest {
     @Test
     void unreadableConfigsMatterOnlyIfSomeWereGiven() {
         ClusterState denied = STATE.toBuilder()
-                .topicConfigs(Observed.unavailable(new Gap("configs of topic orders", Gap.Kind.DENIED, "no ACL")))
+                .topicConfigs(Observed.unavailable(new Gap("configs of topic orders", Gap.Category.DENIED, "no ACL")))
                 .build();
 
         assertThat(CreatedTopic.compare(orders(1, 2), denied)).isEqualTo(SAME);
@@ -74,7 +74,7 @@ class CreatedTopicTest {
     @Test
     void aRivalsTopicIsJudgedByTheEffectOfTheValuesThatCanBeRead() {
         ClusterState denied = STATE.toBuilder()
-                .topicConfigs(Observed.unavailable(new Gap("configs of topic orders", Gap.Kind.DENIED, "no ACL")))
+                .topicConfigs(Observed.unavailable(new Gap("configs of topic orders", Gap.Category.DENIED, "no ACL")))
                 .build();
         var same = new TopicStep.Create("orders", 1, 2, Map.of("retention.ms", "01000", "cleanup.policy", "delete"));
         var shorter = new TopicStep.Create("orders", 1, 2, Map.of("retention.ms", "5"));

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.architecture.ReleasedFile;
 import io.quorate.internal.planning.StoredPlanJson;
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 import io.quorate.topic.apply.DeletionMoves.Choice;
 import io.quorate.topic.apply.DeletionMoves.Obstacle;
 import io.quorate.topic.apply.RecordDeletionPlan.AffectedGroup;

@@ -59,7 +59,7 @@ class DeletionTicketTest {
 
     @Test
     void anAddedPartitionVoidsTheTicketButOneThatWasOfflineDoesNot() {
-        Gap offline = new Gap("log of orders-1", Gap.Kind.UNREACHABLE, "no leader");
+        Gap offline = new Gap("log of orders-1", Gap.Category.UNREACHABLE, "no leader");
 
         assertThat(restore(withEmptyPartitions(1).toJson()).outdatedBy(withEmptyPartitions(2)))
                 .containsExactly("partitions were added after the plan was made; plan again");

@@ -45,12 +45,12 @@ class PartitionGrowthTest {
         Topic confirmed = topic("orders", partition(0, THREE, TWO), partition(1, THREE, THREE));
 
         for (Topic topic : List.of(SETTLED, confirmed, Clusters.withoutReplicas("orders"))) {
-            assertThat(PartitionGrowth.objection(topic, unlisted(Gap.Kind.DENIED)))
+            assertThat(PartitionGrowth.objection(topic, unlisted(Gap.Category.DENIED)))
                     .isEmpty();
         }
-        assertThat(PartitionGrowth.objection(BEHIND, unlisted(Gap.Kind.DENIED)))
+        assertThat(PartitionGrowth.objection(BEHIND, unlisted(Gap.Category.DENIED)))
                 .hasValueSatisfying(text -> assertThat(text).endsWith("in sync, or grant DESCRIBE on the cluster"));
-        assertThat(PartitionGrowth.objection(BEHIND, unlisted(Gap.Kind.UNSUPPORTED)))
+        assertThat(PartitionGrowth.objection(BEHIND, unlisted(Gap.Category.UNSUPPORTED)))
                 .hasValueSatisfying(text -> assertThat(text).endsWith("when all replicas are in sync"));
     }
 
@@ -59,7 +59,7 @@ class PartitionGrowthTest {
                 List.of(new OngoingReassignment(new TopicPartition(topic, 0), THREE, List.of(3), removing)));
     }
 
-    private static Observed<List<OngoingReassignment>> unlisted(Gap.Kind kind) {
+    private static Observed<List<OngoingReassignment>> unlisted(Gap.Category kind) {
         return Observed.unavailable(new Gap("reassignments", kind, "no"));
     }
 }

@@ -55,7 +55,8 @@ class HealerTest {
 
     @Test
     void theGraceBeginsAgainAfterUnreadableClaimsAndAfterARackOutage() {
-        Observed<List<Claim>> unreadable = Observed.unavailable(new Gap("claims", Gap.Kind.UNREACHABLE, "no leader"));
+        Observed<List<Claim>> unreadable =
+                Observed.unavailable(new Gap("claims", Gap.Category.UNREACHABLE, "no leader"));
 
         assertThat(rules.dead(cluster("Aabb", 0))).isEmpty();
         assertThat(rules.dead(cluster("Aabb", 61).toBuilder().claims(unreadable).build()))

@@ -181,7 +181,7 @@ public final class DurabilityPlanner {
                 && problems.removeIf(
                         problem -> problem instanceof DurabilityProblem.NotEnoughDisk disk && disk.usable() < 0)) {
             advice.add(new DurabilityAdvice.NotChecked(
-                    new Gap("free disk space", Gap.Kind.UNSUPPORTED, "brokers before Kafka 3.3 do not report it")));
+                    new Gap("free disk space", Gap.Category.UNSUPPORTED, "brokers before Kafka 3.3 do not report it")));
         }
         List<String> notes = new ArrayList<>(minIsr.notes(policy, state));
         notes.addAll(QuorumNotes.of(policy, state, quorum));

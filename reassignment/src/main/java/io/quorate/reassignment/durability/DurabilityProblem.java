@@ -6,7 +6,7 @@ import io.quorate.internal.remedy.DiskRemedies;
 import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -49,7 +49,7 @@ public sealed interface DurabilityProblem extends Finding {
 
         @Override
         public String remedy() {
-            return gap.kind() == Gap.Kind.UNSUPPORTED
+            return gap.category() == Gap.Category.UNSUPPORTED
                     ? "The policy cannot be applied without it. To change only replicas, use the goal ChangeReplicationFactor."
                     : "Fix the cause and plan again; the policy cannot be checked without this information.";
         }

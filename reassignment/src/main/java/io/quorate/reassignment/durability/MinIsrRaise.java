@@ -70,7 +70,7 @@ record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
     private static DurabilityAdvice adviceToPostpone(BlindPin pin) {
         return new DurabilityAdvice.NotChecked(new Gap(
                 "the retention of " + Text.named("broker", pin.brokers()),
-                Gap.Kind.UNREACHABLE,
+                Gap.Category.UNREACHABLE,
                 "the default min.insync.replicas is not raised yet. Otherwise " + pin.describe()
                         + ", and then run a new durability plan"));
     }
@@ -81,7 +81,7 @@ record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
                 ? Optional.empty()
                 : Optional.of(new DurabilityAdvice.NotChecked(new Gap(
                         "the patch release of " + Text.named("broker", brokers),
-                        Gap.Kind.UNSUPPORTED,
+                        Gap.Category.UNSUPPORTED,
                         "the default min.insync.replicas is not raised. Raise it with quorate.configs(), which asks for"
                                 + " consent to DATA_LOSS, because " + DroppedOverrides.REASON)));
     }

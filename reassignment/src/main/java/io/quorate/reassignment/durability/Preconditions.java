@@ -64,7 +64,7 @@ final class Preconditions {
      */
     static boolean areOnlineBrokersKnown(ClusterState state) {
         return state.brokers().value().isPresent()
-                && state.brokers().gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED);
+                && state.brokers().gaps().stream().allMatch(gap -> gap.category() == Gap.Category.UNSUPPORTED);
     }
 
     /**

@@ -81,7 +81,7 @@ final class DurabilityReadBack {
     private boolean isFinal(ClusterState state) {
         boolean refused = Stream.of(state.topics(), state.topicConfigs(), state.brokerConfigs(), state.quorum())
                 .flatMap(section -> section.gaps().stream())
-                .anyMatch(gap -> gap.kind() == Gap.Kind.DENIED);
+                .anyMatch(gap -> gap.category() == Gap.Category.DENIED);
         Optional<VoterStatus> weakQuorum = state.quorum()
                 .value()
                 .map(VoterStatus::new)

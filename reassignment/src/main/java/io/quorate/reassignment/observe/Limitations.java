@@ -37,7 +37,7 @@ final class Limitations {
         }
     }
 
-    private record Failure(String consequence, Gap.Kind kind) {}
+    private record Failure(String consequence, Gap.Category kind) {}
 
     private record Gaps(Gap first, Set<String> subjects) {}
 
@@ -51,8 +51,8 @@ final class Limitations {
     /** Adds failed reads, except those of something that was deleted during the read ({@code VANISHED}): it has no traffic to miss. */
     void add(String consequence, List<Gap> gaps) {
         for (Gap gap : gaps) {
-            if (gap.kind() != Gap.Kind.VANISHED) {
-                failures.computeIfAbsent(new Failure(consequence, gap.kind()), _ -> new Gaps(gap, new HashSet<>()))
+            if (gap.category() != Gap.Category.VANISHED) {
+                failures.computeIfAbsent(new Failure(consequence, gap.category()), _ -> new Gaps(gap, new HashSet<>()))
                         .subjects()
                         .add(gap.subject());
             }

@@ -44,7 +44,7 @@ final class TrafficEstimator {
         limitations.add("Bytes out may be too low", poll.groups().gaps());
         Map<String, Topic> listed = poll.topics().orElse(Map.of());
         // Forget deleted topics, but only if no topic can be missing from this poll because of a failed read.
-        if (poll.topics().gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.VANISHED)) {
+        if (poll.topics().gaps().stream().allMatch(gap -> gap.category() == Gap.Category.VANISHED)) {
             topics.keySet().retainAll(listed.keySet());
         }
         listed.values().forEach(this::track);

@@ -216,7 +216,7 @@ final class ClusterReading {
         String text = (gaps.isEmpty()
                         ? ""
                         : Text.list(gaps.stream().map(Gap::describe).toList(), 3) + ". ")
-                + (gaps.stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)
+                + (gaps.stream().anyMatch(gap -> gap.category() == Gap.Category.UNSUPPORTED)
                         ? "The cluster does not support this, so the goal cannot be planned."
                         : "Observe the cluster again, with a principal that is allowed to read it.");
         return Reasons.from(text, gaps.stream().map(Gap::cause));

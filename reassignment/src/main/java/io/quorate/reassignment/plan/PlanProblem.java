@@ -3,7 +3,7 @@ package io.quorate.reassignment.plan;
 
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 import java.util.List;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;

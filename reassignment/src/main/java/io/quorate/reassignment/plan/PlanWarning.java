@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 
 /**
  * A warning to review before executing a reassignment plan.

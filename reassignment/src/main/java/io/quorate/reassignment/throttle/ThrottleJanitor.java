@@ -91,7 +91,7 @@ public final class ThrottleJanitor {
             if (!online.contains(broker.nodeId())) {
                 gaps.add(new Gap(
                         "throttle of broker " + broker.nodeId(),
-                        Gap.Kind.UNREACHABLE,
+                        Gap.Category.UNREACHABLE,
                         LostNodeRemedies.BROKER_OFFLINE + ". " + LostNodeRemedies.REMOVE_BROKER));
             }
         }
@@ -99,9 +99,9 @@ public final class ThrottleJanitor {
         List<Claim> working = state.claims().orElse(List.of()).stream()
                 .filter(claim -> claim.role().isEmpty())
                 .toList();
-        working.forEach(claim -> gaps.add(new Gap("throttles", Gap.Kind.NOT_ASKED, claim.describe())));
+        working.forEach(claim -> gaps.add(new Gap("throttles", Gap.Category.NOT_ASKED, claim.describe())));
         List<Gap> unread = state.claims().gaps().stream()
-                .filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED)
+                .filter(gap -> gap.category() != Gap.Category.NOT_ASKED)
                 .toList();
         gaps.addAll(unread);
         if (!state.reassignments().isComplete() || !working.isEmpty() || !unread.isEmpty()) {
@@ -171,7 +171,7 @@ public final class ThrottleJanitor {
                 String reason = Reasons.from(
                         "it has changed since it was reported, or could not be read again" + gaps,
                         report.gaps().stream()
-                                .filter(gap -> gap.kind() != Gap.Kind.UNSUPPORTED)
+                                .filter(gap -> gap.category() != Gap.Category.UNSUPPORTED)
                                 .map(Gap::cause));
                 kept.put(left, Reasons.typed(reason, OutdatedPlanException::new));
             }

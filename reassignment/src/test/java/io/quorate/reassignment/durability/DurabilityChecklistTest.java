@@ -75,7 +75,7 @@ class DurabilityChecklistTest {
 
     @Test
     void doesNotTakeWhatCouldNotBeSeenForGood() {
-        Gap gap = new Gap("configs of topic orders", Gap.Kind.UNREACHABLE, "TimeoutException");
+        Gap gap = new Gap("configs of topic orders", Gap.Category.UNREACHABLE, "TimeoutException");
         ClusterState state = met();
         Map<String, ConfigSet> configs = state.topicConfigs().orElse(Map.of());
 

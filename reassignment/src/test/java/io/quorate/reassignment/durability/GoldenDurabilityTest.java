@@ -9,7 +9,7 @@ import static io.quorate.reassignment.plan.States.withTopic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.ClusterState;
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

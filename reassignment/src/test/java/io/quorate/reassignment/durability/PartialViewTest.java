@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Plans for clusters that do not show everything. */
 class PartialViewTest {
     private static final DurabilityPolicy POLICY = DurabilityPolicy.builder().build();
-    private static final Gap UNSUPPORTED = new Gap("section", Gap.Kind.UNSUPPORTED, "not offered");
+    private static final Gap UNSUPPORTED = new Gap("section", Gap.Category.UNSUPPORTED, "not offered");
     private static final ReassignmentRequest REBALANCE = ReassignmentRequest.of(new ReassignmentGoal.Rebalance());
     private final ClusterState state = States.withTopic(States.cluster(1, 2, 3), "orders", List.of(1), List.of(1));
 
@@ -72,7 +72,7 @@ class PartialViewTest {
     @Test
     void aBrokerWhoseLogDirsAreUnknownIsNotSaidToHoldItsShare() {
         Map<Integer, List<LogDir>> dirs = new HashMap<>(state.logDirs().orElse(Map.of()));
-        List<Gap> gaps = List.of(new Gap("log dirs", Gap.Kind.UNREACHABLE, "no response"));
+        List<Gap> gaps = List.of(new Gap("log dirs", Gap.Category.UNREACHABLE, "no response"));
         dirs.remove(3);
         assertThat(ReassignmentPlanner.plan(
                                 state.toBuilder()

@@ -49,7 +49,7 @@ class PreconditionsTest {
 
     @Test
     void refuseASectionThatWasSeenInPart() {
-        Gap gap = new Gap("configs of topic orders", Gap.Kind.DENIED, "TopicAuthorizationException");
+        Gap gap = new Gap("configs of topic orders", Gap.Category.DENIED, "TopicAuthorizationException");
         ClusterState state = cluster(1, 2, 3).toBuilder()
                 .topicConfigs(Observed.of(Map.of(), List.of(gap)))
                 .build();
@@ -59,8 +59,11 @@ class PreconditionsTest {
 
     @Test
     void doNotNeedFencedBrokersThatNoReleaseBefore40CanList() {
-        assertThat(check(brokersWithGap(Gap.Kind.UNSUPPORTED))).isEmpty();
-        assertThat(check(brokersWithGap(Gap.Kind.DENIED))).hasSize(1).first().isInstanceOf(NotObserved.class);
+        assertThat(check(brokersWithGap(Gap.Category.UNSUPPORTED))).isEmpty();
+        assertThat(check(brokersWithGap(Gap.Category.DENIED)))
+                .hasSize(1)
+                .first()
+                .isInstanceOf(NotObserved.class);
     }
 
     @Test
@@ -126,7 +129,7 @@ class PreconditionsTest {
         assertThat(problems.getFirst().remedy()).contains("kafka-storage format");
     }
 
-    private static ClusterState brokersWithGap(Gap.Kind kind) {
+    private static ClusterState brokersWithGap(Gap.Category kind) {
         ClusterState state = cluster(1, 2, 3);
         return state.toBuilder()
                 .brokers(Observed.of(state.brokers().orElse(List.of()), List.of(new Gap("fenced brokers", kind, "?"))))

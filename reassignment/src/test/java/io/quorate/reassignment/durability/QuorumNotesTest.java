@@ -42,7 +42,7 @@ class QuorumNotesTest {
             zk-1:2181,zk-2:2181,zk-3:2181/kafka |
             """)
     void aZooKeeperClusterHasNoControllersAndNeedsThreeServers(String connect, String note) {
-        Gap unsupported = new Gap("quorum", Gap.Kind.UNSUPPORTED, "the cluster uses ZooKeeper");
+        Gap unsupported = new Gap("quorum", Gap.Category.UNSUPPORTED, "the cluster uses ZooKeeper");
         ClusterState cluster = States.cluster(1, 2, 3).toBuilder()
                 .quorum(Observed.unavailable(unsupported))
                 .build();

@@ -57,7 +57,7 @@ class RestrictedClientTest {
             restrictions.cordons = Optional.of(denied);
             restrictions.configWrites.put(ConfigResource.Type.BROKER, denied);
             restrictions.reads.put(
-                    Section.REASSIGNMENTS, new Gap("reassignments", Gap.Kind.DENIED, "Missing ACL: DESCRIBE"));
+                    Section.REASSIGNMENTS, new Gap("reassignments", Gap.Category.DENIED, "Missing ACL: DESCRIBE"));
         });
 
         ReassignmentResult result = run(DRAIN);
@@ -74,9 +74,9 @@ class RestrictedClientTest {
 
     @ParameterizedTest
     @EnumSource(
-            value = Gap.Kind.class,
+            value = Gap.Category.class,
             names = {"DENIED", "UNSUPPORTED"})
-    void neitherPlansNorWaitsWithoutLogDirsUnlessOnlyLeadersChange(Gap.Kind kind) {
+    void neitherPlansNorWaitsWithoutLogDirsUnlessOnlyLeadersChange(Gap.Category kind) {
         ReassignmentPlan plan = Plans.observed(cluster, DRAIN);
         restrictions.reads.put(Section.LOG_DIRS, new Gap("log dirs", kind, "not for tenants"));
 
@@ -167,7 +167,7 @@ class RestrictedClientTest {
         ReassignmentExecutor executor =
                 ReassignmentExecutor.builder(cluster, cluster.throttles).build();
         cluster.kill(4);
-        restrictions.visibility = TopicVisibility.unknown(new Gap("ACLs", Gap.Kind.DENIED, "denied"));
+        restrictions.visibility = TopicVisibility.unknown(new Gap("ACLs", Gap.Category.DENIED, "denied"));
 
         assertThatThrownBy(() -> run(DRAIN)).hasMessageContaining("assumeAllTopicsVisible()");
         assertThatThrownBy(() -> executor.unregister(4)).hasMessageContaining("assumeAllTopicsVisible()");

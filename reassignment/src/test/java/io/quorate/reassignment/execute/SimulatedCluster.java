@@ -132,8 +132,8 @@ final class SimulatedCluster implements ModelGateway {
         return call(Map.of(), () -> {
             ClusterState.Builder seen = ClusterState.builder(truth.clusterId(), truth.observedAt())
                     .brokers(truth.brokers())
-                    .topicVisibility(
-                            TopicVisibility.unknown(new Gap("the check", Gap.Kind.NOT_ASKED, "it was not requested")));
+                    .topicVisibility(TopicVisibility.unknown(
+                            new Gap("the check", Gap.Category.NOT_ASKED, "it was not requested")));
             for (Section section : sections) {
                 switch (section) {
                     case QUORUM -> seen.quorum(truth.quorum());

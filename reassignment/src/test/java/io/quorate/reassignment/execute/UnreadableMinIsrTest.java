@@ -38,7 +38,7 @@ class UnreadableMinIsrTest {
 
     private void runWithIsr(List<Integer> isr) {
         cluster.restrictions.reads.put(
-                Section.TOPIC_CONFIGS, new Gap("configs of topic orders", Gap.Kind.DENIED, "no DESCRIBE_CONFIGS"));
+                Section.TOPIC_CONFIGS, new Gap("configs of topic orders", Gap.Category.DENIED, "no DESCRIBE_CONFIGS"));
         rig.atFirstFlight(() -> {
             assertThat(partition.adding).containsExactlyInAnyOrder(3, 4);
             cluster.kill(4);

@@ -20,8 +20,8 @@ class TrafficEstimatorTest {
     /** 500 records of 100 bytes in every 5 s. */
     private static final double STEADY = 10_000;
 
-    private static final Gap DENIED = new Gap("it", Gap.Kind.DENIED, "needs DESCRIBE");
-    private static final Gap TIMEOUT = new Gap("it", Gap.Kind.UNREACHABLE, "timed out");
+    private static final Gap DENIED = new Gap("it", Gap.Category.DENIED, "needs DESCRIBE");
+    private static final Gap TIMEOUT = new Gap("it", Gap.Category.UNREACHABLE, "timed out");
 
     private final SimulatedPartition log = new SimulatedPartition();
 
@@ -103,7 +103,7 @@ class TrafficEstimatorTest {
     @Test
     void aDeletedTopicIsLeftOutWithoutALimitation() {
         TrafficRates rates = steady(n -> {
-            log.offsetsGap = n == 8 ? new Gap("it", Gap.Kind.VANISHED, "unknown topic") : null;
+            log.offsetsGap = n == 8 ? new Gap("it", Gap.Category.VANISHED, "unknown topic") : null;
             log.exists = n < 9;
         });
         assertThat(rates.rates()).isEmpty();

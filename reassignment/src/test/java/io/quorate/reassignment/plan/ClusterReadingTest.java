@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class ClusterReadingTest {
     private static final TopicPartition ORDERS_1 = new TopicPartition("orders", 1);
-    private static final Gap SLOW = new Gap("topic late", Gap.Kind.UNREACHABLE, "timed out");
+    private static final Gap SLOW = new Gap("topic late", Gap.Category.UNREACHABLE, "timed out");
 
     private final ClusterState healthy = States.withTopic(
             States.withTopic(States.cluster(1, 2, 3), "orders", List.of(1, 2), List.of(2, 3)), "audit", List.of(3));
@@ -157,7 +157,7 @@ class ClusterReadingTest {
     @Test
     void leadersCanBePlannedWithoutLogDirs() {
         ClusterState state = healthy.toBuilder()
-                .logDirs(Observed.unavailable(new Gap("log dirs", Gap.Kind.DENIED, "no")))
+                .logDirs(Observed.unavailable(new Gap("log dirs", Gap.Category.DENIED, "no")))
                 .build();
 
         assertThat(problems(state, new ReassignmentGoal.BalanceLeaders())).isEmpty();

@@ -4,8 +4,8 @@ package io.quorate.reassignment.plan;
 import static io.quorate.architecture.Golden.assertGolden;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.problem.Finding;
 import io.quorate.reassignment.report.ReassignmentReport;
-import io.quorate.result.Finding;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;

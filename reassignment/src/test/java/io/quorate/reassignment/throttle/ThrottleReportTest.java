@@ -91,7 +91,7 @@ class ThrottleReportTest {
     @Test
     void saysWhatItCouldNotSee() {
         ThrottleReport blind = new ThrottleReport(
-                List.of(), List.of(new Gap("throttle of broker 3", Gap.Kind.UNREACHABLE, "the broker is offline")));
+                List.of(), List.of(new Gap("throttle of broker 3", Gap.Category.UNREACHABLE, "the broker is offline")));
 
         assertThat(blind.describe())
                 .isEqualTo("Could not read throttle of broker 3: UNREACHABLE (the broker is offline)");

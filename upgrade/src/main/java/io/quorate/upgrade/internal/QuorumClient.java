@@ -141,7 +141,7 @@ public final class QuorumClient implements AutoCloseable {
         try {
             Optional<String> mismatch = findClusterMismatch(clusterId, callTimeout);
             if (mismatch.isPresent()) {
-                return Observed.unavailable(new Gap("quorum", Gap.Kind.FAILED, mismatch.get()));
+                return Observed.unavailable(new Gap("quorum", Gap.Category.FAILED, mismatch.get()));
             }
             return Observed.present(call(client -> Quorums.toMetadataQuorum(
                     new AdminCalls(client, callTimeout)
@@ -155,7 +155,7 @@ public final class QuorumClient implements AutoCloseable {
             return Observed.unavailable(
                     AdminErrors.classify(e) == AdminErrors.Kind.DENIED
                             ? AdminErrors.gap("quorum", e)
-                            : new Gap("quorum", Gap.Kind.UNREACHABLE, AdminErrors.reason(e)));
+                            : new Gap("quorum", Gap.Category.UNREACHABLE, AdminErrors.reason(e)));
         }
     }
 

@@ -440,6 +440,6 @@ public interface BrokerLifecycle {
     }
 
     private static <T> Observed<T> notAvailable(String subject) {
-        return Observed.unavailable(new Gap(subject, Gap.Kind.UNSUPPORTED, "not supported by this lifecycle"));
+        return Observed.unavailable(new Gap(subject, Gap.Category.UNSUPPORTED, "not supported by this lifecycle"));
     }
 }

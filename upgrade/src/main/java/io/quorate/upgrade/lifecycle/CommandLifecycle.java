@@ -369,7 +369,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
         String subject = "comparison of the settings of node " + nodeId;
         if (!commands.callsScript(CommandKind.NEXT_START)) {
             return Observed.unavailable(
-                    new Gap(subject, Gap.Kind.UNSUPPORTED, "no next-start command calls quorate-node"));
+                    new Gap(subject, Gap.Category.UNSUPPORTED, "no next-start command calls quorate-node"));
         }
         Observed<Observed<Map<String, SettingDifference>>> read =
                 commands.read(nodeId, CommandKind.NEXT_START, inputLine(nodeId, "compare:" + name), printed -> {
@@ -377,7 +377,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
                     String cause = answer.text("notCompared").orElse("the command did not compare the files");
                     return answer.differences()
                             .map(Observed::present)
-                            .orElseGet(() -> Observed.unavailable(new Gap(subject, Gap.Kind.UNSUPPORTED, cause)));
+                            .orElseGet(() -> Observed.unavailable(new Gap(subject, Gap.Category.UNSUPPORTED, cause)));
                 });
         return read.value().orElseGet(() -> Observed.unavailable(read.gaps().getFirst()));
     }
@@ -410,7 +410,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
                 ? fromStatus(nodeId, "edited files", answer -> Optional.of(answer.text("rollbackObstacle." + previous)))
                 : Observed.unavailable(new Gap(
                         "edited files of node " + nodeId,
-                        Gap.Kind.UNSUPPORTED,
+                        Gap.Category.UNSUPPORTED,
                         "they stay behind unless the configure command calls a quorate-node with script=6 or later"));
     }
 
@@ -454,9 +454,9 @@ public final class CommandLifecycle implements BrokerLifecycle {
         Observed<NodeAnswer> answer =
                 commands.read(nodeId, CommandKind.STATUS, printed -> new NodeAnswer(printed.lines()));
         Gap gap = answer.gaps().stream()
-                .map(failure -> new Gap(subject, failure.kind(), failure.cause()))
+                .map(failure -> new Gap(subject, failure.category(), failure.cause()))
                 .findFirst()
-                .orElseGet(() -> new Gap(subject, Gap.Kind.UNSUPPORTED, "not reported by the status command"));
+                .orElseGet(() -> new Gap(subject, Gap.Category.UNSUPPORTED, "not reported by the status command"));
         return answer.value().flatMap(part).map(Observed::present).orElseGet(() -> Observed.unavailable(gap));
     }
 
@@ -469,7 +469,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
             return next;
         }
         Gap gap = next.gaps().getFirst();
-        return Observed.unavailable(new Gap(gap.subject(), gap.kind(), gap.cause() + nextStartRemedy(gap)));
+        return Observed.unavailable(new Gap(gap.subject(), gap.category(), gap.cause() + nextStartRemedy(gap)));
     }
 
     private String nextStartRemedy(Gap gap) {
@@ -526,7 +526,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
                 .findFirst()
                 .map(Observed::present)
                 .orElseGet(() -> Observed.unavailable(
-                        new Gap(objectName + " of node " + nodeId, Gap.Kind.FAILED, "no such MBean")));
+                        new Gap(objectName + " of node " + nodeId, Gap.Category.FAILED, "no such MBean")));
     }
 
     @Override
@@ -544,7 +544,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
                         .findFirst()
                         .orElseGet(() -> new Gap(
                                 "metrics of node " + nodeId,
-                                Gap.Kind.UNSUPPORTED,
+                                Gap.Category.UNSUPPORTED,
                                 "quorate-node may be too old, because the status command prints no line script=;"
                                         + " install the current script, and let the status command call it")));
             }

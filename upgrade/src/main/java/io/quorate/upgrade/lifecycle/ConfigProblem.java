@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.lifecycle;
 
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 import io.quorate.upgrade.internal.secret.Secrets;
 
 /**

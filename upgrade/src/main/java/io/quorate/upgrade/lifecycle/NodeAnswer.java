@@ -95,7 +95,7 @@ final class NodeAnswer {
         if (!text("storage").equals(Optional.of("empty"))) {
             return id.map(Observed::present);
         }
-        Gap empty = new Gap("storage of node " + nodeId, Gap.Kind.FAILED, "it has no metadata log");
+        Gap empty = new Gap("storage of node " + nodeId, Gap.Category.FAILED, "it has no metadata log");
         return Optional.of(
                 id.map(found -> Observed.of(found, List.of(empty))).orElseGet(() -> Observed.unavailable(empty)));
     }
@@ -107,7 +107,7 @@ final class NodeAnswer {
     /** The Java version of the next start. If only that of the running process is reported, returns it with a gap. */
     Optional<Observed<Integer>> javaVersion(int nodeId) {
         Gap nextStartUnknown =
-                new Gap("Java version of node " + nodeId, Gap.Kind.UNSUPPORTED, "its next start may use another");
+                new Gap("Java version of node " + nodeId, Gap.Category.UNSUPPORTED, "its next start may use another");
         return number("java")
                 .map(Observed::present)
                 .or(() ->

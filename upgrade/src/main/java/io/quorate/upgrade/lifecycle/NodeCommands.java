@@ -144,7 +144,7 @@ final class NodeCommands {
     <T> Observed<T> read(int nodeId, CommandKind step, String input, Function<Finished, T> parse) {
         String subject = step.describe() + " of node " + nodeId;
         if (!has(step)) {
-            return Observed.unavailable(new Gap(subject, Gap.Kind.UNSUPPORTED, "no command is configured for it"));
+            return Observed.unavailable(new Gap(subject, Gap.Category.UNSUPPORTED, "no command is configured for it"));
         }
         try {
             Finished printed = run(nodeId, step, Map.of(), input);
@@ -152,9 +152,9 @@ final class NodeCommands {
                     printed.exitCode() == 0 || (step == CommandKind.METRICS && printed.isNoMatchingMBean());
             return hasAnswered
                     ? Observed.present(parse.apply(printed))
-                    : Observed.unavailable(new Gap(subject, Gap.Kind.FAILED, printed.describe()));
+                    : Observed.unavailable(new Gap(subject, Gap.Category.FAILED, printed.describe()));
         } catch (LifecycleException | IllegalArgumentException e) {
-            return Observed.unavailable(new Gap(subject, Gap.Kind.FAILED, String.valueOf(e.getMessage())));
+            return Observed.unavailable(new Gap(subject, Gap.Category.FAILED, String.valueOf(e.getMessage())));
         }
     }
 

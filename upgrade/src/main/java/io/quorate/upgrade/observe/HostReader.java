@@ -68,7 +68,7 @@ final class HostReader {
             // A lifecycle without metrics by pattern reports only the sum of deprecated requests. It is not requested
             // (NOT_ASKED) if the clients are known by name.
             Observed<Double> deprecated = named.value().isPresent()
-                    ? Observed.unavailable(new Gap(DEPRECATED, Gap.Kind.NOT_ASKED, "the clients are known by name"))
+                    ? Observed.unavailable(new Gap(DEPRECATED, Gap.Category.NOT_ASKED, "the clients are known by name"))
                     : lifecycle.metric(node, DEPRECATED, "Count");
             facts.put(
                     node,

@@ -39,7 +39,7 @@ final class MigrationReader {
             Optional<Boolean> migrates = reported.value().or(() -> isMigratingByMetric(node));
             if (migrates.isEmpty()) {
                 Gap gap = reported.gaps().getFirst();
-                gaps.add(new Gap("migration of controller " + node, Gap.Kind.UNREACHABLE, gap.cause()));
+                gaps.add(new Gap("migration of controller " + node, Gap.Category.UNREACHABLE, gap.cause()));
             } else if (migrates.get()) {
                 migrating.add(node);
             }

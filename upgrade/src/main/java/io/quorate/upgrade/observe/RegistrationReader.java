@@ -33,25 +33,25 @@ record RegistrationReader(SocketFactory sockets, Duration timeout) {
 
     Observed<Set<Integer>> read(ClusterState state, Optional<Endpoint> controller) {
         if (controller.isEmpty()) {
-            return gap(Gap.Kind.UNSUPPORTED, "the endpoint of the active controller is unknown");
+            return gap(Gap.Category.UNSUPPORTED, "the endpoint of the active controller is unknown");
         }
         // The controller would log the request as a failed login.
         if (usesSasl(state)) {
-            return gap(Gap.Kind.UNSUPPORTED, "the controller listener requires SASL");
+            return gap(Gap.Category.UNSUPPORTED, "the controller listener requires SASL");
         }
         try {
             DescribeClusterResponseData response = describeCluster(controller.get());
             Errors error = Errors.forCode(response.errorCode());
             if (error != Errors.NONE) {
                 return error == Errors.CLUSTER_AUTHORIZATION_FAILED
-                        ? gap(Gap.Kind.DENIED, "a controller lists them only with ALTER on the cluster")
-                        : gap(Gap.Kind.FAILED, error.name());
+                        ? gap(Gap.Category.DENIED, "a controller lists them only with ALTER on the cluster")
+                        : gap(Gap.Category.FAILED, error.name());
             }
             Set<Integer> ids = new TreeSet<>();
             response.brokers().forEach(registered -> ids.add(registered.brokerId()));
             return Observed.present(ids);
         } catch (IOException | RuntimeException e) {
-            return gap(Gap.Kind.UNREACHABLE, controller.get() + " " + e);
+            return gap(Gap.Category.UNREACHABLE, controller.get() + " " + e);
         }
     }
 
@@ -80,7 +80,7 @@ record RegistrationReader(SocketFactory sockets, Duration timeout) {
         }
     }
 
-    private static Observed<Set<Integer>> gap(Gap.Kind kind, String cause) {
+    private static Observed<Set<Integer>> gap(Gap.Category kind, String cause) {
         return Observed.unavailable(new Gap("registered controllers", kind, cause));
     }
 }

@@ -59,7 +59,8 @@ final class TrafficReader {
             long end = offset(ends, partition, 0);
             // The log has records, but none with a timestamp, so offsets cannot be looked up by time.
             if (offset(firstWithTimestamp, partition, -1) < 0 && offset(starts, partition, 0) < end) {
-                gaps.add(new Gap("traffic of " + partition.topic(), Gap.Kind.UNSUPPORTED, "no record has a timestamp"));
+                gaps.add(new Gap(
+                        "traffic of " + partition.topic(), Gap.Category.UNSUPPORTED, "no record has a timestamp"));
                 continue;
             }
             long recentWindowStart = offset(recentWindowStarts, partition, end);

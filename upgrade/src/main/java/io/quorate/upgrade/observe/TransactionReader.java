@@ -43,11 +43,11 @@ final class TransactionReader {
                         .sorted()
                         .toList())
                 .observed("transactions");
-        boolean isUnsupported = found.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED);
+        boolean isUnsupported = found.gaps().stream().anyMatch(gap -> gap.category() == Gap.Category.UNSUPPORTED);
         return isUnsupported
                 ? Observed.unavailable(new Gap(
                         "transactions",
-                        Gap.Kind.UNSUPPORTED,
+                        Gap.Category.UNSUPPORTED,
                         "brokers before 3.8 do not report how long a transaction has been open"))
                 : found;
     }

@@ -4,7 +4,7 @@ package io.quorate.upgrade.plan;
 import io.quorate.availability.UnsafeReason;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.text.Reasons;
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 import java.util.Map;
 
 /**

@@ -132,7 +132,7 @@ final class MigrationCheck {
         String remedy = "Set the controllers' endpoints (UpgradeObserver.Builder.controller, with"
                 + " sockets(ClientSockets.of(clientConfig)) for TLS). If the cluster never"
                 + " used ZooKeeper, or its migration was finalized, override this check.";
-        if (gaps.stream().allMatch(gap -> gap.kind() == Gap.Kind.NOT_ASKED)) {
+        if (gaps.stream().allMatch(gap -> gap.category() == Gap.Category.NOT_ASKED)) {
             findings.addWarningOrPassed(PreflightCheck.MIGRATION, unreadControllers, remedy);
         } else {
             findings.addFailed(PreflightCheck.MIGRATION, unreadControllers, remedy);

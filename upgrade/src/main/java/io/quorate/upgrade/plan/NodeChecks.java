@@ -73,7 +73,7 @@ final class NodeChecks {
         List<String> warnings = new ArrayList<>();
         List<String> notes = new ArrayList<>();
         for (Gap gap : survey.state().brokers().gaps()) {
-            if (gap.kind() != Gap.Kind.UNSUPPORTED) {
+            if (gap.category() != Gap.Category.UNSUPPORTED) {
                 failures.add(Reasons.concat("could not read ", gap.describe()));
             } else {
                 // The cluster or the client is too old to list the brokers that are down. That alone is no fault.
@@ -116,11 +116,11 @@ final class NodeChecks {
             remedies.add(FormerControllers.REMEDY);
         }
         for (Gap gap : survey.registeredControllers().gaps()) {
-            if (!finalization.isEmpty() && gap.kind() != Gap.Kind.NOT_ASKED) {
+            if (!finalization.isEmpty() && gap.category() != Gap.Category.NOT_ASKED) {
                 // A secured controller does not answer this read (UNSUPPORTED with SASL, DENIED without the ACL), so
                 // those two gaps are only notes. If a former controller does block the finalization, the refusal of the
                 // finalization gives the remedy.
-                (gap.kind() == Gap.Kind.UNSUPPORTED || gap.kind() == Gap.Kind.DENIED ? notes : warnings)
+                (gap.category() == Gap.Category.UNSUPPORTED || gap.category() == Gap.Category.DENIED ? notes : warnings)
                         .add("a former controller, if any, can block the finalization: could not read "
                                 + gap.describe());
             }

@@ -205,7 +205,7 @@ final class OverrideCheck {
      * applied.
      */
     private Optional<String> elrObstacle() {
-        if (state.clusterDefaults().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.DENIED)) {
+        if (state.clusterDefaults().gaps().stream().anyMatch(gap -> gap.category() == Gap.Category.DENIED)) {
             return Optional.of("the finalization must read " + MIN_ISR + " before it enables ELR");
         }
         Map<Integer, String> minIsrByBroker = new TreeMap<>();

@@ -139,7 +139,7 @@ final class PartitionChecks {
                     PreflightCheck.AVAILABILITY,
                     observations,
                     "Then plan again: a restart could take hidden topics offline.");
-        } else if (gap.kind() == Gap.Kind.UNREACHABLE) {
+        } else if (gap.category() == Gap.Category.UNREACHABLE) {
             // The cluster did not answer, which may be temporary.
             findings.addWarning(
                     PreflightCheck.AVAILABILITY,
@@ -256,7 +256,7 @@ final class PartitionChecks {
         List<String> obstacles = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
         for (Gap gap : state.reassignments().gaps()) {
-            (gap.kind() == Gap.Kind.UNSUPPORTED ? warnings : obstacles)
+            (gap.category() == Gap.Category.UNSUPPORTED ? warnings : obstacles)
                     .add(Reasons.concat("could not read ", gap.describe()));
         }
         state.reassignments()

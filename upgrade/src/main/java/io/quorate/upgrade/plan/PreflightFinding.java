@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
-import io.quorate.result.Finding;
-import io.quorate.result.Finding.Level;
+import io.quorate.problem.Finding;
+import io.quorate.problem.Finding.Level;
 import io.quorate.upgrade.plan.internal.FindingText;
 import java.util.List;
 import java.util.Locale;

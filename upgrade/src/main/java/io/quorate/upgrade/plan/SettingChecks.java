@@ -290,7 +290,7 @@ final class SettingChecks {
             }
         }
         survey.topicsAheadOfTheClock().gaps().stream()
-                .filter(gap -> gap.kind() != Gap.Kind.NOT_ASKED)
+                .filter(gap -> gap.category() != Gap.Category.NOT_ASKED)
                 .forEach(gap -> addRemark(Kind.DIFFERS, "could not read " + gap.describe()));
     }
 

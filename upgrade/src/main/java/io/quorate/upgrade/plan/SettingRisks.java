@@ -157,7 +157,7 @@ final class SettingRisks {
      * first stop.
      */
     private Optional<Instant> oldestRecordTime(InheritedChange change) {
-        if (survey.oldestRecords().gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.NOT_ASKED)) {
+        if (survey.oldestRecords().gaps().stream().anyMatch(gap -> gap.category() == Gap.Category.NOT_ASKED)) {
             return Optional.empty();
         }
         return change.isOfUnobservedTopics() || survey.oldestRecords().value().isEmpty()

@@ -160,8 +160,9 @@ final class SurroundingsChecks {
      */
     private boolean hasUnexpectedGroupGap() {
         return Stream.concat(survey.groups().gaps().stream(), survey.hangingTransactions().gaps().stream())
-                .anyMatch(
-                        gap -> gap.kind() == Gap.Kind.DENIED ? target.isPresent() : gap.kind() != Gap.Kind.UNSUPPORTED);
+                .anyMatch(gap -> gap.category() == Gap.Category.DENIED
+                        ? target.isPresent()
+                        : gap.category() != Gap.Category.UNSUPPORTED);
     }
 
     /** Whether the upgrade takes a node from an older or unknown release to the given minor release or a later one. */

@@ -278,7 +278,7 @@ public final class UpgradeSurvey {
         }
 
         private static <T> Observed<T> notAsked(String subject) {
-            return Observed.unavailable(new Gap(subject, Gap.Kind.NOT_ASKED, "it was not requested"));
+            return Observed.unavailable(new Gap(subject, Gap.Category.NOT_ASKED, "it was not requested"));
         }
 
         /**

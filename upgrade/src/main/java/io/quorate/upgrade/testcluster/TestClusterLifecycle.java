@@ -158,7 +158,7 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
                 return Observed.present(id);
             }
         }
-        return Observed.unavailable(new Gap("cluster id of node " + nodeId, Gap.Kind.FAILED, failure));
+        return Observed.unavailable(new Gap("cluster id of node " + nodeId, Gap.Category.FAILED, failure));
     }
 
     @Override
@@ -170,7 +170,7 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
                 meta.load(in);
             } catch (IOException e) {
                 found = Observed.unavailable(
-                        new Gap("storage version of node " + nodeId, Gap.Kind.FAILED, e.toString()));
+                        new Gap("storage version of node " + nodeId, Gap.Category.FAILED, e.toString()));
             }
             if (meta.getProperty("version", "0").strip().equals("1")) {
                 return Observed.present(1);
@@ -309,7 +309,7 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
         return value.isPresent()
                 ? Observed.present(value.getAsDouble())
                 : Observed.unavailable(
-                        new Gap(objectName + " of node " + nodeId, Gap.Kind.FAILED, "the node does not report it"));
+                        new Gap(objectName + " of node " + nodeId, Gap.Category.FAILED, "the node does not report it"));
     }
 
     @Override
@@ -327,7 +327,7 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
                             .mapToLong(found -> Long.parseLong(found.group(1)))
                             .max());
         } catch (IOException e) {
-            return Observed.unavailable(new Gap(log.toString(), Gap.Kind.FAILED, e.toString()));
+            return Observed.unavailable(new Gap(log.toString(), Gap.Category.FAILED, e.toString()));
         }
     }
 
@@ -342,7 +342,7 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
                 .controllerEndpoint()
                 .map(found -> Observed.present(new Endpoint(found.host(), found.port())))
                 .orElseGet(() -> Observed.unavailable(new Gap(
-                        "controller endpoint of node " + nodeId, Gap.Kind.FAILED, "the node is not a controller")));
+                        "controller endpoint of node " + nodeId, Gap.Category.FAILED, "the node is not a controller")));
     }
 
     @Override
@@ -354,7 +354,7 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
             return Observed.present(
                     List.copyOf(errors.subList(Math.max(0, errors.size() - MAX_ERROR_LINES), errors.size())));
         } catch (IOException | UncheckedIOException e) {
-            return Observed.unavailable(new Gap(log.toString(), Gap.Kind.FAILED, e.toString()));
+            return Observed.unavailable(new Gap(log.toString(), Gap.Category.FAILED, e.toString()));
         }
     }
 
@@ -364,7 +364,7 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
         try {
             return Observed.present(Files.readAllLines(log));
         } catch (IOException e) {
-            return Observed.unavailable(new Gap(log.toString(), Gap.Kind.FAILED, e.toString()));
+            return Observed.unavailable(new Gap(log.toString(), Gap.Category.FAILED, e.toString()));
         }
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.version;
 
-import io.quorate.result.Finding;
+import io.quorate.problem.Finding;
 import java.util.Optional;
 
 /**

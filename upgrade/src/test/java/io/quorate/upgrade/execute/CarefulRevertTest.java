@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A revert while something else is wrong too. */
 @Tag("sweep")
 class CarefulRevertTest {
-    private static final Gap GAP = new Gap("a section", Gap.Kind.UNREACHABLE, "timed out");
+    private static final Gap GAP = new Gap("a section", Gap.Category.UNREACHABLE, "timed out");
 
     private SimulatedCluster.Weather weather = SimulatedCluster.Weather.CALM;
 
@@ -98,7 +98,7 @@ class CarefulRevertTest {
         return switch (unreadable) {
             case "configs" -> state.topicConfigs(Observed.unavailable(GAP));
             // A quorum that does not respond would count as lost, which has rules of its own.
-            case "quorum" -> state.quorum(Observed.unavailable(new Gap("quorum", Gap.Kind.DENIED, "denied")));
+            case "quorum" -> state.quorum(Observed.unavailable(new Gap("quorum", Gap.Category.DENIED, "denied")));
             case "later the topics" ->
                 isLater ? state.topics(Observed.unavailable(GAP)) : state.reassignments(Observed.unavailable(GAP));
             case "later the reassignments" -> isLater ? state.reassignments(Observed.unavailable(GAP)) : state;

@@ -31,7 +31,7 @@ class ComparedOffsetsTest {
     @Test
     void saysThatNoGroupWasComparedIfNoneCanBeListed() {
         simulation.cluster().groups =
-                Observed.unavailable(new Gap("consumer groups", Gap.Kind.DENIED, "not authorized"));
+                Observed.unavailable(new Gap("consumer groups", Gap.Category.DENIED, "not authorized"));
 
         assertThat(warningsOfARoll())
                 .singleElement()
@@ -42,7 +42,7 @@ class ComparedOffsetsTest {
 
     @Test
     void namesTheGroupWhoseCommitsCannotBeRead() {
-        simulation.cluster().groups = Observed.present(Map.of("payments", unreadable(Gap.Kind.DENIED)));
+        simulation.cluster().groups = Observed.present(Map.of("payments", unreadable(Gap.Category.DENIED)));
 
         assertThat(warningsOfARoll())
                 .singleElement()
@@ -53,7 +53,7 @@ class ComparedOffsetsTest {
 
     @Test
     void saysNothingOfAGroupThatWasDeletedAfterItWasListed() {
-        simulation.cluster().groups = Observed.present(Map.of("payments", unreadable(Gap.Kind.VANISHED)));
+        simulation.cluster().groups = Observed.present(Map.of("payments", unreadable(Gap.Category.VANISHED)));
 
         assertThat(warningsOfARoll()).isEmpty();
     }
@@ -128,7 +128,7 @@ class ComparedOffsetsTest {
                         Optional.empty())));
     }
 
-    private static ConsumerGroup unreadable(Gap.Kind why) {
+    private static ConsumerGroup unreadable(Gap.Category why) {
         return new ConsumerGroup(
                 "payments",
                 GroupType.CLASSIC,

@@ -36,7 +36,7 @@ final class FaultyCalls {
     private int faultAt = Integer.MAX_VALUE;
     private boolean isLogin;
     private Part part = Part.REQUEST;
-    private Gap.Kind kind = Gap.Kind.UNREACHABLE;
+    private Gap.Category kind = Gap.Category.UNREACHABLE;
 
     /** When the first call failed, and how many rounds of stops there had been. */
     long failedAt = -1;
@@ -75,7 +75,7 @@ final class FaultyCalls {
     /** Denies this call, and every later one of its kind. */
     void denyFrom(int index, Part failing) {
         timeOut(index, failing);
-        kind = Gap.Kind.DENIED;
+        kind = Gap.Category.DENIED;
     }
 
     /** Makes {@link #failure} a failed login. */
@@ -122,12 +122,12 @@ final class FaultyCalls {
         if (index == faultAt) {
             failedAt = cluster.nanos();
             roundsBefore = cluster.rounds.size();
-            if (kind == Gap.Kind.UNREACHABLE) {
+            if (kind == Gap.Category.UNREACHABLE) {
                 cluster.sleep(Duration.ofSeconds(10));
             }
             return true;
         }
-        return kind == Gap.Kind.DENIED
+        return kind == Gap.Category.DENIED
                 && index > faultAt
                 && (call.equals(calls.get(faultAt))
                         || (call.startsWith("observe")
@@ -183,6 +183,8 @@ final class FaultyCalls {
         if (isLogin) {
             return new SaslAuthenticationException("The token has expired");
         }
-        return kind == Gap.Kind.DENIED ? new ClusterAuthorizationException(ACL) : new TimeoutException("Timed out.");
+        return kind == Gap.Category.DENIED
+                ? new ClusterAuthorizationException(ACL)
+                : new TimeoutException("Timed out.");
     }
 }

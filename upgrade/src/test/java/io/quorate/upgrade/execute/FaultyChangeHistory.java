@@ -130,7 +130,8 @@ final class FaultyChangeHistory implements GeneratedHistory {
         cluster.features.clear();
         cluster.details = state -> troubledDetails
                 .apply(state)
-                .quorum(Observed.unavailable(new Gap("quorum", Gap.Kind.UNSUPPORTED, "the cluster uses ZooKeeper")));
+                .quorum(Observed.unavailable(
+                        new Gap("quorum", Gap.Category.UNSUPPORTED, "the cluster uses ZooKeeper")));
     }
 
     private UpgradePlan choosePlan(Layout layout) {

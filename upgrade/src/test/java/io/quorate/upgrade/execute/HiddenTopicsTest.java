@@ -31,13 +31,13 @@ class HiddenTopicsTest {
                 .singleElement()
                 .asString()
                 .contains("payroll", "Grant DESCRIBE");
-        assertThat(planWith(unknown(Gap.Kind.UNSUPPORTED)).preflight().blocking())
+        assertThat(planWith(unknown(Gap.Category.UNSUPPORTED)).preflight().blocking())
                 .singleElement()
                 .asString()
                 .contains("assumeAllTopicsVisible()");
-        assertThat(planWith(unknown(Gap.Kind.UNSUPPORTED).acknowledged()).isExecutable())
+        assertThat(planWith(unknown(Gap.Category.UNSUPPORTED).acknowledged()).isExecutable())
                 .isTrue();
-        assertThat(planWith(unknown(Gap.Kind.UNREACHABLE)).isExecutable()).isTrue();
+        assertThat(planWith(unknown(Gap.Category.UNREACHABLE)).isExecutable()).isTrue();
     }
 
     @ParameterizedTest
@@ -55,7 +55,7 @@ class HiddenTopicsTest {
 
     @Test
     void asksForTheAcknowledgementWithoutWaitingForTheGateTimeout() {
-        cluster.visibility = () -> unknown(Gap.Kind.UNSUPPORTED);
+        cluster.visibility = () -> unknown(Gap.Category.UNSUPPORTED);
 
         UpgradeResult result = roll();
 
@@ -67,7 +67,8 @@ class HiddenTopicsTest {
     @Test
     void waitsOutATransientFailureOfTheCheck() {
         long end = Duration.ofMinutes(2).toNanos();
-        cluster.visibility = () -> cluster.nanos() < end ? unknown(Gap.Kind.UNREACHABLE) : TopicVisibility.complete();
+        cluster.visibility =
+                () -> cluster.nanos() < end ? unknown(Gap.Category.UNREACHABLE) : TopicVisibility.complete();
 
         assertThat(roll().isSuccess()).isTrue();
         assertThat(cluster.nodes.values()).allMatch(node -> node.startedAt >= end);
@@ -132,7 +133,7 @@ class HiddenTopicsTest {
         return simulation.plan();
     }
 
-    private static TopicVisibility unknown(Gap.Kind why) {
+    private static TopicVisibility unknown(Gap.Category why) {
         return TopicVisibility.unknown(new Gap("log dirs", why, "simulated"));
     }
 }

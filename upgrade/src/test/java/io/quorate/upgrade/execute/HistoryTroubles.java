@@ -276,7 +276,7 @@ final class HistoryTroubles {
     private ClusterState.Builder hideUnreadableSections(ClusterState.Builder state) {
         ClusterState.Builder hidden = state;
         for (Section section : unreadable) {
-            Gap gap = new Gap(section.name(), Gap.Kind.UNREACHABLE, "timed out");
+            Gap gap = new Gap(section.name(), Gap.Category.UNREACHABLE, "timed out");
             hidden = switch (section) {
                 case TOPICS -> hidden.topics(Observed.unavailable(gap));
                 case TOPIC_CONFIGS -> hidden.topicConfigs(Observed.unavailable(gap));

@@ -93,7 +93,7 @@ class KeptRetentionTest {
         cluster.addPartition(List.of(1));
         cluster.details = state -> cluster.node(1).running
                 ? state
-                : state.topics(Observed.unavailable(new Gap("topics", Gap.Kind.UNREACHABLE, "no broker responds")));
+                : state.topics(Observed.unavailable(new Gap("topics", Gap.Category.UNREACHABLE, "no broker responds")));
         simulation = Simulation.of(cluster);
         runWith(Map.of(HOURS, "168", THREADS, "8"));
         UpgradePlan plan = plan(request(Map.of(HOURS, "720", THREADS, "9"))

@@ -703,7 +703,9 @@ class LostQuorumTest {
             elect();
             if (leader < 0 || !outage.isEmpty()) {
                 return Observed.unavailable(new Gap(
-                        "quorum", outage.equals("denied") ? Gap.Kind.DENIED : Gap.Kind.UNREACHABLE, "simulated"));
+                        "quorum",
+                        outage.equals("denied") ? Gap.Category.DENIED : Gap.Category.UNREACHABLE,
+                        "simulated"));
             }
             Map<Integer, List<ControllerEndpoint>> endpoints = new TreeMap<>();
             voters.forEach(node -> endpoints.put(

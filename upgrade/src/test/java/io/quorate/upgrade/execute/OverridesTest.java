@@ -78,7 +78,7 @@ class OverridesTest {
                         PreflightCheck.MIGRATION,
                         "controllers not reached",
                         surveyed(survey -> survey.migratingControllers(
-                                Observed.unavailable(new Gap("c", Gap.Kind.UNREACHABLE, "no route"))))),
+                                Observed.unavailable(new Gap("c", Gap.Category.UNREACHABLE, "no route"))))),
                 refused(
                         PreflightCheck.MIGRATION,
                         "in progress",

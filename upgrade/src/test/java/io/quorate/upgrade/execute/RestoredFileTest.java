@@ -131,7 +131,7 @@ class RestoredFileTest {
         UpgradeResult result = rollBackWith(
                 "nextStart",
                 (hosts, method, arguments) -> reads.incrementAndGet() <= failures
-                        ? Observed.unavailable(new Gap("next start", Gap.Kind.FAILED, "error " + reads))
+                        ? Observed.unavailable(new Gap("next start", Gap.Category.FAILED, "error " + reads))
                         : method.invoke(hosts, arguments));
 
         assertThat(result.warnings())

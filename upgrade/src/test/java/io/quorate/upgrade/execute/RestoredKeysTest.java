@@ -320,7 +320,7 @@ class RestoredKeysTest {
         assertThat(node(1).startId()).isEqualTo(process);
 
         simulation.lifecycle().rollbackObstacle =
-                Observed.unavailable(new Gap("edited files", Gap.Kind.UNSUPPORTED, "an old script"));
+                Observed.unavailable(new Gap("edited files", Gap.Category.UNSUPPORTED, "an old script"));
         UpgradeResult result = simulation.rollBack(plan);
 
         result.requireSuccess();

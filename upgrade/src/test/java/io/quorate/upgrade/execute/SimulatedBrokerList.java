@@ -26,7 +26,8 @@ final class SimulatedBrokerList {
             }
         }
         return hidesStoppedBrokers
-                ? Observed.of(brokers, List.of(new Gap("fenced brokers", Gap.Kind.UNSUPPORTED, "Kafka 4.0 is needed")))
+                ? Observed.of(
+                        brokers, List.of(new Gap("fenced brokers", Gap.Category.UNSUPPORTED, "Kafka 4.0 is needed")))
                 : Observed.present(brokers);
     }
 }

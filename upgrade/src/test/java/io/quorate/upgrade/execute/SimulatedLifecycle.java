@@ -180,7 +180,8 @@ final class SimulatedLifecycle implements BrokerLifecycle {
     @Override
     public Observed<NextStart> nextStart(int nodeId, Set<String> keys) {
         if (failingReads-- > 0) {
-            return Observed.unavailable(new Gap("next start of node " + nodeId, Gap.Kind.FAILED, "connection reset"));
+            return Observed.unavailable(
+                    new Gap("next start of node " + nodeId, Gap.Category.FAILED, "connection reset"));
         }
         if (!readsFiles || unreachable.contains(nodeId)) {
             return BrokerLifecycle.super.nextStart(nodeId, keys);
@@ -261,7 +262,7 @@ final class SimulatedLifecycle implements BrokerLifecycle {
     @Override
     public Observed<String> clusterId(int nodeId) {
         if (empty.contains(nodeId)) {
-            return Observed.unavailable(new Gap("storage of node " + nodeId, Gap.Kind.FAILED, "it is empty"));
+            return Observed.unavailable(new Gap("storage of node " + nodeId, Gap.Category.FAILED, "it is empty"));
         }
         return storageOf.map(Observed::present).orElseGet(() -> BrokerLifecycle.super.clusterId(nodeId));
     }

@@ -83,7 +83,7 @@ record Simulation(SimulatedCluster cluster, SimulatedLifecycle lifecycle, Upgrad
         }
         simulation.cluster.features.clear();
         simulation.cluster.details = state -> state.quorum(
-                Observed.unavailable(new Gap("quorum", Gap.Kind.UNSUPPORTED, "the cluster uses ZooKeeper")));
+                Observed.unavailable(new Gap("quorum", Gap.Category.UNSUPPORTED, "the cluster uses ZooKeeper")));
         return simulation;
     }
 

@@ -464,7 +464,7 @@ class StartCheckTest {
 
     @ParameterizedTest
     @CsvSource({"UNREACHABLE, false", "DENIED, false", "DENIED, true"})
-    void aRollbackThatCannotCheckTheRetentionStartsNodesButStopsNone(Gap.Kind failure, boolean isAccepted) {
+    void aRollbackThatCannotCheckTheRetentionStartsNodesButStopsNone(Gap.Category failure, boolean isAccepted) {
         UpgradePlan plan = simulation.plan();
         simulation.start(plan).requireSuccess();
         cluster.rounds.clear();
@@ -492,7 +492,7 @@ class StartCheckTest {
         if (cluster.node(changedNode).role.isBroker()) {
             editAndCrash(changedNode, "720");
         }
-        cluster.brokerSettingsGap = Optional.of(new Gap("configs of broker 1", Gap.Kind.DENIED, "no ACL"));
+        cluster.brokerSettingsGap = Optional.of(new Gap("configs of broker 1", Gap.Category.DENIED, "no ACL"));
 
         UpgradeResult result = simulation.rollBack(plan);
 

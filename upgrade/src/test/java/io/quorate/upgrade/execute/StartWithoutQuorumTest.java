@@ -32,9 +32,9 @@ class StartWithoutQuorumTest {
         simulation.start(plan).requireSuccess();
         cluster.rounds.clear();
         cluster.details = state -> isQuorumLost()
-                ? state.quorum(Observed.unavailable(new Gap("quorum", Gap.Kind.UNREACHABLE, "timed out")))
+                ? state.quorum(Observed.unavailable(new Gap("quorum", Gap.Category.UNREACHABLE, "timed out")))
                         .reassignments(
-                                Observed.unavailable(new Gap("reassignments", Gap.Kind.UNREACHABLE, "timed out")))
+                                Observed.unavailable(new Gap("reassignments", Gap.Category.UNREACHABLE, "timed out")))
                 : state;
         simulation.lifecycle().misfortune =
                 stopped -> cluster.oldestRecords.put("t0", isQuorumLost() ? Instant.EPOCH : oldestRecord);

@@ -37,7 +37,7 @@ class TakeoverTest {
             return isHeard.getAsBoolean()
                     ? state
                     : state.reassignments(
-                            Observed.unavailable(new Gap("reassignments", Gap.Kind.UNREACHABLE, "timed out")));
+                            Observed.unavailable(new Gap("reassignments", Gap.Category.UNREACHABLE, "timed out")));
         };
     }
 

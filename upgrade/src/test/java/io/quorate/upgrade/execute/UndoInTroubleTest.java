@@ -214,9 +214,9 @@ class UndoInTroubleTest {
         simulation.start(plan).requireSuccess();
         cluster.details =
                 state -> cluster.nodes.values().stream().anyMatch(node -> node.loaded.containsValue("required"))
-                        ? state.quorum(Observed.unavailable(new Gap("quorum", Gap.Kind.UNREACHABLE, "timed out")))
+                        ? state.quorum(Observed.unavailable(new Gap("quorum", Gap.Category.UNREACHABLE, "timed out")))
                                 .reassignments(Observed.unavailable(
-                                        new Gap("reassignments", Gap.Kind.UNREACHABLE, "timed out")))
+                                        new Gap("reassignments", Gap.Category.UNREACHABLE, "timed out")))
                         : state;
         return plan;
     }

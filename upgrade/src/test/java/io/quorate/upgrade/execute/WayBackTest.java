@@ -239,7 +239,7 @@ class WayBackTest {
         return (BrokerLifecycle) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {BrokerLifecycle.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("latestMetadataSnapshot")) {
-                        return Observed.unavailable(new Gap("snapshot", Gap.Kind.UNSUPPORTED, "not reported"));
+                        return Observed.unavailable(new Gap("snapshot", Gap.Category.UNSUPPORTED, "not reported"));
                     }
                     try {
                         return method.invoke(simulation.lifecycle(), arguments);

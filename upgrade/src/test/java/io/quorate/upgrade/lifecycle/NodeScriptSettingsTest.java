@@ -246,18 +246,22 @@ class NodeScriptSettingsTest {
         Files.writeString(host.config(), "log.dirs=" + host.escapedRoot() + "/data\n");
         assertThat(host.lifecycle().clusterId(1).gaps())
                 .as("a broker")
-                .extracting(Gap::kind)
-                .containsExactly(Gap.Kind.UNSUPPORTED);
+                .extracting(Gap::category)
+                .containsExactly(Gap.Category.UNSUPPORTED);
 
         Files.writeString(host.config(), "process.roles=controller\nlog.dirs=" + host.escapedRoot() + "/data\n");
-        assertThat(host.lifecycle().clusterId(1).gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.FAILED);
+        assertThat(host.lifecycle().clusterId(1).gaps())
+                .extracting(Gap::category)
+                .containsExactly(Gap.Category.FAILED);
 
         Path log = Files.createDirectories(root.resolve("data/__cluster_metadata-0"));
         Files.writeString(root.resolve("data/meta.properties"), "cluster.id=one\n");
         Files.writeString(log.resolve("00000000000000000000-0000000000.checkpoint"), "voters");
         Path segment = Files.createFile(log.resolve("00000000000000000000.log"));
         assertThat(host.lifecycle().clusterId(1).value()).contains("one");
-        assertThat(host.lifecycle().clusterId(1).gaps()).extracting(Gap::kind).containsExactly(Gap.Kind.FAILED);
+        assertThat(host.lifecycle().clusterId(1).gaps())
+                .extracting(Gap::category)
+                .containsExactly(Gap.Category.FAILED);
 
         Files.writeString(segment, "records");
         assertThat(host.lifecycle().clusterId(1).gaps()).isEmpty();

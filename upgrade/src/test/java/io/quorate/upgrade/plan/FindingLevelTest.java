@@ -3,7 +3,7 @@ package io.quorate.upgrade.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.result.Finding.Level;
+import io.quorate.problem.Finding.Level;
 import io.quorate.upgrade.lifecycle.ConfigProblem;
 import io.quorate.upgrade.plan.PreflightFinding.Severity;
 import io.quorate.upgrade.version.Era;

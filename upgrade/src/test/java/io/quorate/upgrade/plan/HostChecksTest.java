@@ -81,7 +81,7 @@ class HostChecksTest {
 
     @Test
     void whatALifecycleCannotTellIsAWarning() {
-        obstacles.put(1, Observed.unavailable(new Gap("release", Gap.Kind.UNSUPPORTED, "old script")));
+        obstacles.put(1, Observed.unavailable(new Gap("release", Gap.Category.UNSUPPORTED, "old script")));
         obstacles.remove(2);
         statuses.remove(3);
         assertThat(finding(UPGRADE).severity()).isEqualTo(Severity.WARNING);

@@ -47,7 +47,8 @@ class MigrationCheckTest {
     @Test
     void takesAControllerThatDoesNotAnswerForUnknownAndNotForGood() {
         Observed<Set<Integer>> seen = Observed.of(
-                Set.of(), List.of(new Gap("migration of controller 12", Gap.Kind.UNREACHABLE, "connection refused")));
+                Set.of(),
+                List.of(new Gap("migration of controller 12", Gap.Category.UNREACHABLE, "connection refused")));
         UpgradeRequest born = UpgradeRequest.to(KafkaVersion.of("4.3.1"))
                 .override(PreflightCheck.MIGRATION, "it was never on ZooKeeper")
                 .build();

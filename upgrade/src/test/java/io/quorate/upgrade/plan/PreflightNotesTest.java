@@ -24,17 +24,17 @@ class PreflightNotesTest {
 
     @Test
     void transactionsThatTheReleaseDoesNotReportAreANote() {
-        assertThat(restart(survey().hangingTransactions(unread(Gap.Kind.UNSUPPORTED))))
+        assertThat(restart(survey().hangingTransactions(unread(Gap.Category.UNSUPPORTED))))
                 .contains("groups PASSED: could not read")
                 .doesNotContain("Abort", "no hanging");
-        assertThat(restart(survey().hangingTransactions(unread(Gap.Kind.UNREACHABLE))))
+        assertThat(restart(survey().hangingTransactions(unread(Gap.Category.UNREACHABLE))))
                 .contains("groups WARNING")
                 .doesNotContain("Abort");
     }
 
     @Test
     void aRestartNeedsNoAclOnGroupsAndStillWarnsOfAHangingTransaction() {
-        UpgradeSurvey.Builder denied = survey().groups(unread(Gap.Kind.DENIED));
+        UpgradeSurvey.Builder denied = survey().groups(unread(Gap.Category.DENIED));
 
         assertThat(restart(denied))
                 .contains("groups PASSED: could not read", "are not verified")
@@ -42,17 +42,17 @@ class PreflightNotesTest {
         assertThat(upgrade(denied, "4.3.1")).contains("groups WARNING");
         assertThat(restart(denied.hangingTransactions(Observed.present(List.of("transaction x is open")))))
                 .contains("groups WARNING", "transaction x", "Abort hanging transactions");
-        assertThat(restart(survey().groups(unread(Gap.Kind.UNREACHABLE)))).contains("groups WARNING");
+        assertThat(restart(survey().groups(unread(Gap.Category.UNREACHABLE)))).contains("groups WARNING");
     }
 
     @Test
     void onlyAFormerControllerCallsForATemporaryOne() {
-        for (Gap.Kind secured : List.of(Gap.Kind.UNSUPPORTED, Gap.Kind.DENIED)) {
+        for (Gap.Category secured : List.of(Gap.Category.UNSUPPORTED, Gap.Category.DENIED)) {
             assertThat(upgrade(survey().registeredControllers(unread(secured)), "4.3.1"))
                     .contains("nodes PASSED: a former controller, if any")
                     .doesNotContain("temporary controller");
         }
-        assertThat(upgrade(survey().registeredControllers(unread(Gap.Kind.UNREACHABLE)), "4.3.1"))
+        assertThat(upgrade(survey().registeredControllers(unread(Gap.Category.UNREACHABLE)), "4.3.1"))
                 .contains("nodes WARNING")
                 .doesNotContain("temporary controller");
         assertThat(upgrade(survey().registeredControllers(Observed.present(Set.of(1, 2, 3, 7))), "4.3.1"))
@@ -82,13 +82,13 @@ class PreflightNotesTest {
     }
 
     private static UpgradeSurvey.Builder withoutFencedBrokers(Sketch sketch) {
-        Gap gap = new Gap("fenced brokers", Gap.Kind.UNSUPPORTED, "non-default includeFencedBrokers");
+        Gap gap = new Gap("fenced brokers", Gap.Category.UNSUPPORTED, "non-default includeFencedBrokers");
         var brokers = Observed.of(sketch.state().brokers().orElseThrow(), List.of(gap));
         return UpgradeSurvey.builder(sketch.builder().brokers(brokers).build(), Era.KRAFT)
                 .versions(survey().build().versions());
     }
 
-    private static <T> Observed<T> unread(Gap.Kind kind) {
+    private static <T> Observed<T> unread(Gap.Category kind) {
         return Observed.unavailable(new Gap("section", kind, "cause"));
     }
 

@@ -48,7 +48,7 @@ class PreflightTest {
         return finding(sketch.survey(Era.KRAFT, "3.9.2"), UpgradeRequest.to(TARGET), check);
     }
 
-    private static <T> Observed<T> hidden(Gap.Kind kind) {
+    private static <T> Observed<T> hidden(Gap.Category kind) {
         return Observed.unavailable(new Gap("it", kind, "no answer"));
     }
 
@@ -89,7 +89,7 @@ class PreflightTest {
     @Test
     void passesWhereFencedBrokersAreNotListed() {
         Sketch sketch = healthy();
-        Gap gap = new Gap("fenced brokers", Gap.Kind.UNSUPPORTED, "before 4.0");
+        Gap gap = new Gap("fenced brokers", Gap.Category.UNSUPPORTED, "before 4.0");
         UpgradeSurvey.Builder survey = UpgradeSurvey.builder(
                 sketch.builder()
                         .brokers(Observed.of(sketch.state().brokers().orElse(List.of()), List.of(gap)))
@@ -223,11 +223,11 @@ class PreflightTest {
         Sketch sketch = healthy();
         UpgradeSurvey.Builder blind = UpgradeSurvey.builder(
                 sketch.builder()
-                        .topics(hidden(Gap.Kind.UNREACHABLE))
-                        .topicConfigs(hidden(Gap.Kind.DENIED))
-                        .quorum(hidden(Gap.Kind.UNREACHABLE))
-                        .reassignments(hidden(Gap.Kind.UNREACHABLE))
-                        .brokerConfigs(hidden(Gap.Kind.DENIED))
+                        .topics(hidden(Gap.Category.UNREACHABLE))
+                        .topicConfigs(hidden(Gap.Category.DENIED))
+                        .quorum(hidden(Gap.Category.UNREACHABLE))
+                        .reassignments(hidden(Gap.Category.UNREACHABLE))
+                        .brokerConfigs(hidden(Gap.Category.DENIED))
                         .build(),
                 Era.KRAFT);
         for (PreflightCheck check : List.of(
@@ -273,7 +273,7 @@ class PreflightTest {
                         .build(),
                 Era.KRAFT);
         UpgradeSurvey.Builder old = UpgradeSurvey.builder(
-                sketch.builder().reassignments(hidden(Gap.Kind.UNSUPPORTED)).build(), Era.KRAFT);
+                sketch.builder().reassignments(hidden(Gap.Category.UNSUPPORTED)).build(), Era.KRAFT);
 
         assertThat(finding(survey, UpgradeRequest.to(TARGET), PreflightCheck.REASSIGNMENTS)
                         .saw())

@@ -64,7 +64,7 @@ class RestartGateTest {
     @Test
     void withZooKeeperTheGateLeavesToThePlanWhatRestartSafetyRefuses() {
         Sketch sketch = healthy().brokerConfig(1, "zookeeper.connect", "localhost:2181");
-        Gap noQuorum = new Gap("quorum", Gap.Kind.UNSUPPORTED, "ZooKeeper");
+        Gap noQuorum = new Gap("quorum", Gap.Category.UNSUPPORTED, "ZooKeeper");
         ClusterState sound = sketch.builder()
                 .quorum(Observed.unavailable(noQuorum))
                 .brokerConfigs(sketch.state().brokerConfigs().map(all -> Map.of(1, Objects.requireNonNull(all.get(1)))))
@@ -72,7 +72,7 @@ class RestartGateTest {
         ClusterState crashed = sound.toBuilder()
                 .brokerConfigs(Observed.of(
                         sound.brokerConfigs().orElseThrow(),
-                        List.of(new Gap("configs of broker 4", Gap.Kind.UNREACHABLE, "timed out"))))
+                        List.of(new Gap("configs of broker 4", Gap.Category.UNREACHABLE, "timed out"))))
                 .build();
         ClusterState lost = sound.toBuilder()
                 .topics(sketch.partition("t", List.of(1, 2, 3, 5), List.of(1, 2, 3))
@@ -80,10 +80,10 @@ class RestartGateTest {
                         .topics())
                 .build();
         ClusterState noController = sound.toBuilder()
-                .reassignments(Observed.unavailable(new Gap("reassignments", Gap.Kind.UNREACHABLE, "timed out")))
+                .reassignments(Observed.unavailable(new Gap("reassignments", Gap.Category.UNREACHABLE, "timed out")))
                 .build();
         ClusterState denied = sound.toBuilder()
-                .reassignments(Observed.unavailable(new Gap("reassignments", Gap.Kind.DENIED, "denied")))
+                .reassignments(Observed.unavailable(new Gap("reassignments", Gap.Category.DENIED, "denied")))
                 .build();
         RestartGate gate = new RestartGate(Era.ZOOKEEPER, Set.of(1, 2, 3, 4), RestartPolicy.DEFAULT);
 
@@ -105,14 +105,15 @@ class RestartGateTest {
                 .partition("t", List.of(1, 2, 3, 5), List.of(1, 2, 3))
                 .builder()
                 .brokers(Observed.of(
-                        sound.brokers().orElseThrow(), List.of(new Gap("fenced brokers", Gap.Kind.UNSUPPORTED, "3.9"))))
+                        sound.brokers().orElseThrow(),
+                        List.of(new Gap("fenced brokers", Gap.Category.UNSUPPORTED, "3.9"))))
                 .build();
         ClusterState unanswered = sound.toBuilder()
                 .quorum(sound.quorum()
                         .map(quorum -> new MetadataQuorum(quorum.leadership(), quorum.voters(), List.of(), Map.of())))
                 .brokerConfigs(Observed.present(Map.of()))
                 .logDirs(Observed.of(
-                        Map.of(), List.of(new Gap("log dirs of broker 4", Gap.Kind.UNREACHABLE, "timed out"))))
+                        Map.of(), List.of(new Gap("log dirs of broker 4", Gap.Category.UNREACHABLE, "timed out"))))
                 .build();
 
         for (ClusterState state : List.of(lost, unanswered)) {
@@ -371,7 +372,7 @@ class RestartGateTest {
 
     @Test
     void neverTakesWhatCannotBeSeenForSafe() {
-        Gap gap = new Gap("topic orders", Gap.Kind.UNREACHABLE, "TimeoutException");
+        Gap gap = new Gap("topic orders", Gap.Category.UNREACHABLE, "TimeoutException");
         ClusterState.Builder state = healthy().builder();
 
         assertThat(kinds(state.topics(Observed.unavailable(gap)).build(), SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY, 4))
@@ -392,8 +393,8 @@ class RestartGateTest {
 
     @Test
     void asksNoQuorumOfAZookeeperCluster() {
-        Gap none = new Gap("quorum", Gap.Kind.UNSUPPORTED, "no KRaft");
-        Gap hidden = new Gap("fenced brokers", Gap.Kind.UNSUPPORTED, "before 4.0");
+        Gap none = new Gap("quorum", Gap.Category.UNSUPPORTED, "no KRaft");
+        Gap hidden = new Gap("fenced brokers", Gap.Category.UNSUPPORTED, "before 4.0");
         ClusterState state = healthy()
                 .builder()
                 .quorum(Observed.unavailable(none))

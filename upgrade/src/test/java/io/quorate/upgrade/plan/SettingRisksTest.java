@@ -313,15 +313,16 @@ class SettingRisksTest {
     @ParameterizedTest
     @CsvSource({"log.retention.hours, 100", "log.retention.bytes, 1000000"})
     void hiddenTopicsAreAssumedToLoseRecords(String key, String value) {
-        state = builder ->
-                builder.topicVisibility(TopicVisibility.unknown(new Gap("topics", Gap.Kind.UNREACHABLE, "no answer")));
+        state = builder -> builder.topicVisibility(
+                TopicVisibility.unknown(new Gap("topics", Gap.Category.UNREACHABLE, "no answer")));
 
         assertThat(plan(setting(key, value)).describe()).contains("data-loss FAILED", "Topics: (hidden)");
     }
 
     @ParameterizedTest
     @CsvSource({"NOT_ASKED, configs WARNING", "UNREACHABLE, data-loss FAILED"})
-    void recordsThatCouldNotBeReadCountAsOldAndThoseThatNobodyAskedForAreLeftToTheRun(Gap.Kind kind, String verdict) {
+    void recordsThatCouldNotBeReadCountAsOldAndThoseThatNobodyAskedForAreLeftToTheRun(
+            Gap.Category kind, String verdict) {
         read = builder -> builder.oldestRecords(Observed.unavailable(new Gap("records", kind, "unknown")));
 
         assertThat(plan(setting("log.retention.hours", "100")).describe())

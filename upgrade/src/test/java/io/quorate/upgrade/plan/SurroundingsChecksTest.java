@@ -47,7 +47,7 @@ class SurroundingsChecksTest {
 
     @Test
     void onlyWarnsOfAnOldJavaThatTheNextStartMayNotUse() {
-        Observed<Integer> running = Observed.of(11, List.of(new Gap("Java", Gap.Kind.UNSUPPORTED, "a wrapper")));
+        Observed<Integer> running = Observed.of(11, List.of(new Gap("Java", Gap.Category.UNSUPPORTED, "a wrapper")));
         UpgradeSurvey.Builder survey = healthy()
                 .survey(Era.KRAFT, "3.9.2")
                 .hosts(hosts(new HostFacts(running, Observed.present(List.of()), Observed.present(0.0))));

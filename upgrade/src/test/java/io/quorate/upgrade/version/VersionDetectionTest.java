@@ -24,7 +24,7 @@ class VersionDetectionTest {
     private static final VersionDetection DETECTION = VersionDetection.using(ReleaseTable.builtIn());
 
     private static <T> Observed<T> nothing() {
-        return Observed.unavailable(new Gap("it", Gap.Kind.NOT_ASKED, "nobody did"));
+        return Observed.unavailable(new Gap("it", Gap.Category.NOT_ASKED, "nobody did"));
     }
 
     private static NodeSoftware supporting(int min, int max) {

@@ -85,7 +85,7 @@ final class ConsumerGroupGuard {
         LOGGER.warn(warning(groupId));
         return group.value()
                 .map(found -> found.partitions().value().isPresent())
-                .orElseGet(() -> group.gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.VANISHED));
+                .orElseGet(() -> group.gaps().stream().allMatch(gap -> gap.category() == Gap.Category.VANISHED));
     }
 
     private void refuseIfInUse(ConsumerGroup group) {

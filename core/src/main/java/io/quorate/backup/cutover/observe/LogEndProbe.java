@@ -51,7 +51,7 @@ final class LogEndProbe {
                     + ", as happens while records wait above the high watermark for a follower";
             open.keySet()
                     .forEach(partition ->
-                            unconfirmed.put(partition, new Gap(subject(partition), Gap.Kind.UNREACHABLE, cause)));
+                            unconfirmed.put(partition, new Gap(subject(partition), Gap.Category.UNREACHABLE, cause)));
         } catch (InterruptException _) {
             throw new OperationInterruptedException("ends of the logs of " + open.keySet());
         } catch (KafkaException e) {
@@ -82,7 +82,10 @@ final class LogEndProbe {
             if (position > end + 1) {
                 unconfirmed.put(
                         partition,
-                        new Gap(subject(partition), Gap.Kind.FAILED, "its log has grown since its end was sampled"));
+                        new Gap(
+                                subject(partition),
+                                Gap.Category.FAILED,
+                                "its log has grown since its end was sampled"));
             }
             if (position != end + 1) {
                 finish(partition);

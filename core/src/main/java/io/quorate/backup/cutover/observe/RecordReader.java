@@ -73,7 +73,7 @@ final class RecordReader {
                 partition,
                 Observed.unavailable(new Gap(
                         "last record of " + partition,
-                        Gap.Kind.FAILED,
+                        Gap.Category.FAILED,
                         "none among the " + TAIL_LENGTHS[TAIL_LENGTHS.length - 1] + " offsets before " + log.end()))));
         return found;
     }
@@ -171,7 +171,7 @@ final class RecordReader {
     }
 
     private static Gap withoutConsumer(TopicPartition partition) {
-        return new Gap("records of " + partition, Gap.Kind.NOT_ASKED, "the observer has no consumer");
+        return new Gap("records of " + partition, Gap.Category.NOT_ASKED, "the observer has no consumer");
     }
 
     private static <T> List<Map<TopicPartition, T>> chunks(Map<TopicPartition, T> all) {

@@ -73,7 +73,7 @@ final class RecordScan {
                             kept.getOrDefault(one.getKey(), List.of()),
                             List.of(
                                     failure == null
-                                            ? new Gap(subject, Gap.Kind.UNREACHABLE, "not read within " + timeout)
+                                            ? new Gap(subject, Gap.Category.UNREACHABLE, "not read within " + timeout)
                                             : AdminErrors.gap(subject, failure))));
         }
         return found;

@@ -36,7 +36,9 @@ public final class CallErrors {
     }
 
     public static boolean isFatal(Gap gap) {
-        return gap.kind() == Gap.Kind.DENIED || gap.kind() == Gap.Kind.UNSUPPORTED || AdminErrors.isClientClosed(gap);
+        return gap.category() == Gap.Category.DENIED
+                || gap.category() == Gap.Category.UNSUPPORTED
+                || AdminErrors.isClientClosed(gap);
     }
 
     public static void throwIfFatal(KafkaException error) {

@@ -88,7 +88,7 @@ public record MigrationAccess(
     /** Returns the signs, or ends the run if a node denied the read. Signs carry their gaps only as text, so this matches the text. */
     static MigrationSigns requireNotDenied(MigrationSigns found) {
         for (String gap : found.unseen()) {
-            if (gap.contains(": " + Gap.Kind.DENIED + " (")) {
+            if (gap.contains(": " + Gap.Category.DENIED + " (")) {
                 throw deniedReadException(gap);
             }
         }

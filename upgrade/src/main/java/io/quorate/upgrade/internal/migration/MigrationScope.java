@@ -54,8 +54,9 @@ record MigrationScope(MigrationPlan plan, Set<Integer> brokers, String zooKeeper
                     observed,
                     Stream.concat(
                                     observed.brokers().gaps().stream()
-                                            .filter(gap -> gap.kind() != Gap.Kind.UNSUPPORTED),
-                                    observed.topics().gaps().stream().filter(gap -> gap.kind() != Gap.Kind.VANISHED))
+                                            .filter(gap -> gap.category() != Gap.Category.UNSUPPORTED),
+                                    observed.topics().gaps().stream()
+                                            .filter(gap -> gap.category() != Gap.Category.VANISHED))
                             .toList());
         });
         Set<Integer> currentBrokers = MigrationSurvey.brokerIds(state);

@@ -103,9 +103,10 @@ record Takeover(RunContext context, MigrationScope scope, ControllerFailback fai
     private boolean brokersReachAController() {
         try {
             return context.gateway().observe().reassignments().gaps().stream()
-                    .noneMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE || gap.kind() == Gap.Kind.FAILED);
+                    .noneMatch(
+                            gap -> gap.category() == Gap.Category.UNREACHABLE || gap.category() == Gap.Category.FAILED);
         } catch (ClusterObservationException e) {
-            return e.gap().kind() == Gap.Kind.DENIED; // The run's other reads report a denial.
+            return e.gap().category() == Gap.Category.DENIED; // The run's other reads report a denial.
         }
     }
 

@@ -229,7 +229,7 @@ record ZooKeeperComparison(RunContext context, ZooKeeperNodes zooKeeper, Migrati
         });
         // The loop above has removed every resource that the controllers described, so the rest was not compared.
         inKraft.gaps().stream()
-                .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
+                .filter(gap -> gap.category() != Gap.Category.VANISHED)
                 .findFirst()
                 .ifPresent(gap -> warnOfUncomparedZnodes(
                         new TreeSet<>(paths.values()),

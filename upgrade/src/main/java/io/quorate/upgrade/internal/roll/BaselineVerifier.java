@@ -183,7 +183,7 @@ public final class BaselineVerifier {
         return new CommittedOffsets(
                 offsets,
                 gaps.stream()
-                        .filter(gap -> gap.kind() != Gap.Kind.VANISHED && !gap.needsNewerClient())
+                        .filter(gap -> gap.category() != Gap.Category.VANISHED && !gap.needsNewerClient())
                         .map(Gap::describe)
                         .distinct()
                         .toList());

@@ -248,7 +248,8 @@ record DynamicConfigsCheck(RunContext context, Roll roll) {
     private Observed<List<String>> readIgnoredKeys(int node) {
         Observed<List<String>> observed = context.gateway().ignoredDefaults(node);
         return observed.gaps().stream()
-                        .allMatch(gap -> gap.kind() == Gap.Kind.DENIED || gap.kind() == Gap.Kind.UNSUPPORTED)
+                        .allMatch(gap ->
+                                gap.category() == Gap.Category.DENIED || gap.category() == Gap.Category.UNSUPPORTED)
                 ? observed
                 : Observed.present(new RequiredReads(context)
                         .read(

@@ -112,7 +112,8 @@ record LostQuorum(RunContext context) {
             return quorum.value()
                     .map(found -> found.leadership().leaderId() < 0)
                     .orElseGet(() -> quorum.gaps().stream()
-                            .allMatch(gap -> gap.kind() == Gap.Kind.UNREACHABLE || gap.kind() == Gap.Kind.FAILED));
+                            .allMatch(gap -> gap.category() == Gap.Category.UNREACHABLE
+                                    || gap.category() == Gap.Category.FAILED));
         } catch (ClusterObservationException _) {
             return false;
         }

@@ -130,7 +130,7 @@ final class PostStopCheck {
                 ClusterState now = context.gateway().observeReplicas();
                 // Only a complete read of the topics counts. A topic that was deleted meanwhile does not matter.
                 now.topics().gaps().stream()
-                        .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
+                        .filter(gap -> gap.category() != Gap.Category.VANISHED)
                         .forEach(gaps::add);
                 if (gaps.isEmpty()) {
                     recordTopicRead(newlyOfflinePartitions(now, nodeId));

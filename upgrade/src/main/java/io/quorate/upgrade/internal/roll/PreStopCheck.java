@@ -468,7 +468,7 @@ final class PreStopCheck {
                         "is being reassigned.",
                         "Wait for the reassignment to finish, or cancel it.")));
         state.reassignments().gaps().stream()
-                .filter(gap -> gap.kind() != Gap.Kind.UNSUPPORTED)
+                .filter(gap -> gap.category() != Gap.Category.UNSUPPORTED)
                 .forEach(gap -> reasons.add(GateReason.notObserved(gap)));
         return reasons;
     }

@@ -87,7 +87,7 @@ final class PreferredLeaderElection {
                     context.gateway().electPreferredLeaders(preferred.ledElsewhere()),
                     partition -> "leader election of " + partition);
             RunStoppedException.throwIfDenied(problems);
-            if (problems.stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED)) {
+            if (problems.stream().anyMatch(gap -> gap.category() == Gap.Category.UNSUPPORTED)) {
                 context.tracker()
                         .warn("The cluster does not support ElectLeaders (Kafka before 2.4). With"
                                 + " auto.leader.rebalance.enable, the preferred leaders are restored within minutes.");
@@ -101,7 +101,7 @@ final class PreferredLeaderElection {
             try {
                 ClusterState state = recentPolls.observeAndRemember();
                 problems = state.topics().gaps().stream()
-                        .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
+                        .filter(gap -> gap.category() != Gap.Category.VANISHED)
                         .toList();
                 if (problems.isEmpty()) {
                     preferred = PreferredPartitions.of(nodes, state);

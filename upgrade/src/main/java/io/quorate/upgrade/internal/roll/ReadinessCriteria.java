@@ -66,7 +66,7 @@ record ReadinessCriteria(Era era, Set<String> outOfSyncBefore) {
         RunStoppedException.throwIfDenied(state.topics().gaps());
         // A topic that was deleted after it was listed has no ISR to wait for, so its gap is ignored.
         state.topics().gaps().stream()
-                .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
+                .filter(gap -> gap.category() != Gap.Category.VANISHED)
                 .forEach(gap -> unmet.add(Reasons.concat("could not read ", gap.describe())));
         List<String> outOfSyncPartitions = new ArrayList<>();
         for (Topic topic : state.topics().orElse(Map.of()).values()) {

@@ -174,7 +174,7 @@ record SavedAccessSettings(RunContext context, int node) {
                 .until(
                         "the comparison of a node's settings",
                         () -> context.lifecycle().compareAccessSettings(node, copyName),
-                        read -> read.gaps().stream().allMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED))
+                        read -> read.gaps().stream().allMatch(gap -> gap.category() == Gap.Category.UNSUPPORTED))
                 .last();
     }
 

@@ -43,7 +43,7 @@ record UnfinishedCopies(ClusterGateway gateway, ClusterState state) {
         List<GateReason> reasons = new ArrayList<>();
         // A missing ACL is ignored, because a restart must not need one more for this check. A failed login is not.
         copies.gaps().stream()
-                .filter(gap -> gap.kind() != Gap.Kind.DENIED || FailedLogins.isFailedLogin(gap))
+                .filter(gap -> gap.category() != Gap.Category.DENIED || FailedLogins.isFailedLogin(gap))
                 .forEach(gap -> reasons.add(GateReason.notObserved(gap)));
         copies.orElse(Set.of()).stream()
                 .filter(atRisk::contains)

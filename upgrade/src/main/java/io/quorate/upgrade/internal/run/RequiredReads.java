@@ -37,7 +37,7 @@ public final class RequiredReads {
                     state,
                     requiredSections.apply(state).stream()
                             .flatMap(section -> section.gaps().stream())
-                            .filter(gap -> gap.kind() != Gap.Kind.VANISHED)
+                            .filter(gap -> gap.category() != Gap.Category.VANISHED)
                             .toList());
         });
     }
@@ -67,7 +67,7 @@ public final class RequiredReads {
                         description,
                         () -> pollOnce(description, call),
                         observed -> observed.isComplete()
-                                || observed.gaps().stream().anyMatch(gap -> gap.kind() == Gap.Kind.UNSUPPORTED))
+                                || observed.gaps().stream().anyMatch(gap -> gap.category() == Gap.Category.UNSUPPORTED))
                 .last();
         if (!last.isComplete()) {
             throw new RunStoppedException(

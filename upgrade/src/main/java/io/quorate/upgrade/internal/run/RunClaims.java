@@ -145,7 +145,8 @@ public record RunClaims(RunContext context) {
                 // Another holder may finish, and a failed read of the claims may be transient.
                 boolean isWorthWaiting = !e.rivals().isEmpty()
                         || e.gap()
-                                .filter(gap -> gap.kind() != Gap.Kind.DENIED && gap.kind() != Gap.Kind.UNSUPPORTED)
+                                .filter(gap -> gap.category() != Gap.Category.DENIED
+                                        && gap.category() != Gap.Category.UNSUPPORTED)
                                 .isPresent();
                 if (!isWorthWaiting) {
                     throw blockedBy(e);

@@ -136,7 +136,8 @@ public record RunContext(
 
     /** A lifecycle that does not support the read has not failed: repeating it is useless, and there is nothing to warn of. */
     private static boolean hasFailed(Observed<?> read) {
-        return read.value().isEmpty() && read.gaps().stream().anyMatch(gap -> gap.kind() != Gap.Kind.UNSUPPORTED);
+        return read.value().isEmpty()
+                && read.gaps().stream().anyMatch(gap -> gap.category() != Gap.Category.UNSUPPORTED);
     }
 
     /** A poller with the intervals of this run. */

@@ -70,7 +70,9 @@ public class RunStoppedException extends RuntimeException {
     }
 
     public static Optional<Gap> firstDenial(List<Gap> gaps) {
-        return gaps.stream().filter(gap -> gap.kind() == Gap.Kind.DENIED).findFirst();
+        return gaps.stream()
+                .filter(gap -> gap.category() == Gap.Category.DENIED)
+                .findFirst();
     }
 
     /** The sentence that tells the operator what to do about a denial with this reason. */

@@ -60,7 +60,7 @@ public final class VisibilityGuard {
             // Some topics are known to be hidden.
             throw refusal(gap, "Then repeat the call to continue.");
         }
-        if (gap.kind() == Gap.Kind.UNREACHABLE
+        if (gap.category() == Gap.Category.UNREACHABLE
                 || !state.onlineBrokers().containsAll(context.plan().brokerIds())) {
             // A missing broker or response may explain the inconclusive check, so wait without using up the grace
             // period.

@@ -183,7 +183,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         Map<String, String> found = new TreeMap<>();
         return findRefusal(nodeId, set -> found.putAll(configs.references(set, nodeId, keys)))
                 .map(why -> Observed.<Map<String, String>>unavailable(
-                        new Gap("settings of node " + nodeId, Gap.Kind.FAILED, why)))
+                        new Gap("settings of node " + nodeId, Gap.Category.FAILED, why)))
                 .orElseGet(() -> Observed.present(found));
     }
 
@@ -199,7 +199,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
             return Observed.present(configs.nextStart(set, nodeId, keys, pod(set, nodeId)));
         } catch (KubernetesClientException | LifecycleException e) {
             return Observed.unavailable(
-                    new Gap("next start of node " + nodeId, Gap.Kind.FAILED, String.valueOf(e.getMessage())));
+                    new Gap("next start of node " + nodeId, Gap.Category.FAILED, String.valueOf(e.getMessage())));
         }
     }
 
@@ -357,9 +357,9 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
                     .flatMap(KafkaContainerSpec::clusterId)
                     .map(Observed::present)
                     .orElseGet(() -> Observed.unavailable(
-                            new Gap(subject, Gap.Kind.UNSUPPORTED, "no running pod has it in its spec")));
+                            new Gap(subject, Gap.Category.UNSUPPORTED, "no running pod has it in its spec")));
         } catch (KubernetesClientException e) {
-            return Observed.unavailable(new Gap(subject, Gap.Kind.FAILED, String.valueOf(e.getMessage())));
+            return Observed.unavailable(new Gap(subject, Gap.Category.FAILED, String.valueOf(e.getMessage())));
         }
     }
 
@@ -435,7 +435,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         } catch (KubernetesClientException e) {
             failure = String.valueOf(e.getMessage());
         }
-        return Observed.unavailable(new Gap("log of node " + nodeId, Gap.Kind.FAILED, failure));
+        return Observed.unavailable(new Gap("log of node " + nodeId, Gap.Category.FAILED, failure));
     }
 
     private static String podPath(NodeSet set, int nodeId) {

@@ -172,7 +172,7 @@ public final class MigrationObserver {
         } catch (IllegalArgumentException e) {
             // The lifecycle has no host for this node, which the run refuses before it changes anything.
             return Observed.unavailable(
-                    new Gap("host limits of node " + node, Gap.Kind.FAILED, String.valueOf(e.getMessage())));
+                    new Gap("host limits of node " + node, Gap.Category.FAILED, String.valueOf(e.getMessage())));
         }
     }
 
@@ -241,13 +241,13 @@ public final class MigrationObserver {
     private Observed<Optional<String>> readMigrationZnode() {
         if (sources.zooKeeper().isEmpty()) {
             return Observed.unavailable(
-                    new Gap("/migration in ZooKeeper", Gap.Kind.NOT_ASKED, "no ZooKeeper access is configured"));
+                    new Gap("/migration in ZooKeeper", Gap.Category.NOT_ASKED, "no ZooKeeper access is configured"));
         }
         try {
             return Observed.present(sources.zooKeeper().get().read(ZooKeeperNodes.Place.MIGRATION));
         } catch (ZooKeeperException e) {
             return Observed.unavailable(
-                    new Gap("/migration in ZooKeeper", Gap.Kind.FAILED, String.valueOf(e.getMessage())));
+                    new Gap("/migration in ZooKeeper", Gap.Category.FAILED, String.valueOf(e.getMessage())));
         }
     }
 }

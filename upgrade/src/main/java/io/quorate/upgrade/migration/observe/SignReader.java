@@ -56,7 +56,7 @@ final class SignReader {
                         .filter(node -> !modes.containsKey(node))
                         .forEach(node -> unobserved.add("broker " + node + " does not report its mode"));
         files.gaps().stream()
-                .filter(gap -> gap.kind() != Gap.Kind.UNREACHABLE)
+                .filter(gap -> gap.category() != Gap.Category.UNREACHABLE)
                 .forEach(gap -> unobserved.add(gap.describe()));
         Map<Integer, Boolean> controllers = readMigrationFlags(unobserved);
         OptionalInt state = controllers.isEmpty() ? OptionalInt.empty() : readMigrationState(controllers.keySet());

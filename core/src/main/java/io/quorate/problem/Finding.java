@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.result;
+package io.quorate.problem;
 
 import java.util.ArrayList;
 import java.util.List;
