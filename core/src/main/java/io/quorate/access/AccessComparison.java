@@ -66,7 +66,7 @@ final class AccessComparison {
             }
             drifts.add(new AccessDrift(
                     Kind.NOT_READABLE,
-                    gap.subject(),
+                    gap.subject().text(),
                     Reasons.from("could not be read: " + gap.category() + " (" + gap.cause() + ")", gap.cause()),
                     remedy(gap, howToEnable),
                     List.of()));

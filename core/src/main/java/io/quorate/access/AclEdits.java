@@ -42,7 +42,7 @@ final class AclEdits {
         for (Gap gap : state.access().acls().gaps()) {
             drifts.add(new AccessDrift(
                     Kind.NOT_READABLE,
-                    gap.subject(),
+                    gap.subject().text(),
                     Reasons.from("could not be read: " + gap.category() + " (" + gap.cause() + ")", gap.cause()),
                     "nothing is changed unless the ACLs can be read",
                     List.of()));

@@ -86,7 +86,8 @@ public record FailureImpact(
 
     /** {@return the impact as human-readable text} */
     public String describe() {
-        String unseen = String.join("; ", Repeats.similar(gaps, Gap::subject, Gap::describe));
+        String unseen =
+                String.join("; ", Repeats.similar(gaps, gap -> gap.subject().text(), Gap::describe));
         return "Without " + Text.named("node", new TreeSet<>(nodes)) + ": " + count(offline, "offline") + ", "
                 + count(underMinIsr, "under min.insync.replicas") + ", " + quorum.describe() + "."
                 + (gaps.isEmpty() ? "" : " The impact may be worse, because this could not be read: " + unseen + ".");

@@ -189,7 +189,7 @@ public final class RestartSafety {
     private static Optional<Gap> findUnansweredRequest(ClusterState state, int node) {
         Set<String> subjects = Set.of("configs of broker " + node, "log dirs of broker " + node);
         List<Gap> gaps = Stream.concat(state.brokerConfigs().gaps().stream(), state.logDirs().gaps().stream())
-                .filter(gap -> subjects.contains(gap.subject()))
+                .filter(gap -> subjects.contains(gap.subject().text()))
                 .toList();
         boolean hasResponded = state.brokerConfigs().orElse(Map.of()).containsKey(node)
                 || state.logDirs().orElse(Map.of()).containsKey(node)
@@ -206,7 +206,8 @@ public final class RestartSafety {
                 .map(node -> "configs of broker " + node)
                 .collect(Collectors.toSet());
         Stream.concat(
-                        state.brokerConfigs().gaps().stream().filter(gap -> ofOthers.contains(gap.subject())),
+                        state.brokerConfigs().gaps().stream()
+                                .filter(gap -> ofOthers.contains(gap.subject().text())),
                         state.reassignments().gaps().stream())
                 .filter(gap -> gap.category() == Gap.Category.UNREACHABLE || gap.category() == Gap.Category.FAILED)
                 .forEach(gap -> reasons.add(new UnsafeReason.NotObserved(gap)));

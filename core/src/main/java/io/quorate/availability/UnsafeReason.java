@@ -202,7 +202,7 @@ public sealed interface UnsafeReason extends Finding {
         @Override
         public Explanation explain() {
             return new Explanation(
-                    gap.subject(),
+                    gap.subject().text(),
                     "could not be read: " + gap.category() + " (" + gap.cause() + ").",
                     "Fix the cause and observe the cluster again; an unknown state is never treated as safe.");
         }

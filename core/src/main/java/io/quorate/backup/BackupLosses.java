@@ -71,7 +71,10 @@ final class BackupLosses {
     static List<Loss> find(ClusterBackup older, ClusterBackup newer) {
         BackupLosses search = new BackupLosses(older, newer);
         Predicate<String> mayHideTopic = mayHide(newer.topics().gaps(), GapSubjects::affectedTopic);
-        search.addHidden(backup -> backup.topics().orElse(Map.of()), mayHideTopic, Gap::topicSubject);
+        search.addHidden(
+                backup -> backup.topics().orElse(Map.of()),
+                mayHideTopic,
+                name -> Gap.topicSubject(name).text());
         Predicate<String> topicMayExist = mayHideTopic.or(newer.topics().orElse(Map.of())::containsKey);
         search.addHiddenOffsets(topicMayExist);
         for (ConfigScope scope : ConfigScope.values()) {
@@ -135,8 +138,9 @@ final class BackupLosses {
                         saved.keySet().stream(),
                         newer.racks().orElse(Map.of()).keySet().stream().map(String::valueOf))
                 .forEach(name -> namesBySubject.put(scope.subject(name), name));
-        Predicate<String> hasGap =
-                mayHide(newer.configs(scope).gaps(), gap -> Optional.ofNullable(namesBySubject.get(gap.subject())));
+        Predicate<String> hasGap = mayHide(
+                newer.configs(scope).gaps(),
+                gap -> Optional.ofNullable(namesBySubject.get(gap.subject().text())));
         // A broker that is down is not listed before Kafka 4.0, so its configs are missing without a gap of their own.
         // The brokers then have a gap, and the broker itself counts as lost.
         addHidden(
@@ -152,7 +156,7 @@ final class BackupLosses {
         groupIds.addAll(newer.groups().orElse(Map.of()).keySet());
         Predicate<String> mayHideGroup = mayHide(
                 groupGapsExceptStandingDenials(),
-                gap -> Optional.of(gap.subject().replaceFirst("^.*?\\bgroup ", ""))
+                gap -> Optional.of(gap.subject().text().replaceFirst("^.*?\\bgroup ", ""))
                         .filter(groupIds::contains));
         for (String groupId : older.groups().orElse(Map.of()).keySet()) {
             Observed<Map<TopicPartition, OffsetBackup>> seen = offsets(newer, groupId);
@@ -183,10 +187,11 @@ final class BackupLosses {
     private List<Gap> groupGapsExceptStandingDenials() {
         Set<String> deniedBefore = older.groups().gaps().stream()
                 .filter(gap -> gap.category() == Gap.Category.DENIED)
-                .map(Gap::subject)
+                .map(gap -> gap.subject().text())
                 .collect(Collectors.toSet());
         return newer.groups().gaps().stream()
-                .filter(gap -> gap.category() != Gap.Category.DENIED || !deniedBefore.contains(gap.subject()))
+                .filter(gap -> gap.category() != Gap.Category.DENIED
+                        || !deniedBefore.contains(gap.subject().text()))
                 .toList();
     }
 

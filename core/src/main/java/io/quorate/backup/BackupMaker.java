@@ -99,7 +99,7 @@ final class BackupMaker {
 
     /** Such a gap stays with its group only, because on the section it would say that other groups may be missing. */
     private static <T> Observed<T> withoutGapsOfShareGroups(Observed<T> groups) {
-        return Observations.withoutGaps(groups, gap -> GapSubjects.isHiddenShareOffsetsSubject(gap.subject()));
+        return Observations.withoutGaps(groups, GapSubjects::isOfHiddenShareOffsets);
     }
 
     private static GroupBackup group(ConsumerGroup group) {

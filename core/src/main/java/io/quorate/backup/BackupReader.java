@@ -9,6 +9,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.file.TextFile;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.StoredSubjects;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.common.acl.AclBinding;
 
@@ -101,11 +103,16 @@ final class BackupReader {
         return section(section, content -> content.list(part -> part.valueAs(type)));
     }
 
-    private static Gap gap(JsonTree gap) {
+    private static Gap gap(JsonTree json) {
+        Gap gap = new Gap(
+                StoredSubjects.parse(json.get("subject").text()),
+                json.get("kind").parse(Gap.Category::valueOf, "a gap kind"),
+                json.get("cause").text());
         return new Gap(
-                gap.get("subject").text(),
-                gap.get("kind").parse(Gap.Category::valueOf, "a gap kind"),
-                gap.get("cause").text());
+                gap.category(),
+                gap.reason(),
+                Optional.empty(),
+                gap.cause().startsWith("needs kafka-clients ")); // BRIDGE
     }
 
     static <T> Observed<T> section(JsonTree section, Function<JsonTree, T> translate) {

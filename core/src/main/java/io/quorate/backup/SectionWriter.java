@@ -74,7 +74,7 @@ final class SectionWriter {
 
     private void writeGap(Gap gap) throws IOException {
         json.writeStartObject();
-        json.writeStringField("subject", gap.subject());
+        json.writeStringField("subject", gap.subject().text());
         json.writeStringField("kind", gap.category().name());
         json.writeStringField("cause", gap.cause());
         json.writeEndObject();

@@ -19,7 +19,7 @@ public final class ClaimException extends KafkaOperationException {
     private final transient Optional<Gap> gap;
 
     ClaimException(String message, List<Claim> rivals, Optional<Gap> gap) {
-        super(Reasons.from(message, gap.stream().map(Gap::cause)), null);
+        super(Reasons.from(message, gap.stream().map(Gap::cause)), (Throwable) null); // BRIDGE
         this.rivals = rivals;
         this.gap = gap;
     }

@@ -21,7 +21,7 @@ public final class ClientAuditException extends KafkaOperationException {
                         + report.errors().stream()
                                 .map(AuditFinding::describe)
                                 .collect(Collectors.joining("\n  ", "\n  ", "")),
-                null);
+                (Throwable) null); // BRIDGE
         this.report = report;
     }
 

@@ -76,7 +76,9 @@ final class ClientTopicRules {
         Set<String> topics = context.audit().topics().orElseGet(() -> ServerRules.userTopics(cluster));
         Map<Flaw, Set<String>> flaws = new EnumMap<>(Flaw.class);
         if (writes && !named) {
-            visibilityGap(cluster).ifPresent(gap -> ServerRules.reportUnchecked(context, gap.subject(), gap.cause()));
+            visibilityGap(cluster)
+                    .ifPresent(gap ->
+                            ServerRules.reportUnchecked(context, gap.subject().text(), gap.cause()));
         }
         if (writes || named) {
             topics.forEach(topic -> addTopicFlaws(context, cluster, topic, flaws));

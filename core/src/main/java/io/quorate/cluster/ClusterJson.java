@@ -50,7 +50,7 @@ final class ClusterJson {
     }
 
     private static Object gap(Gap gap) {
-        return object("subject", gap.subject(), "kind", gap.category(), "cause", gap.cause());
+        return object("subject", gap.subject().text(), "kind", gap.category(), "cause", gap.cause());
     }
 
     private static Object claim(Claim claim) {

@@ -3,6 +3,7 @@ package io.quorate.cluster;
 
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Subject;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
@@ -87,8 +88,7 @@ public final class TopicVisibility {
      */
     public static TopicVisibility unknown(Gap reason) {
         // An ACL that hides a particular name contradicts the acknowledgement, even if the topic's broker is down.
-        boolean singledOut =
-                reason.category() == Gap.Category.DENIED && reason.subject().startsWith(Gap.topicSubject(""));
+        boolean singledOut = reason.category() == Gap.Category.DENIED && reason.subject() instanceof Subject.Topic;
         String remedy = Reasons.isOfFailedLogin(reason.cause())
                 ? "Correct the login"
                 : singledOut

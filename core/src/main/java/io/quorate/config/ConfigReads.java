@@ -214,7 +214,7 @@ final class ConfigReads {
     private static boolean isUnreachable(int nodeId, List<Gap> gaps) {
         return gaps.stream()
                 .anyMatch(gap -> gap.category() == Gap.Category.UNREACHABLE
-                        && gap.subject().equals(brokerSubject(nodeId)));
+                        && gap.subject().text().equals(brokerSubject(nodeId)));
     }
 
     private ClusterState observeClusterFor(ConfigUpdate change, boolean reachesTopics) {

@@ -108,10 +108,13 @@ public final class ElectionPlan extends AbstractPlan {
     @Override
     public String describe() {
         List<String> lines = new ArrayList<>();
-        lines.addAll(Repeats.similar(problems, Gap::subject, gap -> "Refused: " + gap.subject() + ": " + gap.cause()));
+        lines.addAll(Repeats.similar(
+                problems, gap -> gap.subject().text(), gap -> "Refused: " + gap.subject() + ": " + gap.cause()));
         lines.addAll(Repeats.same(choices, Choice::partition, choice -> text(choice) + commits(choice)));
-        lines.addAll(Repeats.similar(leftOut, Gap::subject, gap -> "Skipped: " + gap.subject() + ": " + gap.cause()));
-        lines.addAll(Repeats.similar(basis.commits().gaps(), Gap::subject, gap -> "Could not read " + gap.describe()));
+        lines.addAll(Repeats.similar(
+                leftOut, gap -> gap.subject().text(), gap -> "Skipped: " + gap.subject() + ": " + gap.cause()));
+        lines.addAll(Repeats.similar(
+                basis.commits().gaps(), gap -> gap.subject().text(), gap -> "Could not read " + gap.describe()));
         if (!basis.notNeeded().isEmpty()) {
             lines.add("Partitions that have a leader and need no election: "
                     + basis.notNeeded().size());

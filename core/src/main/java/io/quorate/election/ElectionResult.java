@@ -6,6 +6,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.result.ResultJson;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.topic.ByPartition;
@@ -109,7 +110,8 @@ public final class ElectionResult implements OperationResult {
     public String describe() {
         List<String> lines = new ArrayList<>();
         lines.add("Leaders elected: " + elected.size() + "; no election needed: " + notNeeded.size() + ".");
-        lines.addAll(Repeats.similar(failures, Gap::subject, gap -> "Failed: " + gap.subject() + ": " + gap.cause()));
+        lines.addAll(Repeats.similar(
+                failures, gap -> gap.subject().text(), gap -> "Failed: " + gap.subject() + ": " + gap.cause()));
         String blocked =
                 InternalTopics.consumerImpact(elected.keySet()) + InternalTopics.producerImpact(elected.keySet());
         if (type == ElectionType.UNCLEAN && !blocked.isEmpty()) {
@@ -138,7 +140,7 @@ public final class ElectionResult implements OperationResult {
     /** {@return the result as JSON, with {@code elected}, {@code notNeeded}, {@code failures} and {@code commitsBeyondEnd}} */
     @Override
     public String toJson() {
-        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
+        return JsonWriter.lines(ResultJson.begin(this)
                 .put(
                         "elected",
                         JsonParts.array(

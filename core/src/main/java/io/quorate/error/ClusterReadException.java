@@ -2,7 +2,6 @@
 package io.quorate.error;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +19,7 @@ public final class ClusterReadException extends KafkaOperationException {
      * @param cause the underlying Kafka exception, or {@code null}
      */
     public ClusterReadException(Gap gap, @Nullable Throwable cause) {
-        super(message(gap), cause);
+        super(message(gap), List.of(gap), cause);
         this.gaps = List.of(gap);
     }
 
@@ -30,12 +29,12 @@ public final class ClusterReadException extends KafkaOperationException {
      * @param gaps the failed reads, each with its reason; must not be empty
      */
     public ClusterReadException(List<Gap> gaps) {
-        super(Reasons.concat(message(gaps.getFirst()), Text.more(gaps.size() - 1, "; ")), null);
+        super(message(gaps.getFirst()) + Text.more(gaps.size() - 1, "; "), gaps);
         this.gaps = List.copyOf(gaps);
     }
 
     private static String message(Gap gap) {
-        return Reasons.concat("Could not read ", gap.subject(), ": ", gap.cause());
+        return "Could not read " + gap.subject() + ": " + gap.cause();
     }
 
     /** {@return everything that could not be read, starting with {@link #gap()}} */

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.error;
 
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
+
 /**
  * Indicates that a change was refused because it has a risk, such as data loss, that the caller has not explicitly accepted. Quorate does
  * not throw this exception directly: catch {@link KafkaOperationException} and look at its {@code getCause()}. If the operation failed for
@@ -15,6 +19,10 @@ public final class ConsentRequiredException extends KafkaOperationException {
      * @param message what was not done, and why
      */
     public ConsentRequiredException(String message) {
-        super(message, null);
+        this(Reason.needsConsent(new Subject.Cluster(), message));
+    }
+
+    ConsentRequiredException(Problem problem) {
+        super(problem);
     }
 }

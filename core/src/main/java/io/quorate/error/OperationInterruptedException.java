@@ -14,6 +14,8 @@ public final class OperationInterruptedException extends KafkaOperationException
      * @param what a description of what the thread was waiting for
      */
     public OperationInterruptedException(String what) {
-        super("Interrupted while waiting for " + what + ". Operations already started on the cluster continue.", null);
+        super(
+                "Interrupted while waiting for " + what + ". Operations already started on the cluster continue.",
+                (Throwable) null); // BRIDGE
     }
 }

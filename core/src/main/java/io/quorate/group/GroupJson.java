@@ -5,6 +5,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.result.ResultJson;
 import io.quorate.internal.topic.ByPartition;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +54,7 @@ final class GroupJson {
     }
 
     static String result(ResetResult result) {
-        return JsonWriter.lines(JsonParts.beginResult(result.isSuccess(), result.describe())
+        return JsonWriter.lines(ResultJson.begin(result)
                 .put("groupId", result.plan().request().groupId())
                 .put("applied", JsonParts.array(result.applied(), GroupJson::change))
                 .put("problems", JsonParts.array(result.problems(), GroupJson::problem)));
@@ -95,7 +96,7 @@ final class GroupJson {
     }
 
     static JsonObject problem(ResetProblem problem) {
-        return JsonObject.of("kind", problem.kind().name())
+        return JsonObject.of("kind", problem.category().name())
                 .put("subject", problem.subject())
                 .put("detail", problem.detail());
     }

@@ -15,7 +15,7 @@ public final class GroupResetException extends KafkaOperationException {
      * @param result a result with problems
      */
     public GroupResetException(ResetResult result) {
-        super(result.describe(), null);
+        super(result.describe(), (Throwable) null); // BRIDGE
         this.result = result;
     }
 

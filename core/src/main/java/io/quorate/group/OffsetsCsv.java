@@ -98,7 +98,7 @@ public final class OffsetsCsv {
     }
 
     private static String lines(ResetPlan plan, String prefix) {
-        if (plan.problems().stream().anyMatch(problem -> problem.kind() != ResetProblem.Kind.GROUP_NOT_EMPTY)) {
+        if (plan.problems().stream().anyMatch(problem -> problem.category() != ResetProblem.Category.GROUP_NOT_EMPTY)) {
             throw new IllegalArgumentException("Cannot export the offsets of a refused plan: " + plan.describe()
                     + "To export other groups, leave this plan out.");
         }

@@ -57,12 +57,12 @@ final class ResetDecision {
         decision.addGroupProblems();
         if (observed.commits().value().isEmpty()) {
             decision.addProblem(
-                    ResetProblem.Kind.UNREADABLE,
+                    ResetProblem.Category.UNREADABLE,
                     "committed offsets of group " + request.groupId(),
                     observed.commits().gaps().getFirst().describe());
         } else if (observed.logs().isEmpty()) {
             decision.addProblem(
-                    ResetProblem.Kind.NOTHING_MEANT,
+                    ResetProblem.Category.NOTHING_MEANT,
                     "group " + request.groupId(),
                     decision.whyNothingIsSelected() + "; name the topics or partitions in the request");
         } else {
@@ -107,7 +107,7 @@ final class ResetDecision {
         Map<TopicPartition, Long> commits = observed.commits().orElse(Map.of());
         if (observed.commits().value().isEmpty()) {
             decision.addProblem(
-                    ResetProblem.Kind.UNREADABLE,
+                    ResetProblem.Category.UNREADABLE,
                     "committed offsets of group " + plan.request().groupId(),
                     observed.commits().gaps().getFirst().describe());
             return decision.problems;
@@ -117,7 +117,7 @@ final class ResetDecision {
             OptionalLong planned = plan.basis().commitAtPlanning(change);
             if (!now.equals(planned)) {
                 decision.addProblem(
-                        ResetProblem.Kind.MOVED_SINCE,
+                        ResetProblem.Category.MOVED_SINCE,
                         change.partition().toString(),
                         "its committed offset has changed from " + describeOffset(planned) + " to "
                                 + describeOffset(now) + "; plan again");
@@ -130,7 +130,7 @@ final class ResetDecision {
                     && log.filter(range -> range.acknowledged() > plan.basis().acknowledged(change.partition()))
                             .isPresent()) {
                 decision.addProblem(
-                        ResetProblem.Kind.MOVED_SINCE,
+                        ResetProblem.Category.MOVED_SINCE,
                         change.partition().toString(),
                         "the group has acknowledged more records since the plan was made; plan again");
             }
@@ -158,7 +158,7 @@ final class ResetDecision {
         rangeOrAddProblem(partition)
                 .filter(range -> commit.orElse(range.end()) + range.acknowledged() > range.start())
                 .ifPresent(range -> addProblem(
-                        ResetProblem.Kind.MOVED_SINCE,
+                        ResetProblem.Category.MOVED_SINCE,
                         partition.toString(),
                         "it was added after the plan was made, so the reset of the whole topic would miss its records;"
                                 + " plan again"));
@@ -172,7 +172,7 @@ final class ResetDecision {
         return offset.isPresent() ? String.valueOf(offset.getAsLong()) : "none";
     }
 
-    private void addProblem(ResetProblem.Kind kind, String subject, String detail) {
+    private void addProblem(ResetProblem.Category kind, String subject, String detail) {
         problems.add(new ResetProblem(kind, subject, detail));
     }
 
@@ -181,7 +181,7 @@ final class ResetDecision {
         Observed<Optional<ResetObservation.Standing>> group = observed.group();
         if (group.value().isEmpty()) {
             addProblem(
-                    ResetProblem.Kind.UNREADABLE,
+                    ResetProblem.Category.UNREADABLE,
                     subject,
                     group.gaps().getFirst().describe());
             return;
@@ -190,7 +190,7 @@ final class ResetDecision {
         if (standing.isEmpty()) {
             if (!request.mayCreate()) {
                 addProblem(
-                        ResetProblem.Kind.GROUP_MISSING,
+                        ResetProblem.Category.GROUP_MISSING,
                         subject,
                         "the group does not exist; correct the name, or use createGroup() in the request. That creates a"
                                 + " classic group, which share consumers cannot join: create a share group with Admin.alterShareGroupOffsets");
@@ -201,7 +201,7 @@ final class ResetDecision {
         int members = standing.get().members();
         if (phase != GroupPhase.EMPTY && phase != GroupPhase.DEAD) {
             addProblem(
-                    ResetProblem.Kind.GROUP_NOT_EMPTY,
+                    ResetProblem.Category.GROUP_NOT_EMPTY,
                     subject,
                     "it is " + phase + " with " + (members < 0 ? "unknown members" : Text.count(members, "member"))
                             + "; stop its consumers first");
@@ -212,7 +212,7 @@ final class ResetDecision {
         Observed<ResetObservation.Range> log = observed.logs().get(partition);
         if (log == null || log.value().isEmpty()) {
             addProblem(
-                    ResetProblem.Kind.UNREADABLE,
+                    ResetProblem.Category.UNREADABLE,
                     partition.toString(),
                     log == null
                             ? "its log offsets were not requested"
@@ -296,7 +296,7 @@ final class ResetDecision {
 
     private void addOutOfRangeProblem(TopicPartition partition, long wanted, ResetObservation.Range range) {
         addProblem(
-                ResetProblem.Kind.OUT_OF_RANGE,
+                ResetProblem.Category.OUT_OF_RANGE,
                 partition.toString(),
                 "offset " + wanted + " is outside the log (" + range.start() + " to " + range.end()
                         + "); choose another offset, or use OutOfRange.CLAMP");
@@ -319,7 +319,7 @@ final class ResetDecision {
         Long offset = each.offsets().get(partition);
         if (offset == null) {
             addProblem(
-                    ResetProblem.Kind.NO_COMMIT,
+                    ResetProblem.Category.NO_COMMIT,
                     partition.toString(),
                     "the target has no offset for this partition; remove it from the request");
         }
@@ -329,7 +329,7 @@ final class ResetDecision {
     private Optional<Long> resolveShift(TopicPartition partition, OptionalLong from, long by) {
         if (from.isEmpty()) {
             addProblem(
-                    ResetProblem.Kind.NO_COMMIT,
+                    ResetProblem.Category.NO_COMMIT,
                     partition.toString(),
                     "there is no committed offset to start from; remove the partition from the request, or reset it"
                             + " to earliest or latest");
@@ -345,7 +345,7 @@ final class ResetDecision {
         Observed<Long> found = observed.atTime().get(partition);
         if (found == null || found.value().isEmpty()) {
             addProblem(
-                    ResetProblem.Kind.UNREADABLE,
+                    ResetProblem.Category.UNREADABLE,
                     partition.toString(),
                     found == null
                             ? "the offset for the timestamp was not requested"
@@ -356,7 +356,7 @@ final class ResetDecision {
         if (found.gaps().stream().anyMatch(gap -> gap.category() == Gap.Category.UNSUPPORTED)
                 && request.outOfRange() == ResetRequest.OutOfRange.REFUSE) {
             addProblem(
-                    ResetProblem.Kind.UNREADABLE,
+                    ResetProblem.Category.UNREADABLE,
                     partition.toString(),
                     found.gaps().getFirst().cause() + ", so the age of its records is unknown; reset it to an offset,"
                             + " earliest or latest, or use OutOfRange.CLAMP to reread its whole log");
@@ -378,7 +378,7 @@ final class ResetDecision {
             return Optional.of(range.end());
         }
         addProblem(
-                ResetProblem.Kind.AFTER_LAST_RECORD,
+                ResetProblem.Category.AFTER_LAST_RECORD,
                 partition.toString(),
                 inFuture
                         ? "the timestamp is in the future; correct it, reset to latest, or use OutOfRange.CLAMP"

@@ -37,12 +37,12 @@ final class ResetOrigin {
         PlanOrigin now = observed.value().get();
         Optional<String> mismatch = ClusterMismatch.find(planned.clusterId(), now.clusterId());
         if (mismatch.isPresent()) {
-            return List.of(new ResetProblem(ResetProblem.Kind.MOVED_SINCE, "cluster", mismatch.get()));
+            return List.of(new ResetProblem(ResetProblem.Category.MOVED_SINCE, "cluster", mismatch.get()));
         }
         return planned.topicIds().entrySet().stream()
                 .filter(topic -> !topic.getValue().equals(now.topicIds().get(topic.getKey())))
                 .map(topic -> new ResetProblem(
-                        ResetProblem.Kind.MOVED_SINCE,
+                        ResetProblem.Category.MOVED_SINCE,
                         "topic " + topic.getKey(),
                         "it was deleted or recreated after the plan was made; plan again"))
                 .toList();
@@ -50,7 +50,8 @@ final class ResetOrigin {
 
     static List<ResetProblem> unreadable(Observed<?> observed) {
         return observed.gaps().stream()
-                .map(gap -> new ResetProblem(ResetProblem.Kind.UNREADABLE, gap.subject(), gap.cause()))
+                .map(gap -> new ResetProblem(
+                        ResetProblem.Category.UNREADABLE, gap.subject().text(), gap.cause()))
                 .toList();
     }
 }

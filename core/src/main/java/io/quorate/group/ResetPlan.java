@@ -119,7 +119,7 @@ public final class ResetPlan extends AbstractPlan {
 
     /** Whether the only problem is that the group has members, so that the plan can be applied once they have stopped. */
     boolean needsOnlyAStop() {
-        return problems.size() == 1 && problems.getFirst().kind() == ResetProblem.Kind.GROUP_NOT_EMPTY;
+        return problems.size() == 1 && problems.getFirst().category() == ResetProblem.Category.GROUP_NOT_EMPTY;
     }
 
     @Override

@@ -3,7 +3,11 @@ package io.quorate.group;
 
 import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.text.Reasons;
-import io.quorate.problem.Finding;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.StoredSubjects;
+import io.quorate.problem.Subject;
+import java.util.Optional;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
@@ -11,15 +15,14 @@ import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 /**
  * A reason why an offset reset was refused or failed.
  *
- * @param kind the kind of problem
- * @param subject the group or the partition
- * @param detail the details and the remedy
+ * @param category the category of problem
+ * @param reason the kind, the group or the partition, and the details with the remedy
  */
-public record ResetProblem(Kind kind, String subject, String detail) implements Finding {
+public record ResetProblem(Category category, Reason reason) implements Problem {
     /**
-     * The kind of problem.
+     * The category of problem.
      */
-    public enum Kind {
+    public enum Category {
         /** There is no such group. */
         GROUP_MISSING,
         /** The group has active members, which would ignore or overwrite the new offsets. */
@@ -49,32 +52,49 @@ public record ResetProblem(Kind kind, String subject, String detail) implements 
         NOT_WRITTEN
     }
 
-    /** {@return {@code ERROR}: every problem makes the reset fail} */
     @Override
-    public Level level() {
-        return Level.ERROR;
+    public Kind kind() {
+        return reason.kind();
+    }
+
+    @Override
+    public Subject subject() {
+        return reason.subject();
+    }
+
+    @Override
+    public Optional<Class<? extends Throwable>> errorType() {
+        return reason.errorType();
+    }
+
+    /** {@return the details and the remedy} */
+    public String detail() {
+        return reason.message();
     }
 
     @Override
     public String message() {
-        return subject + ": " + detail;
+        return subject() + ": " + detail();
     }
 
-    /** {@return an empty string, because the message includes the remedy} */
-    @Override
-    public String remedy() {
-        return "";
+    /** BRIDGE. */
+    public ResetProblem(Category category, String subject, String detail) {
+        this(
+                category,
+                Reasons.toProblem(
+                        StoredSubjects.parse(subject),
+                        switch (category) {
+                            case GROUP_MISSING -> Reasons.typed(detail, GroupIdNotFoundException::new);
+                            case GROUP_NOT_EMPTY -> Reasons.typed(detail, GroupNotEmptyException::new);
+                            case OUT_OF_RANGE, AFTER_LAST_RECORD ->
+                                Reasons.typed(detail, OffsetOutOfRangeException::new);
+                            case MOVED_SINCE -> Reasons.typed(detail, OutdatedPlanException::new);
+                            default -> detail;
+                        }));
     }
 
     /** {@return one human-readable line} */
     public String describe() {
-        String text = kind + " " + message();
-        return switch (kind) {
-            case GROUP_MISSING -> Reasons.typed(text, GroupIdNotFoundException::new);
-            case GROUP_NOT_EMPTY -> Reasons.typed(text, GroupNotEmptyException::new);
-            case OUT_OF_RANGE, AFTER_LAST_RECORD -> Reasons.typed(text, OffsetOutOfRangeException::new);
-            case MOVED_SINCE -> Reasons.typed(text, OutdatedPlanException::new);
-            default -> Reasons.from(text, detail);
-        };
+        return Reasons.carry(withMessage(category + " " + message())); // BRIDGE
     }
 }

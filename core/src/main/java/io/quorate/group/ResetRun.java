@@ -100,10 +100,10 @@ final class ResetRun {
      * group has members, or was deleted after it was listed.
      */
     static boolean hasNoCommits(ResetPlan plan) {
-        List<ResetProblem.Kind> kinds =
-                plan.problems().stream().map(ResetProblem::kind).toList();
-        return kinds.contains(ResetProblem.Kind.NOTHING_MEANT)
-                && !kinds.contains(ResetProblem.Kind.UNREADABLE)
+        List<ResetProblem.Category> kinds =
+                plan.problems().stream().map(ResetProblem::category).toList();
+        return kinds.contains(ResetProblem.Category.NOTHING_MEANT)
+                && !kinds.contains(ResetProblem.Category.UNREADABLE)
                 && !ResetNotes.mayMissCommits(plan);
     }
 
@@ -198,7 +198,7 @@ final class ResetRun {
                 }));
         List<ResetProblem> problems = new ArrayList<>();
         failures.forEach((change, error) -> problems.add(new ResetProblem(
-                ResetProblem.Kind.NOT_WRITTEN, change.partition().toString(), AdminErrors.reason(error))));
+                ResetProblem.Category.NOT_WRITTEN, change.partition().toString(), AdminErrors.reason(error))));
         return new ResetResult(
                 plan,
                 plan.changes().stream()

@@ -101,7 +101,7 @@ final class ResetTruncation {
                             .boundary()
                             .objectionTo(target)
                             .ifPresent(reason -> problems.add(new ResetProblem(
-                                    ResetProblem.Kind.MOVED_SINCE,
+                                    ResetProblem.Category.MOVED_SINCE,
                                     log.partition().toString(),
                                     reason)));
                 }
@@ -134,7 +134,7 @@ final class ResetTruncation {
                         .filter(unreachableLogs::contains)
                         .sorted(ByPartition.ORDER)
                         .map(partition -> new ResetProblem(
-                                ResetProblem.Kind.UNREADABLE,
+                                ResetProblem.Category.UNREADABLE,
                                 partition.toString(),
                                 "its log could not be checked for newer records; try again when its leader responds"))
                         .toList();

@@ -8,13 +8,14 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.poll.Poller;
+import io.quorate.problem.Subject;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,7 +27,7 @@ record ChangedTopics(AdminCalls calls, TopicReader topicReader, ConfigReader con
 
     /** Reads such topics again. One counts as deleted only if a new listing lacks it too; otherwise its gap stays. */
     ClusterState resolve(ClusterState state, Set<String> listed) {
-        Set<String> subjects = Stream.concat(state.topics().gaps().stream(), state.topicConfigs().gaps().stream())
+        Set<Subject> subjects = Stream.concat(state.topics().gaps().stream(), state.topicConfigs().gaps().stream())
                 .filter(gap -> gap.category() == Gap.Category.VANISHED)
                 .map(Gap::subject)
                 .collect(Collectors.toSet());
@@ -57,14 +58,14 @@ record ChangedTopics(AdminCalls calls, TopicReader topicReader, ConfigReader con
             Observed<Map<String, T>> first,
             Observed<Map<String, T>> second,
             Set<String> deleted,
-            UnaryOperator<String> subject) {
+            Function<String, Subject> subject) {
         if (first.value().isEmpty()) {
             return first;
         }
         Map<String, T> values = new HashMap<>(first.value().get());
         values.putAll(second.orElse(Map.of()));
         values.keySet().removeAll(deleted);
-        Set<String> resolved = Stream.concat(deleted.stream(), second.orElse(Map.of()).keySet().stream())
+        Set<Subject> resolved = Stream.concat(deleted.stream(), second.orElse(Map.of()).keySet().stream())
                 .map(subject)
                 .collect(Collectors.toSet());
         return Observed.of(

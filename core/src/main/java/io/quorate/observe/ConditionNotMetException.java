@@ -23,7 +23,7 @@ public final class ConditionNotMetException extends KafkaOperationException {
                                 + Text.count(missing.size(), "unmet condition") + ": " + Text.clauses(missing, SHOWN)
                                 + ".",
                         missing.stream()),
-                null);
+                (Throwable) null); // BRIDGE
         this.missing = new ArrayList<>(missing);
     }
 

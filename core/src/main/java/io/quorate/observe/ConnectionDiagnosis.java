@@ -2,8 +2,8 @@
 package io.quorate.observe;
 
 import io.quorate.internal.admin.ClientContext;
-import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.result.ResultJson;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.unit.Durations;
 import io.quorate.result.OperationResult;
@@ -182,7 +182,7 @@ public final class ConnectionDiagnosis implements OperationResult {
      */
     @Override
     public String toJson() {
-        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
+        return JsonWriter.lines(ResultJson.begin(this)
                 .put("problem", problem().map(ConnectionProblem::name))
                 .put("summary", summary)
                 .put("remedy", remedy)

@@ -7,6 +7,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.problem.Subject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -111,7 +112,7 @@ record StaleIsrRecheck(AdminCalls calls) {
         later.gaps().stream()
                 .filter(gap -> allowsVerdict || gap.category() == Gap.Category.VANISHED)
                 .forEach(gaps::add);
-        Set<String> failed = later.gaps().stream()
+        Set<Subject> failed = later.gaps().stream()
                 .filter(gap -> gap.category() != Gap.Category.VANISHED)
                 .map(Gap::subject)
                 .collect(Collectors.toSet());

@@ -4,7 +4,7 @@ package io.quorate.problem;
 import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
 
-/** The part of a cluster that a consent is about. Its {@link #text()} has the words that plans use for it, and {@link #parse} reads them. */
+/** The part of a cluster that a consent or a problem is about. Its {@link #text()} has the words that plans use for it, and {@link #parse} reads those of a consent. */
 public sealed interface Subject {
     /** {@return the words for this subject in plans and tickets, such as {@code topic orders}} */
     String text();
@@ -26,6 +26,11 @@ public sealed interface Subject {
         public String text() {
             return "the cluster";
         }
+
+        @Override
+        public String toString() {
+            return text();
+        }
     }
 
     /**
@@ -37,6 +42,11 @@ public sealed interface Subject {
         @Override
         public String text() {
             return "broker " + nodeId;
+        }
+
+        @Override
+        public String toString() {
+            return text();
         }
     }
 
@@ -55,6 +65,57 @@ public sealed interface Subject {
         public String text() {
             return "topic " + name;
         }
+
+        @Override
+        public String toString() {
+            return text();
+        }
+    }
+
+    /**
+     * A partition.
+     *
+     * @param name its topic and index
+     */
+    record Partition(TopicPartition name) implements Subject {
+        @Override
+        public String text() {
+            return name.toString();
+        }
+
+        @Override
+        public String toString() {
+            return text();
+        }
+    }
+
+    /**
+     * A part or a property of another subject, such as {@code configs of topic orders} or {@code last write to orders-0}.
+     *
+     * @param name what it is, such as {@code configs}
+     * @param preposition what joins the name to the whole in the text
+     * @param whole the subject that it belongs to
+     */
+    record Part(String name, String preposition, Subject whole) implements Subject {
+        /**
+         * Creates a part whose preposition is "of".
+         *
+         * @param name what it is
+         * @param whole the subject that it belongs to
+         */
+        public Part(String name, Subject whole) {
+            this(name, "of", whole);
+        }
+
+        @Override
+        public String text() {
+            return name + " " + preposition + " " + whole.text();
+        }
+
+        @Override
+        public String toString() {
+            return text();
+        }
     }
 
     /**
@@ -66,6 +127,11 @@ public sealed interface Subject {
         @Override
         public String text() {
             return "group " + groupId;
+        }
+
+        @Override
+        public String toString() {
+            return text();
         }
     }
 
@@ -80,6 +146,11 @@ public sealed interface Subject {
         public String text() {
             return "group " + groupId + " in " + partition;
         }
+
+        @Override
+        public String toString() {
+            return text();
+        }
     }
 
     /**
@@ -93,6 +164,11 @@ public sealed interface Subject {
         public String text() {
             return (owner instanceof Cluster ? "cluster-wide defaults" : "configs of " + owner.text()) + " " + key;
         }
+
+        @Override
+        public String toString() {
+            return text();
+        }
     }
 
     /**
@@ -104,6 +180,11 @@ public sealed interface Subject {
         @Override
         public String text() {
             return name;
+        }
+
+        @Override
+        public String toString() {
+            return text();
         }
     }
 
@@ -117,6 +198,11 @@ public sealed interface Subject {
         public String text() {
             return "quota of " + entity;
         }
+
+        @Override
+        public String toString() {
+            return text();
+        }
     }
 
     /**
@@ -128,6 +214,11 @@ public sealed interface Subject {
         @Override
         public String text() {
             return "acl " + rule;
+        }
+
+        @Override
+        public String toString() {
+            return text();
         }
     }
 
@@ -141,6 +232,11 @@ public sealed interface Subject {
         public String text() {
             return pattern;
         }
+
+        @Override
+        public String toString() {
+            return text();
+        }
     }
 
     /**
@@ -148,5 +244,10 @@ public sealed interface Subject {
      *
      * @param text the words for it
      */
-    record Other(String text) implements Subject {}
+    record Other(String text) implements Subject {
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Says what a risk or a problem is about: see {@link io.quorate.problem.Subject}. */
+/** Says what was found, what went wrong and what it is about: see {@link io.quorate.problem.Problem}. */
 @CheckReturnValue
 @NullMarked
 package io.quorate.problem;

@@ -12,6 +12,7 @@ import io.quorate.internal.admin.Reply;
 import io.quorate.internal.gap.DiagnosedGap;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Subject;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.List;
@@ -69,7 +70,7 @@ record ClusterAccess(AdminCalls calls, ClientSettings settings, BooleanSupplier 
     }
 
     static Gap gap(String topic, KafkaException error) {
-        String subject = Gap.topicSubject(topic);
+        Subject subject = Gap.topicSubject(topic);
         if (isMissing(error)) {
             return new Gap(
                     subject,

@@ -33,15 +33,17 @@ public abstract class AbstractPlan implements Plan {
         SortedMap<String, String> facts = facts();
         return approval()
                 .writeTicket(addDetails(PlanFacts.beginJson(isExecutable(), facts)
-                        .put(
-                                "requiredConsents",
-                                JsonParts.array(
-                                        requiredConsents(),
-                                        consent -> JsonObject.of(
-                                                        "subject",
-                                                        consent.subject().text())
-                                                .put("risk", consent.risk())
-                                                .put("text", consent.text())))));
+                                .put(
+                                        "requiredConsents",
+                                        JsonParts.array(
+                                                requiredConsents(),
+                                                consent -> JsonObject.of(
+                                                                "subject",
+                                                                consent.subject()
+                                                                        .text())
+                                                        .put("risk", consent.risk())
+                                                        .put("text", consent.text()))))
+                        .put(JsonParts.TYPED_PROBLEMS, JsonParts.problems(problems())));
     }
 
     @Override

@@ -3,14 +3,14 @@ package io.quorate.result;
 
 import io.quorate.error.KafkaOperationException;
 
-/** Thrown by {@link OperationResult#throwIfFailed()}. */
+/** Thrown by {@link OperationResult#requireSuccess()}. */
 public final class OperationFailedException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 
     private final transient OperationResult result;
 
     OperationFailedException(OperationResult result) {
-        super(result instanceof Summary summary ? summary.shortened() : result.describe(), null);
+        super(result instanceof CombinedResult combined ? combined.shortened() : result.describe(), result.problems());
         this.result = result;
     }
 

@@ -3,6 +3,8 @@ package io.quorate.result;
 
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.problem.Finding;
+import io.quorate.problem.HasProblems;
+import io.quorate.problem.Problem;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -18,7 +20,7 @@ import java.util.SortedMap;
  * <p>Only a planner creates a plan, so that each plan has all the assumptions that {@code apply} checks. For the same reason, a plan equals
  * only itself. Compare plans with {@link #requireSameAs}. Plans are immutable and thread-safe.
  */
-public interface Plan {
+public interface Plan extends HasProblems {
     /**
      * {@return {@code true} unless a problem blocks the plan as a whole} An executable plan may be empty. It may also have risky changes
      * that are applied only if the caller consents to the risk.
@@ -27,6 +29,24 @@ public interface Plan {
 
     /** {@return the plan's problems, and warnings for its reviewer} */
     List<Finding> findings();
+
+    /**
+     * {@return why applying the plan would not do all that was asked} A plan that is not executable always has a problem. An executable
+     * plan of topics, access or a restore has one for each change that it leaves out. A consent that is passed to {@code apply} is no
+     * problem of the plan; see {@link #requiredConsents()}.
+     */
+    @Override
+    default List<? extends Problem> problems() {
+        return List.of(); // BRIDGE
+    }
+
+    /**
+     * {@return what planning could not check, and went on without} For example, brokers do not validate a change for a principal that may
+     * not make it. The plan stays executable, because another principal may apply it.
+     */
+    default List<? extends Problem> unverified() {
+        return List.of();
+    }
 
     /**
      * Returns the consents that this plan lacks. Giving exactly these is enough: no change then waits for a consent, unless the cluster has

@@ -2,9 +2,9 @@
 package io.quorate.result;
 
 import io.quorate.error.KafkaOperationException;
-import io.quorate.error.OutdatedPlanException;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,12 +20,12 @@ public final class PlanChangedException extends KafkaOperationException {
 
     PlanChangedException(List<String> changes) {
         super(
-                Reasons.typed(
-                        "The plan is not the one that was approved, so nothing was changed:"
-                                + String.join("", Text.lines(changes, 20, "\n  "))
-                                + "\nPlan again, and review the new plan.",
-                        OutdatedPlanException::new),
-                null);
+                "The plan is not the one that was approved, so nothing was changed:"
+                        + String.join("", Text.lines(changes, 20, "\n  "))
+                        + "\nPlan again, and review the new plan.",
+                changes.stream()
+                        .map(change -> Reason.outdated(new Subject.Other("plan"), change))
+                        .toList());
         this.changes = new ArrayList<>(changes);
     }
 

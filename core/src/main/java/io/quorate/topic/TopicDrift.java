@@ -130,7 +130,7 @@ public sealed interface TopicDrift extends Finding {
                 case DENIED ->
                     FailedLogins.remedyForDenial(
                             gap,
-                            gap.subject().equals(TopicValidation.REASSIGNMENTS)
+                            gap.subject().text().equals(TopicValidation.REASSIGNMENTS)
                                     ? "grant this principal DESCRIBE on the cluster (ACL),"
                                             + " or reassign the replicas of a lost broker and check again when all are in sync"
                                     : "grant this principal DESCRIBE and DESCRIBE_CONFIGS on the topic (ACLs)");

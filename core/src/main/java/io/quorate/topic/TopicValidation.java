@@ -13,6 +13,7 @@ import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.topic.InternalTopics;
 import io.quorate.internal.topic.StreamsApplications;
+import io.quorate.problem.Subject;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,8 +38,8 @@ final class TopicValidation {
     private final TopicPolicies policies;
     private final ClusterState state;
     private final Map<String, Topic> observedTopics;
-    private final Map<String, Gap> topicGaps = new HashMap<>();
-    private final Map<String, Gap> configGaps = new HashMap<>();
+    private final Map<Subject, Gap> topicGaps = new HashMap<>();
+    private final Map<Subject, Gap> configGaps = new HashMap<>();
     private final List<TopicDrift> drifts = new ArrayList<>();
     private int compared;
 
@@ -141,7 +142,10 @@ final class TopicValidation {
 
     /** Reports the gaps that remain after those of declared topics were taken out. A rule or a pattern may apply to their topics. */
     private void addRemainingTopicGaps() {
-        topicGaps.values().forEach(gap -> drifts.add(new TopicDrift.NotReadable(gap.subject(), gap)));
+        topicGaps
+                .values()
+                .forEach(gap ->
+                        drifts.add(new TopicDrift.NotReadable(gap.subject().text(), gap)));
     }
 
     private void compare(TopicPolicy policy, Topic topic) {

@@ -17,7 +17,7 @@ public final class TopicsViolatedException extends KafkaOperationException {
      * @param details the violations, and why any attempt to fix them failed
      */
     public TopicsViolatedException(TopicReport report, String details) {
-        super(Reasons.from("Topics are not as declared: " + details, details), null);
+        super(Reasons.from("Topics are not as declared: " + details, details), (Throwable) null); // BRIDGE
         this.report = report;
     }
 

@@ -103,7 +103,9 @@ class ClusterBackupTest {
                         .build()
                         .isComplete())
                 .isFalse();
-        assertThat(whole().gaps()).extracting(Gap::subject).contains("configs of topic payments", "end of orders-1");
+        assertThat(whole().gaps())
+                .extracting(unread -> unread.subject().text())
+                .contains("configs of topic payments", "end of orders-1");
     }
 
     @Test

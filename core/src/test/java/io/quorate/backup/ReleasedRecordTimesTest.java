@@ -40,7 +40,7 @@ class ReleasedRecordTimesTest {
         assertThat(ClusterBackup.readFrom(ReleasedFile.of("0d1f6cfe/backup-unchecked.json")
                                 .path())
                         .gaps())
-                .anyMatch(gap -> gap.subject().equals("check for transaction markers at 4 of refunds-0"));
+                .anyMatch(gap -> gap.subject().text().equals("check for transaction markers at 4 of refunds-0"));
     }
 
     @Test

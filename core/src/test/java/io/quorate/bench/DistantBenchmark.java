@@ -148,7 +148,7 @@ public final class DistantBenchmark {
                 .allMatch(group -> group.offsets().value().isPresent()
                         && group.offsets().gaps().stream()
                                 .allMatch(gap -> gap.category() == Gap.Category.UNSUPPORTED
-                                        && gap.subject().startsWith("highest timestamp")));
+                                        && gap.subject().text().startsWith("highest timestamp")));
     }
 
     private static void measure(Job job, int rounds, Map<String, Object> client, Admin admin, Quorate quorate) {

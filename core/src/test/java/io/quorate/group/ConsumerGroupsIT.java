@@ -382,7 +382,7 @@ class ConsumerGroupsIT {
         var backup = Quorate.using(busy).backup();
 
         assertThat(listings).hasValueGreaterThan(1);
-        assertThat(backup.gaps()).noneMatch(gap -> gap.subject().contains("short-lived"));
+        assertThat(backup.gaps()).noneMatch(gap -> gap.subject().text().contains("short-lived"));
         assertThat(backup.groups().orElseThrow()).doesNotContainKey("short-lived");
     }
 

@@ -84,9 +84,9 @@ class DeniedGroupIT {
         ResetPlan plan = reset("payroll");
 
         assertThat(plan.problems())
-                .extracting(ResetProblem::kind)
-                .contains(ResetProblem.Kind.UNREADABLE)
-                .doesNotContain(ResetProblem.Kind.GROUP_MISSING);
+                .extracting(ResetProblem::category)
+                .contains(ResetProblem.Category.UNREADABLE)
+                .doesNotContain(ResetProblem.Category.GROUP_MISSING);
         assertThat(plan.describe()).contains("DENIED");
         assertThat(ops.groups().list().gaps()).extracting(Gap::category).containsExactly(Gap.Category.DENIED);
     }
@@ -97,7 +97,7 @@ class DeniedGroupIT {
 
         assertThat(seen.value().orElseThrow()).containsOnlyKeys("billing");
         assertThat(seen.gaps())
-                .extracting(Gap::subject)
+                .extracting(unread -> unread.subject().text())
                 .containsExactly(
                         "groups that this principal may not describe",
                         "commits in topics that this principal may not describe");
@@ -124,7 +124,7 @@ class DeniedGroupIT {
 
         assertThat(plan.problems()).isEmpty();
         assertThat(plan.groups().gaps())
-                .extracting(Gap::subject)
+                .extracting(unread -> unread.subject().text())
                 .containsExactly("groups that this principal may not describe");
         assertThat(ops.recordDeletion()
                         .plan(Map.of(new TopicPartition("invoices", 0), 0L))

@@ -259,19 +259,19 @@ abstract class GroupChangesCases {
                 .build();
 
         assertThat(kinds(groups.plan(shift)))
-                .containsExactlyInAnyOrder(ResetProblem.Kind.GROUP_MISSING, ResetProblem.Kind.NO_COMMIT);
+                .containsExactlyInAnyOrder(ResetProblem.Category.GROUP_MISSING, ResetProblem.Category.NO_COMMIT);
         assertThat(groups.apply(groups.plan(earliest)).problems())
-                .extracting(ResetProblem::kind)
-                .containsExactly(ResetProblem.Kind.GROUP_MISSING);
+                .extracting(ResetProblem::category)
+                .containsExactly(ResetProblem.Category.GROUP_MISSING);
         assertThat(committed(cluster, group)).isEmpty();
 
         commit(cluster, group, partition, 5);
         assertThat(kinds(groups.plan(
                         ResetRequest.builder(group, new ResetTarget.Offset(11)).build())))
-                .containsExactly(ResetProblem.Kind.OUT_OF_RANGE);
+                .containsExactly(ResetProblem.Category.OUT_OF_RANGE);
         assertThat(kinds(groups.plan(ResetRequest.builder(group, new ResetTarget.Timestamp(NOON.plusSeconds(99)))
                         .build())))
-                .containsExactly(ResetProblem.Kind.AFTER_LAST_RECORD);
+                .containsExactly(ResetProblem.Category.AFTER_LAST_RECORD);
         ResetPlan old = groups.plan(earliest);
         commit(cluster, group, partition, 6);
         assertThatThrownBy(() -> groups.apply(old).throwIfIncomplete())
@@ -293,8 +293,8 @@ abstract class GroupChangesCases {
 
         try (KafkaConsumer<String, String> member = member(cluster, group, topic)) {
             assertThat(groups.apply(before).problems())
-                    .extracting(ResetProblem::kind)
-                    .containsExactly(ResetProblem.Kind.GROUP_NOT_EMPTY);
+                    .extracting(ResetProblem::category)
+                    .containsExactly(ResetProblem.Category.GROUP_NOT_EMPTY);
             assertThat(groups.deleteGroups(Set.of(group)))
                     .singleElement()
                     .satisfies(gap -> assertThat(gap.describe()).contains("NotEmpty"));
@@ -328,7 +328,7 @@ abstract class GroupChangesCases {
         assertThat(groups.removeMembers(group, Set.of("machine-8"), "never there"))
                 .hasSize(1);
         assertThat(groups.deleteGroups(Set.of(group, "never-there")))
-                .extracting(Gap::subject)
+                .extracting(unread -> unread.subject().text())
                 .containsExactly("group never-there");
         assertThat(committed(cluster, group)).isEmpty();
     }
@@ -366,7 +366,7 @@ abstract class GroupChangesCases {
         assertThat(groups.removeAllMembers("never-there", "a test"))
                 .singleElement()
                 .satisfies(gap -> {
-                    assertThat(gap.subject()).isEqualTo("members of group never-there");
+                    assertThat(gap.subject().text()).isEqualTo("members of group never-there");
                     assertThat(gap.category()).isEqualTo(Gap.Category.VANISHED);
                 });
     }
@@ -479,7 +479,7 @@ abstract class GroupChangesCases {
         return offsets;
     }
 
-    private static List<ResetProblem.Kind> kinds(ResetPlan plan) {
-        return plan.problems().stream().map(ResetProblem::kind).toList();
+    private static List<ResetProblem.Category> kinds(ResetPlan plan) {
+        return plan.problems().stream().map(ResetProblem::category).toList();
     }
 }

@@ -11,6 +11,7 @@ import io.quorate.config.ConfigUpdate;
 import io.quorate.config.Configs;
 import io.quorate.error.ClusterReadException;
 import io.quorate.observe.Live;
+import io.quorate.problem.Problem;
 import io.quorate.result.OperationResult;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
@@ -115,6 +116,7 @@ class KafkaToolsIT {
                     .hasMessageEndingWith("topic invoises: it does not exist. Did you mean invoices?");
         }
         assertThat(quorate.recordDeletion().plan(typo, Instant.EPOCH).problems())
+                .map(Problem::message)
                 .containsExactly("topic invoises does not exist; did you mean invoices?");
         assertThatThrownBy(() -> quorate.configs()
                         .plan(ConfigUpdate.of(Configs.topic(typo)).set("retention.ms", "1000")))
@@ -464,7 +466,9 @@ class KafkaToolsIT {
                                     .map(line -> line.replaceAll("Topic: (\\S+) Partition: (\\d+).*", "$1-$2"))
                                     .toList());
         }
-        assertThat(topics.sizes().gaps()).extracting(Gap::subject).contains("log dirs of broker 2");
+        assertThat(topics.sizes().gaps())
+                .extracting(unread -> unread.subject().text())
+                .contains("log dirs of broker 2");
         assertThat(Quorate.using(cluster.admin())
                         .recordDeletion()
                         .plan("alone", Instant.EPOCH)

@@ -173,10 +173,10 @@ class OffsetsCsvTest {
 
     @Test
     void aRunningGroupIsExportedAndAPlanWithMissingPartitionsIsNot() {
-        assertThat(OffsetsCsv.of(plan("g", List.of(new ResetProblem(ResetProblem.Kind.GROUP_NOT_EMPTY, "g", "")))))
+        assertThat(OffsetsCsv.of(plan("g", List.of(new ResetProblem(ResetProblem.Category.GROUP_NOT_EMPTY, "g", "")))))
                 .isEqualTo("orders,0,7\n");
         assertThatThrownBy(() -> OffsetsCsv.of(
-                        plan("g", List.of(new ResetProblem(ResetProblem.Kind.UNREADABLE, "orders-1", "")))))
+                        plan("g", List.of(new ResetProblem(ResetProblem.Category.UNREADABLE, "orders-1", "")))))
                 .hasMessageContaining("orders-1");
     }
 

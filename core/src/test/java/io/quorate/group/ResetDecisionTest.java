@@ -118,7 +118,7 @@ class ResetDecisionTest {
 
     @ParameterizedTest(name = "{0}: {1}")
     @MethodSource
-    void whatCannotBeMeantIsRefusedOrClamped(ResetTarget target, ResetProblem.Kind kind, long clamped) {
+    void whatCannotBeMeantIsRefusedOrClamped(ResetTarget target, ResetProblem.Category kind, long clamped) {
         ResetRequest clamp = ResetRequest.builder("billing", target)
                 .outOfRange(ResetRequest.OutOfRange.CLAMP)
                 .build();
@@ -132,11 +132,11 @@ class ResetDecisionTest {
 
     static Stream<Arguments> whatCannotBeMeantIsRefusedOrClamped() {
         return Stream.of(
-                arguments(new ResetTarget.Offset(9), ResetProblem.Kind.OUT_OF_RANGE, 10),
-                arguments(new ResetTarget.Offset(101), ResetProblem.Kind.OUT_OF_RANGE, 100),
-                arguments(new ResetTarget.Shift(-31), ResetProblem.Kind.OUT_OF_RANGE, 10),
-                arguments(new ResetTarget.Shift(Long.MAX_VALUE), ResetProblem.Kind.OUT_OF_RANGE, 100),
-                arguments(new ResetTarget.Timestamp(Instant.MAX), ResetProblem.Kind.AFTER_LAST_RECORD, 100));
+                arguments(new ResetTarget.Offset(9), ResetProblem.Category.OUT_OF_RANGE, 10),
+                arguments(new ResetTarget.Offset(101), ResetProblem.Category.OUT_OF_RANGE, 100),
+                arguments(new ResetTarget.Shift(-31), ResetProblem.Category.OUT_OF_RANGE, 10),
+                arguments(new ResetTarget.Shift(Long.MAX_VALUE), ResetProblem.Category.OUT_OF_RANGE, 100),
+                arguments(new ResetTarget.Timestamp(Instant.MAX), ResetProblem.Category.AFTER_LAST_RECORD, 100));
     }
 
     @Test
@@ -148,7 +148,7 @@ class ResetDecisionTest {
                                 new ResetObservation.Standing(GroupType.CONSUMER, GroupPhase.STABLE, 2, "consumer"),
                                 40L,
                                 60L))))
-                .containsExactly(ResetProblem.Kind.GROUP_NOT_EMPTY);
+                .containsExactly(ResetProblem.Category.GROUP_NOT_EMPTY);
     }
 
     @Test
@@ -180,7 +180,7 @@ class ResetDecisionTest {
                 .build();
 
         assertThat(kinds(decide(request(new ResetTarget.Earliest()), seen)))
-                .containsExactly(ResetProblem.Kind.GROUP_MISSING);
+                .containsExactly(ResetProblem.Category.GROUP_MISSING);
         assertThat(decide(create, seen).problems()).isEmpty();
         assertThat(decide(create, seen).describe()).contains("no commit -> 10");
     }
@@ -189,11 +189,12 @@ class ResetDecisionTest {
     void aPartitionWithoutACommitCannotBeShifted() {
         ResetObservation seen = seen(EMPTY, null, 60L);
 
-        assertThat(kinds(decide(request(new ResetTarget.Shift(1)), seen))).containsExactly(ResetProblem.Kind.NO_COMMIT);
+        assertThat(kinds(decide(request(new ResetTarget.Shift(1)), seen)))
+                .containsExactly(ResetProblem.Category.NO_COMMIT);
         assertThat(kinds(decide(request(new ResetTarget.Current()), seen)))
-                .containsExactly(ResetProblem.Kind.NO_COMMIT);
+                .containsExactly(ResetProblem.Category.NO_COMMIT);
         assertThat(kinds(decide(request(ResetTarget.fromBackup(Map.of())), seen)))
-                .containsExactly(ResetProblem.Kind.NO_COMMIT);
+                .containsExactly(ResetProblem.Category.NO_COMMIT);
     }
 
     @Test
@@ -214,11 +215,11 @@ class ResetDecisionTest {
                 Observed.present(Optional.of(EMPTY)), Observed.present(Map.of()), Map.of(), Set.of(), Map.of());
 
         assertThat(kinds(decide(request(new ResetTarget.Earliest()), blind)))
-                .containsExactly(ResetProblem.Kind.UNREADABLE, ResetProblem.Kind.UNREADABLE);
+                .containsExactly(ResetProblem.Category.UNREADABLE, ResetProblem.Category.UNREADABLE);
         assertThat(kinds(decide(request(new ResetTarget.Earliest()), noLog)))
-                .containsExactly(ResetProblem.Kind.UNREADABLE);
+                .containsExactly(ResetProblem.Category.UNREADABLE);
         assertThat(kinds(decide(request(new ResetTarget.Earliest()), nothing)))
-                .containsExactly(ResetProblem.Kind.NOTHING_MEANT);
+                .containsExactly(ResetProblem.Category.NOTHING_MEANT);
     }
 
     @Test
@@ -237,8 +238,8 @@ class ResetDecisionTest {
                 Set.of(),
                 Map.of());
         assertThat(ResetDecision.problemsSincePlanning(plan, shorter))
-                .extracting(ResetProblem::kind)
-                .containsExactly(ResetProblem.Kind.OUT_OF_RANGE);
+                .extracting(ResetProblem::category)
+                .containsExactly(ResetProblem.Category.OUT_OF_RANGE);
     }
 
     @Test
@@ -269,9 +270,9 @@ class ResetDecisionTest {
         assertThat(kinds(decide(lastHour, seen(EMPTY, 100L, -1L)))).isEmpty();
         assertThat(kinds(decide(lastHour, seen(EMPTY, 40L, -1L))))
                 .as("nothing to read again, and records to skip")
-                .containsExactly(ResetProblem.Kind.AFTER_LAST_RECORD);
+                .containsExactly(ResetProblem.Category.AFTER_LAST_RECORD);
         assertThat(kinds(decide(request(new ResetTarget.Ago(Duration.ofHours(-1))), seen(EMPTY, 100L, -1L))))
-                .containsExactly(ResetProblem.Kind.AFTER_LAST_RECORD);
+                .containsExactly(ResetProblem.Category.AFTER_LAST_RECORD);
     }
 
     @Test
@@ -305,8 +306,8 @@ class ResetDecisionTest {
                 .contains("skips 40");
         assertThat(ResetDecision.problemsSincePlanning(plan, acknowledged(50))).isEmpty();
         assertThat(ResetDecision.problemsSincePlanning(plan, acknowledged(51)))
-                .extracting(ResetProblem::kind)
-                .containsExactly(ResetProblem.Kind.MOVED_SINCE);
+                .extracting(ResetProblem::category)
+                .containsExactly(ResetProblem.Category.MOVED_SINCE);
     }
 
     @ParameterizedTest
@@ -322,9 +323,9 @@ class ResetDecisionTest {
             assertThat(ResetDecision.problemsSincePlanning(plan, seen)).isEmpty();
         }
         assertThat(kinds(decide(request(imported), seen(EMPTY, 40L, -1L))))
-                .containsExactly(ResetProblem.Kind.OUT_OF_RANGE);
+                .containsExactly(ResetProblem.Category.OUT_OF_RANGE);
         assertThat(kinds(decide(request(new ResetTarget.Offset(commit)), seen)))
-                .containsExactly(ResetProblem.Kind.OUT_OF_RANGE);
+                .containsExactly(ResetProblem.Category.OUT_OF_RANGE);
     }
 
     @Test
@@ -377,8 +378,8 @@ class ResetDecisionTest {
         var running = new ResetObservation.Standing(GroupType.CLASSIC, GroupPhase.STABLE, 1, "consumer");
 
         assertThat(ResetDecision.problemsSincePlanning(filedWhileRunning(20), seen(running, 40L, 60L)))
-                .extracting(ResetProblem::kind)
-                .containsExactly(ResetProblem.Kind.GROUP_NOT_EMPTY);
+                .extracting(ResetProblem::category)
+                .containsExactly(ResetProblem.Category.GROUP_NOT_EMPTY);
         assertThat(filedWhileRunning(20).toJson()).contains("\"awaitsStop\": true");
         assertThatThrownBy(() -> filedWhileRunning(500)).hasMessageContainingAll("had problems", "500");
     }
@@ -395,8 +396,8 @@ class ResetDecisionTest {
         assertThat(earliest.changes()).extracting(OffsetChange::to).containsExactly(30L);
         assertThat(ResetDecision.problemsSincePlanning(earliest, later)).isEmpty();
         assertThat(ResetDecision.problemsSincePlanning(StoredReset.afterRetention(filedWhileRunning(20), later), later))
-                .extracting(ResetProblem::kind)
-                .containsExactly(ResetProblem.Kind.OUT_OF_RANGE);
+                .extracting(ResetProblem::category)
+                .containsExactly(ResetProblem.Category.OUT_OF_RANGE);
     }
 
     @Test
@@ -473,7 +474,7 @@ class ResetDecisionTest {
                 Map.of(ORDERS, Observed.present(atTime)));
     }
 
-    private static List<ResetProblem.Kind> kinds(ResetPlan plan) {
-        return plan.problems().stream().map(ResetProblem::kind).toList();
+    private static List<ResetProblem.Category> kinds(ResetPlan plan) {
+        return plan.problems().stream().map(ResetProblem::category).toList();
     }
 }

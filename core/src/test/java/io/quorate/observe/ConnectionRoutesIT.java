@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.quorate.Quorate;
 import io.quorate.availability.RestartSafety;
 import io.quorate.cluster.ClusterState;
-import io.quorate.cluster.Gap;
 import io.quorate.health.probe.BrokerProbe;
 import io.quorate.records.RecordQuery;
 import io.quorate.testkit.cluster.TestCluster;
@@ -74,7 +73,9 @@ class ConnectionRoutesIT {
                         Quorate.connector().callTimeout(Duration.ofSeconds(3)).connect(settings())) {
             ClusterState state = blocked.observe();
 
-            assertThat(state.logDirs().gaps()).extracting(Gap::subject).containsExactly("log dirs of broker 2");
+            assertThat(state.logDirs().gaps())
+                    .extracting(unread -> unread.subject().text())
+                    .containsExactly("log dirs of broker 2");
             assertThat(state.topics().isComplete()).isTrue();
             // Partitions with one replica make every stop unsafe, whoever asks.
             assertThat(kindsOfReasons(state)).isEqualTo(kindsOfReasons(direct.observe()));

@@ -104,7 +104,9 @@ class DeadBrokersIT {
         ClusterState fenced = ClusterWatch.using(live.observer()).await(Live.offline(3), Live.LONG_ENOUGH);
 
         assertThat(observing).as("Kafka's client by itself waits for a minute").isLessThan(Duration.ofSeconds(30));
-        assertThat(justDead.logDirs().gaps()).extracting(Gap::subject).containsExactly("log dirs of broker 3");
+        assertThat(justDead.logDirs().gaps())
+                .extracting(unread -> unread.subject().text())
+                .containsExactly("log dirs of broker 3");
         assertThat(justDead.logDirs().gaps()).extracting(Gap::category).containsExactly(Gap.Category.UNREACHABLE);
         assertThat(justDead.brokerConfigs().value().orElseThrow()).containsOnlyKeys(1, 2);
         assertThat(justDead.topics().isComplete()).isTrue();
@@ -144,7 +146,7 @@ class DeadBrokersIT {
 
         assertThat(state.logDirs().gaps())
                 .as("it was online when the observation began")
-                .extracting(Gap::subject)
+                .extracting(unread -> unread.subject().text())
                 .containsExactly("log dirs of broker 3");
         assertThat(state.onlineBrokers()).containsExactly(1, 2);
         assertThat(Live.partition(state, "shared").isr()).containsExactly(2);

@@ -112,7 +112,7 @@ class ReadingInAnOutageIT {
 
         assertThat(seen).containsExactlyInAnyOrder("1000", "1001", "1007", "2000", "2001");
         assertThat(partial.gaps())
-                .extracting(Gap::subject)
+                .extracting(unread -> unread.subject().text())
                 .containsExactly("offsets 2 to 6 of damaged-0", "offsets 8 to 9 of damaged-0");
         assertThat(partial.nextOffsets()).isEqualTo(Map.of(0, 10L, 1, 2L));
         assertThatThrownBy(() -> all(one.fromOffset(3))).hasMessageContainingAll("2 to 6", "start at offset 7");

@@ -6,6 +6,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.result.ResultJson;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.reassignment.throttle.ThrottleReport;
@@ -47,8 +48,8 @@ public record CancellationResult(
     public String describe() {
         List<String> lines = new ArrayList<>();
         lines.add("Reassignments cancelled: " + cancelled.size() + "; not in progress: " + notInProgress.size() + ".");
-        lines.addAll(
-                Repeats.similar(failures, Gap::subject, gap -> "Not cancelled: " + gap.subject() + ": " + gap.cause()));
+        lines.addAll(Repeats.similar(
+                failures, gap -> gap.subject().text(), gap -> "Not cancelled: " + gap.subject() + ": " + gap.cause()));
         if (!throttles.left().isEmpty() || !throttles.gaps().isEmpty()) {
             lines.add("No throttle was removed; ThrottleJanitor.sweep removes those that you name.\n"
                     + throttles.describe());
@@ -59,7 +60,7 @@ public record CancellationResult(
     /** {@return the result as JSON, with {@code cancelled}, {@code notInProgress}, {@code failures} and {@code throttles}} */
     @Override
     public String toJson() {
-        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
+        return JsonWriter.lines(ResultJson.begin(this)
                 .put("cancelled", JsonParts.partitions(cancelled))
                 .put("notInProgress", JsonParts.partitions(notInProgress))
                 .put("failures", JsonParts.gaps(failures))

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.spring;
 
+import io.quorate.problem.Problem;
 import io.quorate.topic.Ownership;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.yaml.TopicPolicyFile;
@@ -69,7 +70,10 @@ final class DeclaredTopics {
             return adminNames.contains(PRIMARY) ? withClusterId(policies) : policies;
         } catch (TopicPolicyFileException e) {
             throw new StartRefusedException(
-                    "Invalid topic configuration:\n\n" + String.join("\n", e.problems()),
+                    "Invalid topic configuration:\n\n"
+                            + String.join(
+                                    "\n",
+                                    e.problems().stream().map(Problem::message).toList()),
                     "Correct the configuration. Keys and value formats are in docs/topics.md.",
                     e);
         } catch (IOException e) {

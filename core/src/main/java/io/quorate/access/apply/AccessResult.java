@@ -5,10 +5,10 @@ import io.quorate.access.AccessChanges;
 import io.quorate.access.AccessDrift;
 import io.quorate.access.AccessReport;
 import io.quorate.access.AccessStep;
-import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.planning.DriftText;
 import io.quorate.internal.planning.RefusalCause;
+import io.quorate.internal.result.ResultJson;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.result.OperationResult;
@@ -91,7 +91,7 @@ public record AccessResult(
     /** {@return the result as a JSON object with {@code success}, {@code text} and {@code report}; see {@code docs/json.md}} */
     @Override
     public String toJson() {
-        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
+        return JsonWriter.lines(ResultJson.begin(this)
                 .put(
                         "report",
                         JsonWriter.embedded(

@@ -18,7 +18,7 @@ public final class RestoreException extends KafkaOperationException {
                                 + result.describe()
                                 + "Plan again, review the plan, and apply it. Completed steps are not rolled back.",
                         result.describe()),
-                null);
+                (Throwable) null); // BRIDGE
         this.result = result;
     }
 

@@ -8,6 +8,7 @@ import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.planning.RefusalCause;
+import io.quorate.internal.result.ResultJson;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.result.OperationResult;
@@ -82,13 +83,13 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
      */
     @Override
     public String toJson() {
-        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
+        return JsonWriter.lines(ResultJson.begin(this)
                 .put("plan", JsonWriter.embedded(plan.toJson()))
                 .put(
                         "steps",
                         JsonParts.array(
                                 steps,
-                                step -> JsonParts.beginResult(step.isSuccess(), step.describe())
+                                step -> ResultJson.begin(step)
                                         .put("subject", step.step().subject())))
                 .put("outdated", outdated));
     }

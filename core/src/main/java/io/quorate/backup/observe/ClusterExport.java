@@ -145,7 +145,7 @@ public final class ClusterExport {
                 observeGroupsIntoBackup(state, missedIds::contains).groups();
         groups.putAll(missed.orElse(Map.of()));
         for (Gap gap : missed.gaps()) {
-            String id = gap.subject().replaceFirst("^group ", "");
+            String id = gap.subject().text().replaceFirst("^group ", "");
             // A short-lived group that is already deleted leaves nothing to save. One that has changed its type still
             // has offsets.
             if (gap.category() == Gap.Category.VANISHED && missedIds.contains(id) && !hasOffsets(groups.get(id))) {

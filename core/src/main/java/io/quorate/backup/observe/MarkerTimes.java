@@ -9,6 +9,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.gap.GapSubjects;
+import io.quorate.problem.Subject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -71,7 +72,7 @@ record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
                 : "the backup ran out of time; back up closer to the cluster, or give quorate.backup(Duration) more time";
         Map<Position, Observed<Optional<Instant>>> times = new HashMap<>();
         for (Position at : unchecked) {
-            String subject = GapSubjects.markerCheckSubject(at.partition(), at.offset());
+            Subject subject = GapSubjects.markerCheckSubject(at.partition(), at.offset());
             Optional<Instant> found = nearest.getOrDefault(at, Optional.empty());
             Optional<Instant> kept = Optional.ofNullable(saved.get(at));
             // Three outcomes: a replacement was found; the records were not read (no entry); or they were read, and

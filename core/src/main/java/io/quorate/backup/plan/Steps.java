@@ -116,7 +116,7 @@ final class Steps {
         for (Gap gap : saved.gaps()) {
             if (gap.category() != Gap.Category.UNSUPPORTED || gap.needsNewerClient()) {
                 addNotPossible(
-                        new RestoreItem.Other(section, gap.subject()),
+                        new RestoreItem.Other(section, gap.subject().text()),
                         "not in the backup: " + gap.category() + " (" + gap.cause() + ")");
             }
         }

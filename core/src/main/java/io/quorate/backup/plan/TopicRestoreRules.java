@@ -15,6 +15,7 @@ import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.ReplicationFactorEvidence;
 import io.quorate.internal.topic.StreamsApplications;
+import io.quorate.problem.Subject;
 import io.quorate.topic.Risk;
 import java.util.List;
 import java.util.Map;
@@ -207,7 +208,7 @@ final class TopicRestoreRules {
                 .filter(gap -> !replicaGap.equals(Optional.of(gap)))
                 .filter(gap -> !GapSubjects.isOfReplicationFactor(gap))
                 .filter(gap -> gap.category() != Gap.Category.DENIED
-                        || GapSubjects.parseTopicSubject(gap.subject()).isEmpty()
+                        || !(gap.subject() instanceof Subject.Topic)
                         || GapSubjects.isOfTopic(gap, name))
                 .toList();
     }

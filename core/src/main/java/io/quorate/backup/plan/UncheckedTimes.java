@@ -7,6 +7,7 @@ import io.quorate.backup.ConfigScope;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.gap.GapSubjects;
+import io.quorate.problem.Subject;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -18,7 +19,7 @@ import org.apache.kafka.common.TopicPartition;
 final class UncheckedTimes {
     private final ClusterBackup backup;
     private final RestoreTarget target;
-    private final Map<String, Gap> gapsBySubject = new HashMap<>();
+    private final Map<Subject, Gap> gapsBySubject = new HashMap<>();
     private final Set<RestoreItem> marked = new HashSet<>();
 
     UncheckedTimes(ClusterBackup backup, RestoreTarget target) {

@@ -143,7 +143,8 @@ public final class OpenTransactions {
                     calls.leaders(topics), held, RecordTime.clampedMinus(now, openFor), now);
             Set<String> subjects = young.stream().map(ProducerStates::subject).collect(Collectors.toSet());
             unread.removeIf(gap -> gap.category() == Gap.Category.DENIED
-                    && (young.size() == held.size() || subjects.contains(gap.subject())));
+                    && (young.size() == held.size()
+                            || subjects.contains(gap.subject().text())));
         }
         gaps.addAll(unread);
         gaps.removeIf(gap -> gap.category() == Gap.Category.VANISHED); // a deleted topic has no open transactions

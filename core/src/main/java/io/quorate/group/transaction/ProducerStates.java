@@ -84,7 +84,8 @@ final class ProducerStates {
 
     /** Whether the gap says that a broker did not answer the request to list its transactions. */
     static boolean isUnreachableListing(Gap gap) {
-        return gap.category() == Gap.Category.UNREACHABLE && gap.subject().equals(LISTING_SUBJECT);
+        return gap.category() == Gap.Category.UNREACHABLE
+                && gap.subject().text().equals(LISTING_SUBJECT);
     }
 
     /** No broker lists the transactions of an offline partition, and none reports an error. */

@@ -101,7 +101,7 @@ public final class TransactionChanges {
     public TransactionResult apply(TransactionPlan plan) {
         List<Gap> failures = new ArrayList<>();
         List<String> problems =
-                plan.isExecutable() ? findClusterMismatch(plan).stream().toList() : plan.problems();
+                plan.isExecutable() ? findClusterMismatch(plan).stream().toList() : plan.problemTexts();
         if (!problems.isEmpty()) {
             problems.forEach(problem -> failures.add(new Gap("plan", Gap.Category.FAILED, problem)));
             return new TransactionResult(List.of(), failures);
@@ -109,7 +109,7 @@ public final class TransactionChanges {
         List<OpenTransaction> now = new ProducerStates(calls)
                 .findOpenTransactions(
                         plan.ends().stream().map(OpenTransaction::partition).collect(Collectors.toSet()), failures);
-        Set<String> unread = failures.stream().map(Gap::subject).collect(Collectors.toSet());
+        Set<String> unread = failures.stream().map(gap -> gap.subject().text()).collect(Collectors.toSet());
         // Asking the coordinators again would then put a whole timeout between each check and its abort.
         boolean asksOnlyLeaders = failures.stream().anyMatch(ProducerStates::isUnreachableListing);
         List<OpenTransaction> ended = new ArrayList<>();
@@ -128,7 +128,8 @@ public final class TransactionChanges {
                         ? stillOpen.filter(found -> new ProducerStates(calls).isOpenAtLeader(found, gaps))
                         : readAgain(open, gaps);
                 gaps.stream().filter(gap -> !failures.contains(gap)).forEach(failures::add);
-                if (gaps.stream().anyMatch(gap -> gap.subject().equals(ProducerStates.subject(open.partition())))) {
+                if (gaps.stream()
+                        .anyMatch(gap -> gap.subject().text().equals(ProducerStates.subject(open.partition())))) {
                     continue;
                 }
             }

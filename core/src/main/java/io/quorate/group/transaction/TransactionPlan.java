@@ -6,9 +6,12 @@ import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.result.AbstractPlan;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,8 +42,14 @@ public final class TransactionPlan extends AbstractPlan {
     }
 
     /** {@return the reasons why the plan cannot be applied; empty if it can be applied} */
-    public List<String> problems() {
-        return problems;
+    public List<Reason> problems() {
+        return problems.stream()
+                .map(text -> Reasons.toProblem(new Subject.Cluster(), text))
+                .toList(); // BRIDGE
+    }
+
+    List<String> problemTexts() {
+        return problems; // BRIDGE
     }
 
     /**

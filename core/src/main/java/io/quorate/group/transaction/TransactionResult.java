@@ -4,6 +4,7 @@ package io.quorate.group.transaction;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.result.ResultJson;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.result.OperationResult;
@@ -36,7 +37,9 @@ public record TransactionResult(List<OpenTransaction> ended, List<Gap> left) imp
     @Override
     public String describe() {
         String text = "Transactions ended: " + ended.size()
-                + String.join("", Repeats.similar(left, Gap::subject, gap -> "\n  not ended: " + gap.describe()));
+                + String.join(
+                        "",
+                        Repeats.similar(left, gap -> gap.subject().text(), gap -> "\n  not ended: " + gap.describe()));
         return Reasons.from(text, left.stream().map(Gap::cause));
     }
 
@@ -45,7 +48,7 @@ public record TransactionResult(List<OpenTransaction> ended, List<Gap> left) imp
      */
     @Override
     public String toJson() {
-        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
+        return JsonWriter.lines(ResultJson.begin(this)
                 .put("ended", JsonParts.array(ended, TransactionPlan::json))
                 .put("left", JsonParts.gaps(left)));
     }

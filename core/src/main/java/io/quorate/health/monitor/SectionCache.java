@@ -9,6 +9,7 @@ import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.observe.Section;
+import io.quorate.problem.Subject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -185,7 +186,7 @@ final class SectionCache {
      */
     void addTopicConfigs(
             ClusterState state, Set<String> requestedTopics, Observed<Map<String, ConfigSet>> freshConfigs) {
-        Set<String> subjects =
+        Set<Subject> subjects =
                 requestedTopics.stream().map(Gap::topicConfigsSubject).collect(Collectors.toSet());
         topicConfigs.amend(all -> {
             Map<String, ConfigSet> merged = new HashMap<>(all.orElse(Map.of()));
@@ -200,7 +201,7 @@ final class SectionCache {
 
     /** Records the id of each topic for which {@code configs} has either a value or a gap that a retry would not cure. */
     private void rememberAnsweredTopics(ClusterState state, Observed<Map<String, ConfigSet>> configs) {
-        Set<String> answered = new HashSet<>();
+        Set<Subject> answered = new HashSet<>();
         configs.orElse(Map.of()).keySet().stream().map(Gap::topicConfigsSubject).forEach(answered::add);
         configs.gaps().stream()
                 .filter(gap -> CachedSection.LASTING_GAP_KINDS.contains(gap.category()))

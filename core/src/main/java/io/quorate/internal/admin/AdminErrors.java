@@ -3,8 +3,13 @@ package io.quorate.internal.admin;
 
 import io.quorate.cluster.Gap;
 import io.quorate.internal.gap.DiagnosedGap;
+import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.StoredSubjects;
+import io.quorate.problem.Subject;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -219,6 +224,22 @@ public final class AdminErrors {
 
     /** The gap that an error leaves. */
     public static Gap gap(String subject, Throwable error) {
+        return gap(StoredSubjects.parse(subject), error); // BRIDGE
+    }
+
+    /** The problem that an error of a read, or a rejection of a write, stands for. Its message is the {@link #reason}. */
+    public static Reason problem(Subject subject, Throwable error) {
+        return Reason.causedBy(unwrap(error), subject, reason(error));
+    }
+
+    /** Like {@link #problem}, but a write that got no response may have been applied. */
+    public static Reason writeProblem(Subject subject, Throwable error) {
+        Reason problem = problem(subject, error);
+        return classify(error) == Kind.OUTCOME_UNKNOWN ? problem.withKind(Problem.Kind.OUTCOME_UNKNOWN) : problem;
+    }
+
+    /** The gap that an error leaves. */
+    public static Gap gap(Subject subject, Throwable error) {
         Gap.Category kind = switch (classify(error)) {
             case RETRIABLE, OUTCOME_UNKNOWN -> Gap.Category.UNREACHABLE;
             case DENIED -> Gap.Category.DENIED;
@@ -231,9 +252,9 @@ public final class AdminErrors {
     }
 
     /** The gaps that the failures of a write leave. */
-    public static <K> List<Gap> gaps(Map<K, KafkaException> failures, Function<K, String> subject) {
+    public static <K> List<Gap> gaps(Map<K, KafkaException> failures, Function<K, ?> subject) {
         return failures.entrySet().stream()
-                .map(failure -> gap(subject.apply(failure.getKey()), failure.getValue()))
+                .map(failure -> gap(GapSubjects.of(subject.apply(failure.getKey())), failure.getValue()))
                 .toList();
     }
 

@@ -52,7 +52,7 @@ final class CordonedLogDirs {
                                 .map(dir -> markedIfCordoned(dir, cordonedPaths))
                                 .toList()));
         return failedReads.stream()
-                .map(gap -> ClientFeature.CORDONED_LOG_DIRS.gap(gap.subject()))
+                .map(gap -> ClientFeature.CORDONED_LOG_DIRS.gap(gap.subject().text()))
                 .toList();
     }
 

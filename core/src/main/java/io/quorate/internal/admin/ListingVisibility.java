@@ -122,7 +122,7 @@ public final class ListingVisibility {
 
     /** Whether the gap is one that {@link #findHiddenCommitsGap} returns. */
     public static boolean isHiddenCommitsGap(Gap gap) {
-        return gap.subject().equals(HIDDEN_COMMITS_SUBJECT);
+        return gap.subject().text().equals(HIDDEN_COMMITS_SUBJECT);
     }
 
     /** Returns why the list of groups may be incomplete; empty if the principal sees all groups. */

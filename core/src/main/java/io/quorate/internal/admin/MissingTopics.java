@@ -5,6 +5,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.text.NearestName;
 import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Subject;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.KafkaException;
@@ -35,7 +36,7 @@ public final class MissingTopics {
         return Reasons.typed(text, UnknownTopicOrPartitionException::new);
     }
 
-    public Gap gap(String subject, String topic) {
+    public Gap gap(Subject subject, String topic) {
         return new Gap(subject, Gap.Category.VANISHED, Reasons.concat("it ", describe(topic)));
     }
 

@@ -2,6 +2,8 @@
 package io.quorate.internal.admin;
 
 import io.quorate.cluster.Observed;
+import io.quorate.internal.gap.GapSubjects;
+import io.quorate.problem.Subject;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -39,11 +41,16 @@ public interface Reply<V> {
         return observed(() -> subject);
     }
 
-    default Observed<V> observed(Supplier<String> subject) {
+    /** The value, or a gap with this subject. */
+    default Observed<V> observed(Subject subject) {
+        return observed(() -> subject);
+    }
+
+    default Observed<V> observed(Supplier<?> subject) {
         try {
             return Observed.present(get());
         } catch (KafkaException e) {
-            return Observed.unavailable(AdminErrors.gap(subject.get(), e));
+            return Observed.unavailable(AdminErrors.gap(GapSubjects.of(subject.get()), e));
         }
     }
 

@@ -85,7 +85,7 @@ public final class TopicDefaultsReader {
                 && !state.brokerConfigs().orElse(Map.of()).containsKey(broker)
                 && brokerConfigGaps.stream()
                         .noneMatch(gap -> gap.category() == Gap.Category.UNREACHABLE
-                                && gap.subject().equals("configs of broker " + broker));
+                                && gap.subject().text().equals("configs of broker " + broker));
     }
 
     /** The settings of an application's own client are unknown, so no other can be created. Its principal may have the cluster's ACL. */

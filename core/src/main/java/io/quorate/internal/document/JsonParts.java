@@ -4,6 +4,7 @@ package io.quorate.internal.document;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.topic.ByPartition;
+import io.quorate.problem.Problem;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -13,11 +14,32 @@ import org.apache.kafka.common.TopicPartition;
 
 /** The parts that the {@code toJson()} methods have in common. Their keys are documented in {@code docs/json.md}. */
 public final class JsonParts {
+    /** The key of the typed problems of a plan or a result. It has no checksum, and is never read back. */
+    public static final String TYPED_PROBLEMS = "typedProblems";
+
     private JsonParts() {}
 
     /** Begins the JSON of an {@code OperationResult}. */
-    public static JsonObject beginResult(boolean success, String text) {
-        return JsonObject.of("success", success).put("text", text);
+    public static JsonObject beginResult(
+            boolean success,
+            String text,
+            Enum<?> changed,
+            List<? extends Problem> problems,
+            List<? extends Problem> unverified) {
+        return JsonObject.of("success", success)
+                .put("text", text)
+                .put("changed", changed.name())
+                .put(TYPED_PROBLEMS, problems(problems))
+                .put("unverified", problems(unverified));
+    }
+
+    public static List<JsonObject> problems(List<? extends Problem> problems) {
+        return array(
+                problems,
+                problem -> JsonObject.of("kind", problem.kind().name())
+                        .put("subject", problem.subject().text())
+                        .put("error", problem.errorType().map(Class::getSimpleName))
+                        .put("message", problem.message()));
     }
 
     /** Begins an object that is about a partition. */
@@ -37,7 +59,7 @@ public final class JsonParts {
     public static List<JsonObject> gaps(List<Gap> gaps) {
         return array(
                 gaps,
-                gap -> JsonObject.of("subject", gap.subject())
+                gap -> JsonObject.of("subject", gap.subject().text())
                         .put("kind", gap.category())
                         .put("cause", gap.cause()));
     }

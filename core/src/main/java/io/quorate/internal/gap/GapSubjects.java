@@ -4,72 +4,88 @@ package io.quorate.internal.gap;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.topic.ReplicationFactorEvidence;
+import io.quorate.problem.StoredSubjects;
+import io.quorate.problem.Subject;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Builds and parses the subjects of gaps that concern a topic. A {@link Gap} records something that could not be read, and names it only in
- * text, its subject. Plans and checks use this class to find the gaps that affect a given topic.
+ * Builds and recognizes the subjects of gaps that several features share. Plans and checks use this class to find the gaps that affect a
+ * given topic or group.
  *
- * <p>Backups store these subjects, so their wording must not change: the gaps of an older backup would no longer be recognized.
+ * <p>Backups store these subjects as text, so their wording must not change: the gaps of an older backup would no longer be recognized.
  */
 public final class GapSubjects {
-    private static final String HIDDEN_SHARE_OFFSETS = "some offsets of share group ";
-    /**
-     * Matches {@code topic NAME} and {@code ... of topic NAME}, with the name as group 1. Also matches a subject that ends with a
-     * partition, {@code NAME-3}, with the name as group 2, unless the subject mentions a consumer group.
-     */
-    private static final Pattern TOPIC_OR_PARTITION_SUBJECT =
-            Pattern.compile("(?:.* of )?topic (\\S+)|(?!.*\\bgroup )(?:.* )?(\\S+)-\\d+");
-
-    private static final String MARKER_CHECK_PREFIX = "check for transaction markers at ";
+    private static final String HIDDEN_SHARE_OFFSETS = "some offsets";
+    private static final String MARKER_CHECK = "check for transaction markers";
 
     private GapSubjects() {}
 
     /** Returns the topic's name if a gap concerns one topic, a part of it such as its configs, or one of its partitions. */
     public static Optional<String> affectedTopic(Gap gap) {
-        return Optional.of(TOPIC_OR_PARTITION_SUBJECT.matcher(gap.subject()))
-                .filter(Matcher::matches)
-                .map(found -> found.group(found.group(1) == null ? 2 : 1));
+        return switch (whole(gap.subject())) {
+            case Subject.Topic topic -> Optional.of(topic.name());
+            case Subject.Partition partition -> Optional.of(partition.name().topic());
+            default -> Optional.empty();
+        };
+    }
+
+    /** Returns the group's id if a gap concerns one group, or a part of it such as its offsets. */
+    public static Optional<String> affectedGroup(Gap gap) {
+        return whole(gap.subject()) instanceof Subject.Group group ? Optional.of(group.groupId()) : Optional.empty();
+    }
+
+    private static Subject whole(Subject subject) {
+        return subject instanceof Subject.Part part ? whole(part.whole()) : subject;
+    }
+
+    /** A bridge for the callers that still pass text. */
+    public static Subject of(Object subject) {
+        return subject instanceof Subject typed ? typed : StoredSubjects.parse((String) subject); // BRIDGE
     }
 
     /** Returns the subject for a topic config that the brokers do not report, such as {@code retention.ms of topic orders}. */
-    public static String configKeySubject(String key, String topic) {
-        return key + " of " + Gap.topicSubject(topic);
+    public static Subject configKeySubject(String key, String topic) {
+        return new Subject.Part(key, Gap.topicSubject(topic));
     }
 
     /** Returns the config's key if the subject is one that {@link #configKeySubject} builds for this topic. */
-    public static Optional<String> parseConfigKeySubject(String subject, String topic) {
-        return Optional.of(subject.split(" ", 2)[0]).filter(key -> subject.equals(configKeySubject(key, topic)));
+    public static Optional<String> affectedConfigKey(Gap gap, String topic) {
+        return gap.subject() instanceof Subject.Part part && part.equals(configKeySubject(part.name(), topic))
+                ? Optional.of(part.name())
+                : Optional.empty();
     }
 
     /** Returns the subject that a backup has for a topic whose replication factor is {@linkplain ReplicationFactorEvidence#unconfirmedPartitions unconfirmed}. */
-    public static String replicationFactorSubject(String topic) {
+    public static Subject replicationFactorSubject(String topic) {
         return configKeySubject("replication factor", topic);
     }
 
     public static boolean isOfReplicationFactor(Gap gap) {
-        return gap.subject().startsWith(replicationFactorSubject(""));
+        return affectedTopic(gap)
+                .map(GapSubjects::replicationFactorSubject)
+                .filter(gap.subject()::equals)
+                .isPresent();
     }
 
     /** Returns the subject that a backup has for a committed offset whose saved time may be that of a transaction marker. */
-    public static String markerCheckSubject(TopicPartition partition, long offset) {
-        return MARKER_CHECK_PREFIX + offset + " of " + partition;
+    public static Subject markerCheckSubject(TopicPartition partition, long offset) {
+        return new Subject.Part(
+                MARKER_CHECK, "at", new Subject.Part(String.valueOf(offset), new Subject.Partition(partition)));
     }
 
     /**
      * Drops the gaps with a {@link #markerCheckSubject} subject. They matter only to a restore by timestamp, because the offset itself is saved.
      */
     public static <T> Observed<T> withoutMarkerChecks(Observed<T> offsets) {
-        return Observations.withoutGaps(offsets, gap -> gap.subject().startsWith(MARKER_CHECK_PREFIX));
+        return Observations.withoutGaps(offsets, gap -> isPartNamed(MARKER_CHECK, gap));
     }
 
     /** Returns the topic's name if the subject is a whole topic, as {@link Gap#topicSubject} builds it. */
     public static Optional<String> parseTopicSubject(String subject) {
-        String prefix = Gap.topicSubject("");
+        String prefix = "topic "; // BRIDGE
         return subject.startsWith(prefix) ? Optional.of(subject.substring(prefix.length())) : Optional.empty();
     }
 
@@ -94,17 +110,21 @@ public final class GapSubjects {
         return gapsHidingSubject(state.topicConfigs(), Gap.topicConfigsSubject(topic));
     }
 
-    private static Stream<Gap> gapsHidingSubject(Observed<?> section, String subject) {
+    private static Stream<Gap> gapsHidingSubject(Observed<?> section, Subject subject) {
         return section.gaps().stream()
                 .filter(gap -> section.value().isEmpty() || gap.subject().equals(subject));
     }
 
     /** The subject of the gap for start offsets that an outage may hide. */
-    public static String hiddenShareOffsetsSubject(String groupId) {
-        return HIDDEN_SHARE_OFFSETS + groupId;
+    public static Subject hiddenShareOffsetsSubject(String groupId) {
+        return new Subject.Part(HIDDEN_SHARE_OFFSETS, "of share", new Subject.Group(groupId));
     }
 
-    public static boolean isHiddenShareOffsetsSubject(String subject) {
-        return subject.startsWith(HIDDEN_SHARE_OFFSETS);
+    public static boolean isOfHiddenShareOffsets(Gap gap) {
+        return isPartNamed(HIDDEN_SHARE_OFFSETS, gap);
+    }
+
+    private static boolean isPartNamed(String name, Gap gap) {
+        return gap.subject() instanceof Subject.Part part && part.name().equals(name);
     }
 }

@@ -3,7 +3,11 @@ package io.quorate.internal.gap;
 
 import io.quorate.cluster.Gap;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.Collection;
+import java.util.Optional;
 
 /**
  * Builds and recognizes the gap for groups of a type that is newer than kafka-clients or Quorate. A listing of all types of groups adds the
@@ -20,13 +24,19 @@ public final class UnknownGroups {
      */
     public static Gap gapFor(Collection<String> ids) {
         return new Gap(
-                SUBJECT,
                 Gap.Category.UNSUPPORTED,
-                "needs kafka-clients and Quorate releases that can read "
-                        + Text.named("group", ids.stream().map(Text::printable).toList()));
+                Reason.of(
+                        Problem.Kind.UNSUPPORTED,
+                        new Subject.Other(SUBJECT),
+                        "needs kafka-clients and Quorate releases that can read "
+                                + Text.named(
+                                        "group",
+                                        ids.stream().map(Text::printable).toList())),
+                Optional.empty(),
+                true);
     }
 
     public static boolean isUnknownGroupsGap(Gap gap) {
-        return gap.subject().equals(SUBJECT);
+        return gap.subject().text().equals(SUBJECT);
     }
 }

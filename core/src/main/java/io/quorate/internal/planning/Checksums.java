@@ -3,6 +3,7 @@ package io.quorate.internal.planning;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.json.JsonWriter;
 import java.io.IOException;
@@ -28,7 +29,17 @@ final class Checksums {
 
     /** The fields without a checksum. The fingerprint already covers the facts. The others are only shown, and never read back. */
     private static final Set<String> UNCHECKED_FIELDS = Set.of(
-            "facts", "fingerprint", "text", "steps", "leftOut", "kept", "warnings", "advice", "topics", "access");
+            "facts",
+            "fingerprint",
+            "text",
+            "steps",
+            "leftOut",
+            "kept",
+            "warnings",
+            "advice",
+            "topics",
+            "access",
+            JsonParts.TYPED_PROBLEMS);
 
     /** The checksum of a field that is missing or null. */
     private static final String ABSENT = "none";

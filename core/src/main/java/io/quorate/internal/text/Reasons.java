@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.text;
 
+import io.quorate.error.Causes;
+import io.quorate.problem.HasProblems;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.util.Collection;
@@ -55,7 +60,9 @@ public final class Reasons {
     }
 
     public static boolean isOfFailedLogin(String text) {
-        return TYPES.get(new Key(text)) instanceof FailedLogin;
+        var type = TYPES.get(new Key(text));
+        return type instanceof FailedLogin
+                || (type instanceof Carried carried && carried.problem().kind() == Problem.Kind.LOGIN_FAILED);
     }
 
     private record FailedLogin(Function<String, Throwable> type) implements Function<String, Throwable> {
@@ -134,6 +141,33 @@ public final class Reasons {
         @Override
         public int hashCode() {
             return hash;
+        }
+    }
+
+    /** A bridge: the problem that a typed string stands for. */
+    public static Reason toProblem(Subject subject, String text) {
+        if (TYPES.get(new Key(text)) instanceof Carried carried) {
+            return carried.problem().withMessage(text).about(subject);
+        }
+        Throwable cause = cause(text);
+        Reason reason = cause == null
+                ? Reason.of(Problem.Kind.FAILED, subject, text)
+                : cause instanceof HasProblems
+                        ? Reason.causedBy(cause, subject, text)
+                        : Reason.of(cause.getClass(), subject, text);
+        return isOfFailedLogin(text) ? reason.withKind(Problem.Kind.LOGIN_FAILED) : reason;
+    }
+
+    /** A bridge: the message of a problem as a typed string. */
+    public static String carry(Problem problem) {
+        String text = new String(problem.message());
+        return Causes.of(problem, "") == null ? text : typed(text, new Carried(problem));
+    }
+
+    private record Carried(Problem problem) implements Function<String, Throwable> {
+        @Override
+        public Throwable apply(String message) {
+            return Objects.requireNonNull(Causes.of(problem, message));
         }
     }
 }

@@ -2,8 +2,8 @@
 package io.quorate.policy.apply;
 
 import io.quorate.access.apply.AccessResult;
-import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.result.ResultJson;
 import io.quorate.internal.text.Reasons;
 import io.quorate.result.OperationResult;
 import io.quorate.topic.PlanReport;
@@ -36,7 +36,7 @@ public record PolicyResult(ReconcileResult topics, AccessResult access) implemen
     /** {@return the result as a JSON object with {@code success}, {@code text} and {@code report}; see {@code docs/json.md}} */
     @Override
     public String toJson() {
-        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
+        return JsonWriter.lines(ResultJson.begin(this)
                 .put("report", JsonWriter.embedded(explain().toJson())));
     }
 

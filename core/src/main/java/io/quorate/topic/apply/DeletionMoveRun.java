@@ -84,7 +84,7 @@ final class DeletionMoveRun {
             String groupId = reset.request().groupId();
             for (ResetProblem problem : reset.problems()) {
                 // The start has passed the target only if retention has just advanced it; the move then follows it.
-                if (problem.kind() == ResetProblem.Kind.OUT_OF_RANGE) {
+                if (problem.category() == ResetProblem.Category.OUT_OF_RANGE) {
                     continue;
                 }
                 if (mustMoveAll || promised.contains(groupId)) {
@@ -218,7 +218,7 @@ final class DeletionMoveRun {
         var commits = observed.orElse(Map.of());
         Set<String> hidden = observed.gaps().stream()
                 .filter(gap -> gap.category() == Gap.Category.DENIED)
-                .map(Gap::subject)
+                .map(gap -> gap.subject().text())
                 .collect(Collectors.toSet());
         List<AffectedGroup> behind = new ArrayList<>();
         for (AffectedGroup move : candidates) {

@@ -15,6 +15,7 @@ import io.quorate.internal.planning.ClusterMismatch;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.InternalTopics;
+import io.quorate.problem.Subject;
 import io.quorate.topic.apply.DeletionMoves.Choice;
 import io.quorate.topic.apply.DeletionMoves.Obstacle;
 import io.quorate.topic.apply.RecordDeletionPlan.AffectedGroup;
@@ -133,8 +134,7 @@ final class DeletionRules {
         // Drop the gaps about hidden or unreadable topics: the topics of the cuts were described, so these gaps
         // concern other topics.
         List<Gap> gaps = groups.gaps().stream()
-                .filter(gap -> !ListingVisibility.isHiddenCommitsGap(gap)
-                        && GapSubjects.parseTopicSubject(gap.subject()).isEmpty())
+                .filter(gap -> !ListingVisibility.isHiddenCommitsGap(gap) && !(gap.subject() instanceof Subject.Topic))
                 .toList();
         return Observed.of(List.copyOf(affected), gaps);
     }
@@ -207,7 +207,7 @@ final class DeletionRules {
         if (mismatch.isPresent()) {
             return List.of(mismatch.get());
         }
-        List<String> problems = new ArrayList<>(replanned.problems());
+        List<String> problems = new ArrayList<>(replanned.problemTexts());
         replanned.topicIds().forEach((topic, id) -> {
             if (!id.equals(plan.topicIds().get(topic))) {
                 problems.add("topic " + topic + " was recreated after the plan was made; plan again");
@@ -229,7 +229,7 @@ final class DeletionRules {
                         "group " + group.groupId() + " would lose " + Text.count(group.unread(), "unread offset")
                                 + " of " + group.partition() + ", more than the plan says; plan again"));
         problems.addAll(groupsStartedSince(plan, replanned));
-        Set<String> gapSubjectsInPlan =
+        Set<Subject> gapSubjectsInPlan =
                 plan.groups().gaps().stream().map(Gap::subject).collect(Collectors.toSet());
         replanned.groups().gaps().stream()
                 .filter(gap -> gap.category() != Gap.Category.VANISHED && !gapSubjectsInPlan.contains(gap.subject()))

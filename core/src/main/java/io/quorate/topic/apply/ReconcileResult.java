@@ -3,9 +3,9 @@ package io.quorate.topic.apply;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.planning.RefusalCause;
+import io.quorate.internal.result.ResultJson;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.result.OperationResult;
@@ -204,7 +204,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
     /** {@return the result as a JSON object with {@code success}, {@code text} and {@code report}; see {@code docs/json.md}} */
     @Override
     public String toJson() {
-        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
+        return JsonWriter.lines(ResultJson.begin(this)
                 .put("report", JsonWriter.embedded(explain().toJson())));
     }
 

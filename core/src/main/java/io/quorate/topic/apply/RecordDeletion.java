@@ -195,7 +195,7 @@ public final class RecordDeletion {
      * @return the result. It is successful if Kafka reports every new log start offset, and if all planned group offsets were committed
      */
     public OperationResult apply(RecordDeletionPlan plan, Collection<? extends Consent> consents) {
-        List<String> problems = new ArrayList<>(plan.problems());
+        List<String> problems = new ArrayList<>(plan.problemTexts());
         plan.findMissingConsents().stream()
                 .filter(consent -> !consents.contains(consent))
                 .forEach(consent -> problems.add(Reasons.typed(

@@ -12,9 +12,12 @@ import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.records.TruncationSearch;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.result.AbstractPlan;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
@@ -139,8 +142,14 @@ public final class RecordDeletionPlan extends AbstractPlan {
     }
 
     /** {@return human-readable descriptions of the problems that block the plan; empty if it can be applied} */
-    public List<String> problems() {
-        return problems;
+    public List<Reason> problems() {
+        return problems.stream()
+                .map(text -> Reasons.toProblem(new Subject.Cluster(), text))
+                .toList(); // BRIDGE
+    }
+
+    List<String> problemTexts() {
+        return problems; // BRIDGE
     }
 
     @Override
@@ -251,7 +260,7 @@ public final class RecordDeletionPlan extends AbstractPlan {
         notes.forEach(note -> lines.add("note: " + note));
         lines.addAll(Repeats.similar(
                 groups.gaps(),
-                Gap::subject,
+                gap -> gap.subject().text(),
                 gap -> "note: more groups may be affected; could not read " + gap.describe()));
         lines.addAll(Repeats.same(
                 findMissingConsents(),

@@ -5,8 +5,8 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.result.ResultJson;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
@@ -153,7 +153,7 @@ public final class StartUpResult implements OperationResult {
     /** {@return the result as a JSON object with {@code success}, {@code text} and {@code report}; see {@code docs/json.md}} */
     @Override
     public String toJson() {
-        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
+        return JsonWriter.lines(ResultJson.begin(this)
                 .put("report", JsonWriter.embedded(details().explain().toJson())));
     }
 

@@ -89,7 +89,8 @@ public final class TopicDeletion {
      */
     public OperationResult apply(TopicDeletionPlan plan, Consent... consents) {
         String topic = plan.topic();
-        List<String> problems = new ArrayList<>(plan.problems());
+        List<String> problems =
+                new ArrayList<>(plan.problems().stream().map(Reasons::carry).toList());
         if (!List.of(consents).containsAll(plan.requiredConsents())) {
             problems.add(Reasons.typed(
                     "it cannot be undone; consent with new TopicConsent(\"" + topic + "\", Risk.DATA_LOSS)",

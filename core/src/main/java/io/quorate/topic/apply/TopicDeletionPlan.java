@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonTree;
@@ -11,6 +10,7 @@ import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
+import io.quorate.problem.Reason;
 import io.quorate.result.AbstractPlan;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
@@ -107,7 +107,7 @@ public final class TopicDeletionPlan extends AbstractPlan {
     }
 
     /** {@return human-readable descriptions of the problems that block the plan; empty if it can be applied} */
-    public List<String> problems() {
+    public List<Reason> problems() {
         return records.problems();
     }
 
@@ -149,7 +149,8 @@ public final class TopicDeletionPlan extends AbstractPlan {
     /** Returns whether a new plan has a partition that this one did not know. One whose log could not be read has a gap, but no cut. */
     private boolean lacksPartitionOf(TopicDeletionPlan now) {
         Set<TopicPartition> planned = records.offsets().keySet();
-        Set<String> unread = groups().gaps().stream().map(Gap::subject).collect(Collectors.toSet());
+        Set<String> unread =
+                groups().gaps().stream().map(gap -> gap.subject().text()).collect(Collectors.toSet());
         return now.records.cuts().stream()
                 .map(Cut::partition)
                 .anyMatch(partition -> !planned.contains(partition) && !unread.contains("log of " + partition));
@@ -159,7 +160,7 @@ public final class TopicDeletionPlan extends AbstractPlan {
     @Override
     public String describe() {
         List<String> lines = new ArrayList<>(List.of("Delete topic " + topic));
-        Repeats.similar(problems()).forEach(problem -> lines.add("refused: " + problem));
+        Repeats.similar(records.problemTexts()).forEach(problem -> lines.add("refused: " + problem));
         if (!records.cuts().isEmpty()) {
             long offsets = records.cuts().stream().mapToLong(Cut::deleted).sum();
             lines.add("deletes " + Text.count(offsets, "offset") + " in "
@@ -177,7 +178,9 @@ public final class TopicDeletionPlan extends AbstractPlan {
                 Map.Entry::getKey,
                 one -> "group " + one.getKey() + " loses " + Text.count(one.getValue(), "unread offset")));
         lines.addAll(Repeats.similar(
-                groups().gaps(), Gap::subject, gap -> "note: more may be lost; could not read " + gap.describe()));
+                groups().gaps(),
+                gap -> gap.subject().text(),
+                gap -> "note: more may be lost; could not read " + gap.describe()));
         if (isExecutable()) {
             lines.add("note: " + TopicReaders.UNSEEN_READERS_NOTE);
         }

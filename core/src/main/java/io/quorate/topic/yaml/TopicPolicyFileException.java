@@ -2,7 +2,9 @@
 package io.quorate.topic.yaml;
 
 import io.quorate.error.KafkaOperationException;
-import java.util.ArrayList;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,16 +12,12 @@ import org.jspecify.annotations.Nullable;
 public final class TopicPolicyFileException extends KafkaOperationException {
     private static final long serialVersionUID = 1L;
 
-    /** A line for each problem. */
-    private final ArrayList<String> problems;
-
     TopicPolicyFileException(String file, List<String> problems, @Nullable Throwable cause) {
-        super("Cannot read policies from " + file + ":\n" + String.join("\n", problems), cause);
-        this.problems = new ArrayList<>(problems);
-    }
-
-    /** {@return the problems, each with its file and line number} */
-    public List<String> problems() {
-        return List.copyOf(problems);
+        super(
+                "Cannot read policies from " + file + ":\n" + String.join("\n", problems),
+                problems.stream()
+                        .map(line -> Reason.of(Problem.Kind.INVALID, new Subject.Other(file), line))
+                        .toList(),
+                cause);
     }
 }

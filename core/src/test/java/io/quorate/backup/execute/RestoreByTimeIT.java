@@ -12,7 +12,6 @@ import io.quorate.backup.plan.OffsetRestore;
 import io.quorate.backup.plan.RestoreOptions;
 import io.quorate.backup.plan.RestorePlan;
 import io.quorate.backup.plan.RestoreSection;
-import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.observe.Live;
@@ -396,7 +395,7 @@ class RestoreByTimeIT {
 
             assertThat(backup.isComplete()).as("%s", backup.gaps()).isTrue();
             assertThat(backup.gaps())
-                    .extracting(Gap::subject)
+                    .extracting(unread -> unread.subject().text())
                     .containsExactly("check for transaction markers at 0 of pending-0");
             job.commitTransaction();
         }

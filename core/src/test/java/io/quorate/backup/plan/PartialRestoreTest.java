@@ -79,7 +79,7 @@ class PartialRestoreTest {
                 .build();
 
         assertThat(backup(unlisted).topics().gaps())
-                .extracting(Gap::subject)
+                .extracting(unread -> unread.subject().text())
                 .containsExactly("replication factor of topic other");
         assertThat(plan(whole, unlisted).writes()).hasSize(1);
     }

@@ -90,7 +90,8 @@ class OwnTopicsTest {
 
         time.advance(Duration.ofDays(1));
         poll(UP, "min.insync.replicas is met");
-        source.fault = state -> state.topics(Observed.of(Map.of(), List.of(late(Gap.topicSubject("orders")))));
+        source.fault = state -> state.topics(
+                Observed.of(Map.of(), List.of(late(Gap.topicSubject("orders").text()))));
         poll(UNKNOWN, "could not be described");
         source.fault = state -> state;
         poll(UP, "min.insync.replicas is met");
@@ -101,8 +102,8 @@ class OwnTopicsTest {
     void sparingZooKeeperRepeatsAFailedReadAndNoticesALoweredMinIsr() {
         source.sparing = true;
         source.topics = List.of(topic("orders", partition(0, ALL, List.of(1))));
-        source.fault =
-                state -> state.topicConfigs(Observed.of(Map.of(), List.of(late(Gap.topicConfigsSubject("orders")))));
+        source.fault = state -> state.topicConfigs(Observed.of(
+                Map.of(), List.of(late(Gap.topicConfigsSubject("orders").text()))));
         poll(UNKNOWN, "min.insync.replicas is unknown");
         source.fault = state -> state;
         poll(DOWN, "below min.insync.replicas=2");

@@ -156,7 +156,9 @@ class ResetAfterFailoverTest {
 
         ResetResult result = changes.apply(plan);
 
-        assertThat(result.problems()).extracting(ResetProblem::kind).containsExactly(ResetProblem.Kind.UNREADABLE);
+        assertThat(result.problems())
+                .extracting(ResetProblem::category)
+                .containsExactly(ResetProblem.Category.UNREADABLE);
         assertThat(commits).isEmpty();
         assertThat(lookupsByTime).hasValue(0);
     }

@@ -74,7 +74,7 @@ class ShareOffsetDeletionTest {
     void offsetsThatAreStillThereAreNotReportedAsDeleted() {
         assertThat(changes.deleteOffsets(GROUP, Set.of(PARTITION)))
                 .singleElement()
-                .satisfies(gap -> assertThat(gap.subject()).endsWith("in topic " + PARTITION.topic()));
+                .satisfies(gap -> assertThat(gap.subject().text()).endsWith("in topic " + PARTITION.topic()));
     }
 
     @Test

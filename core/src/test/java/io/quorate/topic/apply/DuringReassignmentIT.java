@@ -10,7 +10,6 @@ import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.TopicBackup;
 import io.quorate.cluster.ClusterState;
-import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.Configs;
@@ -194,7 +193,7 @@ class DuringReassignmentIT {
         assertThat(ofTeam.leftOut()).anyMatch(text -> text.matches("orders: .*DESCRIBE on the cluster.*"));
         assertThat(saved(Quorate.using(root).backup(), "orders")).containsExactly(List.of(2));
         assertThat(Quorate.using(team).backup().topics().gaps())
-                .extracting(Gap::subject)
+                .extracting(unread -> unread.subject().text())
                 .contains("replication factor of topic orders");
         assertThat(new AdminCalls(root, Live.CALL)
                         .replicas()

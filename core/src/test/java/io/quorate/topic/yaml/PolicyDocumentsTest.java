@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.quorate.problem.Problem;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -384,7 +385,8 @@ class PolicyDocumentsTest {
     }
 
     private static List<String> problems(String text, String name) {
-        return assertThrows(TopicPolicyFileException.class, () -> TopicPolicyFile.parse(text, name))
-                .problems();
+        return assertThrows(TopicPolicyFileException.class, () -> TopicPolicyFile.parse(text, name)).problems().stream()
+                .map(Problem::message)
+                .toList();
     }
 }

@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.problem.Problem;
 import io.quorate.topic.PartitionRange;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
@@ -126,6 +127,7 @@ class TopicPolicyFileTest {
                 .isInstanceOfSatisfying(
                         TopicPolicyFileException.class,
                         e -> assertThat(e.problems())
+                                .map(Problem::message)
                                 .satisfiesExactly(
                                         p -> assertThat(p)
                                                 .startsWith(
@@ -324,7 +326,11 @@ class TopicPolicyFileTest {
         assertThatThrownBy(() -> TopicPolicyFile.parse(text.replace('@', '\n'), "f"))
                 .isInstanceOfSatisfying(
                         TopicPolicyFileException.class,
-                        e -> assertThat(e.problems()).singleElement().asString().startsWith(problem));
+                        e -> assertThat(e.problems())
+                                .map(Problem::message)
+                                .singleElement()
+                                .asString()
+                                .startsWith(problem));
     }
 
     @Test

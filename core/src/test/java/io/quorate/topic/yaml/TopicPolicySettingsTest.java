@@ -4,6 +4,7 @@ package io.quorate.topic.yaml;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.problem.Problem;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
 import java.util.Arrays;
@@ -56,6 +57,7 @@ class TopicPolicySettingsTest {
                 .isInstanceOfSatisfying(
                         TopicPolicyFileException.class,
                         e -> assertThat(e.problems())
+                                .map(Problem::message)
                                 .satisfiesExactly(
                                         p -> assertThat(p)
                                                 .startsWith(

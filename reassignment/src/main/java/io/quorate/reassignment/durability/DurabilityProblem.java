@@ -6,8 +6,10 @@ import io.quorate.internal.remedy.DiskRemedies;
 import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
-import io.quorate.problem.Finding;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
@@ -17,7 +19,7 @@ import org.apache.kafka.common.errors.InvalidReplicationFactorException;
  * A condition that currently prevents Quorate from applying a {@link DurabilityPolicy}. That policy states a cluster's target replication
  * factor, min ISR and number of controllers. If a plan has a problem, Quorate does not run the plan.
  */
-public sealed interface DurabilityProblem extends Finding {
+public sealed interface DurabilityProblem extends Problem {
     /** {@return what was found, as a sentence} */
     String describe();
 
@@ -25,15 +27,24 @@ public sealed interface DurabilityProblem extends Finding {
     @Override
     String remedy();
 
-    /** {@return {@code ERROR}: a plan with a problem is rejected} */
-    @Override
-    default Level level() {
-        return Level.ERROR;
-    }
-
     @Override
     default String message() {
         return describe();
+    }
+
+    @Override
+    default Kind kind() {
+        return Reasons.toProblem(subject(), describe()).kind(); // BRIDGE
+    }
+
+    @Override
+    default Subject subject() {
+        return new Subject.Cluster(); // BRIDGE
+    }
+
+    @Override
+    default Optional<Class<? extends Throwable>> errorType() {
+        return Reasons.toProblem(subject(), describe()).errorType(); // BRIDGE
     }
 
     /**

@@ -6,6 +6,7 @@ import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.result.ResultJson;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.durability.DurabilityChecklist;
 import io.quorate.result.OperationResult;
@@ -86,7 +87,7 @@ public record DurabilityResult(
      */
     @Override
     public String toJson() {
-        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
+        return JsonWriter.lines(ResultJson.begin(this)
                 .put("outcome", outcome.name())
                 .put("took", took)
                 .put(

@@ -6,6 +6,7 @@ import io.quorate.error.KafkaOperationException;
 import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.result.ResultJson;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.progress.MoveState;
@@ -177,7 +178,7 @@ public record ReassignmentResult(
      */
     @Override
     public String toJson() {
-        return JsonWriter.lines(JsonParts.beginResult(isSuccess(), describe())
+        return JsonWriter.lines(ResultJson.begin(this)
                 .put("outcome", outcome.name())
                 .put("took", took)
                 .put("moves", new TreeMap<>(progress.moves()))

@@ -20,7 +20,7 @@ public final class StalePlanException extends KafkaOperationException {
                         "Stopped because the plan no longer matches the cluster: "
                                 + OperationHaltedException.join(changes) + ". Plan again and review the new plan.",
                         OutdatedPlanException::new),
-                null);
+                (Throwable) null); // BRIDGE
         this.changes = new ArrayList<>(changes);
     }
 

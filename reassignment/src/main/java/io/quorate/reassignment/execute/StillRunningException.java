@@ -13,6 +13,6 @@ public final class StillRunningException extends KafkaOperationException {
         super(
                 "Still running after " + Text.duration(waited) + ": " + progress
                         + ". The run continues. Call await() to keep waiting, or cancel() to stop in a consistent state.",
-                null);
+                (Throwable) null); // BRIDGE
     }
 }

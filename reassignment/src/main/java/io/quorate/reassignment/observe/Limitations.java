@@ -54,7 +54,7 @@ final class Limitations {
             if (gap.category() != Gap.Category.VANISHED) {
                 failures.computeIfAbsent(new Failure(consequence, gap.category()), _ -> new Gaps(gap, new HashSet<>()))
                         .subjects()
-                        .add(gap.subject());
+                        .add(gap.subject().text());
             }
         }
     }

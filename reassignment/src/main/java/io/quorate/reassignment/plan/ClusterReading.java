@@ -95,7 +95,9 @@ final class ClusterReading {
             problems.add(notObservedProblem(
                     "the ongoing reassignments", state.reassignments().gaps()));
         }
-        state.replicaGap().ifPresent(gap -> problems.add(new PlanProblem.NotSeen(gap.subject(), gap.cause())));
+        state.replicaGap()
+                .ifPresent(gap ->
+                        problems.add(new PlanProblem.NotSeen(gap.subject().text(), gap.cause())));
         if (request.goal().requiresAllTopicsVisible()) {
             request.omittedTopics(state.topicVisibility())
                     .ifPresent(gap -> problems.add(new PlanProblem.NotSeen("all topics", gap.cause())));

@@ -3,20 +3,31 @@ package io.quorate.reassignment.plan;
 
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
-import io.quorate.problem.Finding;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 
 /** A reason why the planner found no valid plan for a request to reassign replicas. */
-public sealed interface PlanProblem extends Finding {
+public sealed interface PlanProblem extends Problem {
     /** {@return the problem and its remedy, in one or two sentences} */
     String describe();
 
-    /** {@return {@code ERROR}: a plan with a problem is rejected} */
     @Override
-    default Level level() {
-        return Level.ERROR;
+    default Kind kind() {
+        return Reasons.toProblem(subject(), describe()).kind(); // BRIDGE
+    }
+
+    @Override
+    default Subject subject() {
+        return new Subject.Cluster(); // BRIDGE
+    }
+
+    @Override
+    default Optional<Class<? extends Throwable>> errorType() {
+        return Reasons.toProblem(subject(), describe()).errorType(); // BRIDGE
     }
 
     @Override

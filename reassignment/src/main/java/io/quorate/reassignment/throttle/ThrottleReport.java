@@ -40,7 +40,7 @@ public record ThrottleReport(List<LeftThrottle> left, List<Gap> gaps) {
         }
         List<String> lines = new ArrayList<>();
         left.forEach(found -> lines.add(found.describe()));
-        lines.addAll(Repeats.similar(gaps, Gap::subject, gap -> "Could not read " + gap.describe()));
+        lines.addAll(Repeats.similar(gaps, gap -> gap.subject().text(), gap -> "Could not read " + gap.describe()));
         return String.join("\n", Repeats.same(lines));
     }
 

@@ -20,6 +20,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.planning.ClusterMismatch;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
@@ -274,7 +275,7 @@ class DurabilityRefusalTest {
         assertThatThrownBy(() -> executor.start(refused))
                 .isInstanceOfSatisfying(
                         PlanRejectedException.class,
-                        e -> assertThat(e.problems()).containsExactly(refused.describe()))
+                        e -> assertThat(e.problems()).map(Problem::message).containsExactly(refused.describe()))
                 .hasMessageContaining("Start 1 more");
         assertThatThrownBy(() -> executor.start(foreign))
                 .isInstanceOf(StalePlanException.class)

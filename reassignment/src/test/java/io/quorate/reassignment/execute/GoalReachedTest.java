@@ -121,7 +121,7 @@ class GoalReachedTest {
             try {
                 new Rig().run(cluster, second);
             } catch (PlanRejectedException e) {
-                refusals.addAll(e.problems());
+                e.problems().forEach(problem -> refusals.add(problem.message()));
             }
         });
 

@@ -62,7 +62,7 @@ class RunReportTest {
         assertThat(told(Outcome.DETACHED))
                 .contains("Detached after 4.0 s with 1 of 4 partitions done", "Start the same plan again");
         assertThat(told(Outcome.FAILED)).contains("Failed after 4.0 s with 1 of 4 partitions done", "See below.");
-        failure = Optional.of(new KafkaOperationException("topic t was deleted", null) {});
+        failure = Optional.of(new KafkaOperationException("topic t was deleted", List.of()));
         assertThat(told(Outcome.FAILED)).contains("topic t was deleted");
         assertThat(html()).contains("badge bad");
         outcome = Outcome.DRAINED;

@@ -19,6 +19,6 @@ public final class StillRunningException extends KafkaOperationException {
                                         + ". Call approve() and then await again, or abort it.")
                                 .orElse("Call await again, or pause or abort it.")
                         + " Progress: " + progress,
-                null);
+                (Throwable) null); // BRIDGE
     }
 }

@@ -32,7 +32,7 @@ public final class UpgradeRefusedException extends KafkaOperationException {
                         "Cannot " + what + " (" + changed + " was changed): "
                                 + String.join(" ", Repeats.similar(reasons)),
                         RefusalCause.decisiveReasons(reasons)),
-                null);
+                (Throwable) null); // BRIDGE
         this.reasons = new ArrayList<>(reasons);
     }
 
