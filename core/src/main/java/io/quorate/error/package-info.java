@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The common superclass of the exceptions that Quorate throws when an operation on a cluster fails.
+ * The exceptions that all features share, and their superclass, which Quorate throws when an operation on a cluster fails.
  */
 @NullMarked
 package io.quorate.error;
