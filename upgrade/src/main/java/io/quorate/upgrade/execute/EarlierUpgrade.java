@@ -99,7 +99,7 @@ record EarlierUpgrade(RunJournal run, List<RunJournal> laterRuns, List<RunJourna
         boolean isPlanned = rollback.equals(plan.rollbackAfterFinalization())
                 || (!isLatestRunOfPlan && rollback.equals(plan.rollbackBeforeFinalization()));
         return isFinalized() && rollback.isPossible() && !isPlanned
-                ? new Rollback.Refused(
+                ? Rollback.Refused.asUnsafe(
                         List.of(
                                 "Run " + run.runId() + " has upgraded the nodes from " + previousRelease()
                                         + ", and that upgrade was finalized. Roll back with the plan that started that run, or plan a downgrade."))

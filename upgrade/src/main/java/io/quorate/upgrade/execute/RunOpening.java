@@ -4,6 +4,7 @@ package io.quorate.upgrade.execute;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.phase.FeatureFinalizer;
 import io.quorate.upgrade.internal.phase.MetadataInUse;
 import io.quorate.upgrade.internal.phase.UpgradeRollback;
@@ -260,7 +261,8 @@ final class RunOpening {
             rollback = earlier.get().refuseIfFinalizationIsIgnored(rollback, plan, isSamePlan);
         }
         if (rollback instanceof Rollback.Refused refused) {
-            List<String> reasons = new ArrayList<>(refused.reasons());
+            List<String> reasons = new ArrayList<>(
+                    refused.problems().stream().map(Problem::message).toList());
             if (isRunUnfinished) {
                 reasons.add("Complete the run, or call abandon(reason).");
             }

@@ -221,7 +221,7 @@ final class PlanReader {
         JsonTree type = json.get(PlanWriter.TYPE);
         return switch (type.text()) {
             case "possible" -> new Rollback.Possible(json.get("steps").list(PlanReader::rollbackStep));
-            case "refused" -> new Rollback.Refused(json.get("reasons").list(JsonTree::text));
+            case "refused" -> Rollback.Refused.asUnsafe(json.get("reasons").list(JsonTree::text));
             default -> throw type.unexpectedValue("possible or refused");
         };
     }

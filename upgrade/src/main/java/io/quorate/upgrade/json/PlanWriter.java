@@ -2,6 +2,7 @@
 package io.quorate.upgrade.json;
 
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.FinalizationStep;
@@ -186,7 +187,12 @@ final class PlanWriter {
 
     private static Map<String, Object> rollback(Rollback way) {
         return switch (way) {
-            case Rollback.Refused refused -> JsonWriter.object(TYPE, "refused", "reasons", refused.reasons());
+            case Rollback.Refused refused ->
+                JsonWriter.object(
+                        TYPE,
+                        "refused",
+                        "reasons",
+                        refused.problems().stream().map(Problem::message).toList());
             case Rollback.Possible possible ->
                 JsonWriter.object(
                         TYPE,

@@ -3,21 +3,23 @@ package io.quorate.upgrade.plan;
 
 import io.quorate.availability.UnsafeReason;
 import io.quorate.cluster.Gap;
-import io.quorate.internal.text.Reasons;
-import io.quorate.problem.Finding;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A reason why nodes must not be stopped now. This type is internal; it is public only because another Quorate package uses it.
  *
- * @param kind the category of the reason
- * @param subject a partition like {@code orders-7}, a node like {@code node 3}, or the data that could not be read
- * @param saw the observed condition, including the actual values
+ * @param category the category of the reason
+ * @param reason the kind, the subject and the observed condition, including the actual values. The subject is a partition, a node like
+ *     {@code node 3}, or the data that could not be read
  * @param remedy what to do about it
  */
-public record GateReason(Kind kind, String subject, String saw, String remedy) implements Finding {
+public record GateReason(Category category, Reason reason, String remedy) implements Problem {
     /** The categories of reasons. */
-    public enum Kind {
+    public enum Category {
         /** A partition would have no leader. */
         OFFLINE,
         /** A partition would have fewer in-sync replicas than min ISR plus a safety margin ({@link RestartPolicy#isrMargin()}). */
@@ -38,21 +40,44 @@ public record GateReason(Kind kind, String subject, String saw, String remedy) i
         NOT_OBSERVED
     }
 
-    private static final Map<Class<? extends UnsafeReason>, Kind> KINDS = Map.of(
-            UnsafeReason.PartitionOffline.class, Kind.OFFLINE,
-            UnsafeReason.TooFewInSync.class, Kind.UNDER_REPLICATED,
-            UnsafeReason.NodeDown.class, Kind.NODE_DOWN,
-            UnsafeReason.SilentNode.class, Kind.NODE_DOWN,
-            UnsafeReason.UnknownNode.class, Kind.UNKNOWN_NODE,
-            UnsafeReason.NotObserved.class, Kind.NOT_OBSERVED);
+    private static final Map<Class<? extends UnsafeReason>, Category> CATEGORIES = Map.of(
+            UnsafeReason.PartitionOffline.class, Category.OFFLINE,
+            UnsafeReason.TooFewInSync.class, Category.UNDER_REPLICATED,
+            UnsafeReason.NodeDown.class, Category.NODE_DOWN,
+            UnsafeReason.SilentNode.class, Category.NODE_DOWN,
+            UnsafeReason.UnknownNode.class, Category.UNKNOWN_NODE);
+
+    /**
+     * Creates a reason of the kind {@code UNSAFE}, or {@code NOT_FOUND} for an unknown node.
+     *
+     * @param category the category of the reason
+     * @param subject what it is about
+     * @param saw the observed condition, including the actual values
+     * @param remedy what to do about it
+     */
+    public GateReason(Category category, Subject subject, String saw, String remedy) {
+        this(
+                category,
+                Reason.of(category == Category.UNKNOWN_NODE ? Kind.NOT_FOUND : Kind.UNSAFE, subject, saw),
+                remedy);
+    }
 
     /** Converts a reason of core's restart safety check to a reason of the gate. */
     static GateReason of(UnsafeReason reason) {
-        Kind kind = reason instanceof UnsafeReason.UnderMinIsr under
-                ? under.isr().size() < under.minIsr() ? Kind.ALREADY_UNDER_MIN_ISR : Kind.UNDER_MIN_ISR
-                : KINDS.getOrDefault(reason.getClass(), Kind.QUORUM);
         UnsafeReason.Explanation words = reason.explain();
-        return new GateReason(kind, words.subject(), words.saw(), words.remedy());
+        if (reason instanceof UnsafeReason.NotObserved unread) {
+            return new GateReason(Category.NOT_OBSERVED, unread.gap().withMessage(words.saw()), words.remedy());
+        }
+        Category category = reason instanceof UnsafeReason.UnderMinIsr under
+                ? under.isr().size() < under.minIsr() ? Category.ALREADY_UNDER_MIN_ISR : Category.UNDER_MIN_ISR
+                : CATEGORIES.getOrDefault(reason.getClass(), Category.QUORUM);
+        Subject subject = switch (reason) {
+            case UnsafeReason.PartitionOffline offline -> new Subject.Partition(offline.partition());
+            case UnsafeReason.UnderMinIsr under -> new Subject.Partition(under.partition());
+            case UnsafeReason.TooFewInSync few -> new Subject.Partition(few.partition());
+            default -> new Subject.Other(words.subject());
+        };
+        return new GateReason(category, subject, words.saw(), words.remedy());
     }
 
     /**
@@ -62,13 +87,33 @@ public record GateReason(Kind kind, String subject, String saw, String remedy) i
      * @return the reason
      */
     public static GateReason notObserved(Gap gap) {
-        GateReason reason = of(new UnsafeReason.NotObserved(gap));
-        return new GateReason(reason.kind, reason.subject, Reasons.from(reason.saw, gap.cause()), reason.remedy);
+        return of(new UnsafeReason.NotObserved(gap));
+    }
+
+    /** {@return the observed condition, including the actual values} */
+    public String saw() {
+        return reason.message();
+    }
+
+    /** {@return the kind of the gap for data that could not be read, and usually {@code UNSAFE} otherwise} */
+    @Override
+    public Kind kind() {
+        return reason.kind();
+    }
+
+    @Override
+    public Subject subject() {
+        return reason.subject();
+    }
+
+    @Override
+    public Optional<Class<? extends Throwable>> errorType() {
+        return reason.errorType();
     }
 
     /** {@return whether this reason can go away when the cluster's state changes, so that waiting may help} */
     public boolean mayPass() {
-        return kind != Kind.UNKNOWN_NODE;
+        return category != Category.UNKNOWN_NODE;
     }
 
     /** {@return the observed condition and the remedy as human-readable text} */
@@ -76,14 +121,8 @@ public record GateReason(Kind kind, String subject, String saw, String remedy) i
         return remedy.isEmpty() ? message() : message() + " " + remedy;
     }
 
-    /** {@return {@code ERROR}, because every reason blocks the stop} */
-    @Override
-    public Level level() {
-        return Level.ERROR;
-    }
-
     @Override
     public String message() {
-        return subject + ": " + saw;
+        return subject() + ": " + saw();
     }
 }

@@ -30,6 +30,9 @@ public record GateVerdict(List<GateReason> reasons) {
             return "Safe.";
         }
         return "Not safe to stop:\n"
-                + String.join("\n", Repeats.similar(reasons, GateReason::subject, reason -> "- " + reason.describe()));
+                + String.join(
+                        "\n",
+                        Repeats.similar(
+                                reasons, reason -> reason.subject().text(), reason -> "- " + reason.describe()));
     }
 }

@@ -10,7 +10,7 @@ import io.quorate.cluster.MetadataQuorum;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.ProcessState;
-import io.quorate.upgrade.plan.GateReason.Kind;
+import io.quorate.upgrade.plan.GateReason.Category;
 import io.quorate.upgrade.plan.PreflightFinding.Severity;
 import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.version.Era;
@@ -63,11 +63,12 @@ final class OverrideCheck {
     /** Returns why the run would be blocked although the check is overridden; empty if the override is accepted. */
     private Optional<String> obstacleDespiteOverride(PreflightCheck check) {
         return switch (check) {
-            case NODES -> unlessFirstWaveRepairs(gateRefusal(Kind.NODE_DOWN).or(this::fencedBrokerObstacle));
-            case AVAILABILITY -> unlessFirstWaveRepairs(gateRefusal(Kind.OFFLINE, Kind.ALREADY_UNDER_MIN_ISR));
+            case NODES -> unlessFirstWaveRepairs(gateRefusal(Category.NODE_DOWN).or(this::fencedBrokerObstacle));
+            case AVAILABILITY -> unlessFirstWaveRepairs(gateRefusal(Category.OFFLINE, Category.ALREADY_UNDER_MIN_ISR));
             case REPLICATION ->
-                unlessFirstWaveRepairs(gateRefusal(Kind.OFFLINE, Kind.UNDER_MIN_ISR, Kind.UNDER_REPLICATED));
-            case REDUNDANCY -> gateRefusal(Kind.OFFLINE, Kind.UNDER_MIN_ISR, Kind.UNDER_REPLICATED);
+                unlessFirstWaveRepairs(
+                        gateRefusal(Category.OFFLINE, Category.UNDER_MIN_ISR, Category.UNDER_REPLICATED));
+            case REDUNDANCY -> gateRefusal(Category.OFFLINE, Category.UNDER_MIN_ISR, Category.UNDER_REPLICATED);
             case QUORUM -> quorumObstacle();
             case MIGRATION -> migrationObstacle();
             case ELR -> elrObstacle();
@@ -93,15 +94,15 @@ final class OverrideCheck {
     }
 
     /**
-     * Asks the gate about each node that the request restarts, and describes the first refusal that has one of the given kinds or is due to
+     * Asks the gate about each node that the request restarts, and describes the first refusal that has one of the given categories or is due to
      * unread data. The gate ({@link RestartGate}) is the run's safety check before each stop. Only the {@link RestartPolicy} relaxes it; an
      * override does not.
      */
-    private Optional<String> gateRefusal(Kind... kinds) {
+    private Optional<String> gateRefusal(Category... categories) {
         return nodes.restartedBy(request).stream()
                 .flatMap(node -> newRestartGate().check(state, Set.of(node), Set.of()).reasons().stream()
-                        .filter(reason -> reason.kind() == Kind.NOT_OBSERVED
-                                || List.of(kinds).contains(reason.kind()))
+                        .filter(reason -> reason.category() == Category.NOT_OBSERVED
+                                || List.of(categories).contains(reason.category()))
                         .map(reason -> "the RestartPolicy would still not let node " + node + " stop ("
                                 + reason.message().replaceFirst("\\.$", "") + ")"))
                 .findFirst();
@@ -171,7 +172,7 @@ final class OverrideCheck {
                 .isPresent()) {
             // Every voter is caught up, so the run has none to wait for. Only the gate can block it, for example
             // because there are too few voters.
-            return gateRefusal(Kind.QUORUM);
+            return gateRefusal(Category.QUORUM);
         }
         // A voter lags, or the quorum could not be read. That blocks a run which waits for all voters. Any other run
         // is blocked only if the gate refuses a stop.
@@ -183,7 +184,7 @@ final class OverrideCheck {
                 waitsForAllVoters
                         ? Optional.of("the run waits for every voter to catch up after it restarts a controller,"
                                 + " and before it raises a feature level")
-                        : gateRefusal(Kind.QUORUM));
+                        : gateRefusal(Category.QUORUM));
     }
 
     /**

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import io.quorate.problem.HasProblems;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -37,12 +41,23 @@ public sealed interface Rollback {
     /**
      * Indicates that no rollback is possible.
      *
-     * @param reasons the reasons, with the relevant values
+     * @param problems the reasons, with the relevant values
      */
-    record Refused(List<String> reasons) implements Rollback {
+    record Refused(List<Problem> problems) implements Rollback, HasProblems {
         /** Copies the reasons. */
         public Refused {
-            reasons = List.copyOf(reasons);
+            problems = List.copyOf(problems);
+        }
+
+        /**
+         * {@return a refusal whose problems are {@code UNSAFE}, because the previous release may not work}
+         *
+         * @param reasons one sentence for each problem
+         */
+        public static Refused asUnsafe(List<String> reasons) {
+            return new Refused(reasons.stream()
+                    .<Problem>map(text -> Reason.of(Problem.Kind.UNSAFE, new Subject.Cluster(), text))
+                    .toList());
         }
 
         @Override
@@ -52,7 +67,7 @@ public sealed interface Rollback {
 
         @Override
         public String describe() {
-            return "Not possible: " + String.join(" ", reasons);
+            return "Not possible: " + problems.stream().map(Problem::message).collect(Collectors.joining(" "));
         }
     }
 }

@@ -45,7 +45,7 @@ final class RollbackRules {
         ReleaseLine oldLine = oldVersion.get().line();
         Optional<ReleaseFacts> oldRelease = table.release(oldLine);
         if (oldRelease.isEmpty()) {
-            return new Rollback.Refused(List.of("Quorate has no data for Kafka " + oldLine + "."));
+            return Rollback.Refused.asUnsafe(List.of("Quorate has no data for Kafka " + oldLine + "."));
         }
         List<String> refusalReasons = new ArrayList<>();
         if (runningVersion.line().isAtLeast(FIRST_LINE_WITH_DIRECTORY_IDS)
@@ -56,7 +56,7 @@ final class RollbackRules {
         }
         List<RollbackStep> steps = planFeatureDowngrades(finalized, oldRelease.get(), refusalReasons);
         if (!refusalReasons.isEmpty()) {
-            return new Rollback.Refused(refusalReasons);
+            return Rollback.Refused.asUnsafe(refusalReasons);
         }
         if (!steps.isEmpty()) {
             steps.add(new RollbackStep.AwaitSnapshots());
@@ -121,13 +121,13 @@ final class RollbackRules {
      * Refuses the rollback of a ZooKeeper cluster after {@code inter.broker.protocol.version}, which kept the old protocol, was removed.
      */
     static Rollback refuseAfterProtocolChange() {
-        return new Rollback.Refused(List.of("Once a broker has started without"
+        return Rollback.Refused.asUnsafe(List.of("Once a broker has started without"
                 + " inter.broker.protocol.version, it uses the new protocol. Brokers on the"
                 + " previous release do not support it: they start but never join an ISR."));
     }
 
     private static Rollback refuseUnknownRelease() {
-        return new Rollback.Refused(
+        return Rollback.Refused.asUnsafe(
                 List.of("The exact release that the nodes ran is unknown, so it cannot be reinstalled. Set"
                         + " it with UpgradeRequest.Builder.source, or have the lifecycle report it."));
     }

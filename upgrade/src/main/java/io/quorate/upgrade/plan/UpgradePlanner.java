@@ -244,7 +244,8 @@ public final class UpgradePlanner {
                     rolls.getFirst().waves()))));
         }
         if (request.target().isEmpty() || rolls.isEmpty()) {
-            return new Rollback.Refused(List.of("This plan installs no release, so there is nothing to roll back."));
+            return Rollback.Refused.asUnsafe(
+                    List.of("This plan installs no release, so there is nothing to roll back."));
         }
         if (survey.era() == Era.ZOOKEEPER) {
             return rolls.size() == 1

@@ -148,7 +148,7 @@ final class FaultyCalls {
         }
         return switch (call) {
             case "answers", "acceptsNewLogin" -> false;
-            case "loginFailure" -> Optional.of(gap().cause()).filter(_ -> isLogin);
+            case "loginFailure" -> Optional.of(gap().withMessage(gap().cause())).filter(_ -> isLogin);
             case "denial", "logSizes" -> Optional.empty();
             case "versions" -> Map.of();
             case "finalizedFeatures", "minIsrDefaults", "ignoredDefaults", "brokerSettings", "groups" ->

@@ -19,6 +19,9 @@ import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.internal.config.BrokerSettings;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.time.Time;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.UpgradeRequest;
@@ -428,15 +431,19 @@ final class SimulatedCluster implements PartialGateway, Time {
     }
 
     @Override
-    public Optional<String> loginFailure(int brokerId, Duration limit) {
-        return node(brokerId).refusesLogins() ? Optional.of("SSL handshake failed") : Optional.empty();
+    public Optional<Problem> loginFailure(int brokerId, Duration limit) {
+        return node(brokerId).refusesLogins()
+                ? Optional.of(
+                        Reason.of(Problem.Kind.LOGIN_FAILED, new Subject.Broker(brokerId), "SSL handshake failed"))
+                : Optional.empty();
     }
 
     @Override
-    public Optional<String> denial(int brokerId, Duration limit) {
+    public Optional<Problem> denial(int brokerId, Duration limit) {
         return answers(brokerId)
                         && (mayNotDescribeBrokers || node(brokerId).loaded.containsValue(SimulatedLifecycle.DENYING))
-                ? Optional.of("Cluster authorization failed")
+                ? Optional.of(
+                        Reason.of(Problem.Kind.DENIED, new Subject.Broker(brokerId), "Cluster authorization failed"))
                 : Optional.empty();
     }
 

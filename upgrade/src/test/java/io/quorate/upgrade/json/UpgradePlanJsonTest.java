@@ -144,7 +144,7 @@ class UpgradePlanJsonTest {
                 .preflight(sample.preflight())
                 .rounds(sample.rounds())
                 .rollback(
-                        new Rollback.Refused(List.of("because")),
+                        Rollback.Refused.asUnsafe(List.of("because")),
                         new Rollback.Possible(List.of(
                                 new RollbackStep.LowerFeature("metadata.version", 29, 27),
                                 new RollbackStep.AwaitSnapshots(),

@@ -4,6 +4,7 @@ package io.quorate.upgrade.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.problem.Finding.Level;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.lifecycle.ConfigProblem;
 import io.quorate.upgrade.plan.PreflightFinding.Severity;
 import io.quorate.upgrade.version.Era;
@@ -12,6 +13,7 @@ import io.quorate.upgrade.version.KnownIssue;
 import io.quorate.upgrade.version.ReleaseTable;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,7 +66,11 @@ class FindingLevelTest {
 
     @Test
     void gateReasonsAndConfigProblemsAreErrors() {
-        GateReason reason = new GateReason(GateReason.Kind.OFFLINE, "t-0", "would go offline.", "Wait.");
+        GateReason reason = new GateReason(
+                GateReason.Category.OFFLINE,
+                new Subject.Partition(new TopicPartition("t", 0)),
+                "would go offline.",
+                "Wait.");
 
         assertThat(new GateVerdict(List.of(reason)).isSafe()).isFalse();
         assertThat(reason.level()).isEqualTo(Level.ERROR);

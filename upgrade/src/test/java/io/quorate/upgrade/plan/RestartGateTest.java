@@ -11,7 +11,8 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
-import io.quorate.upgrade.plan.GateReason.Kind;
+import io.quorate.problem.Subject;
+import io.quorate.upgrade.plan.GateReason.Category;
 import io.quorate.upgrade.plan.RestartPolicy.QuorumRule;
 import io.quorate.upgrade.version.Era;
 import java.time.Duration;
@@ -43,14 +44,15 @@ class RestartGateTest {
         return new RestartPolicy(level, 0, QuorumRule.MAJORITY_AND_ONE_MORE, Set.of());
     }
 
-    private static List<Kind> kinds(ClusterState state, RestartPolicy policy, Set<Integer> stop, Set<Integer> down) {
+    private static List<Category> categories(
+            ClusterState state, RestartPolicy policy, Set<Integer> stop, Set<Integer> down) {
         return gate(4, policy).check(state, stop, down).reasons().stream()
-                .map(GateReason::kind)
+                .map(GateReason::category)
                 .toList();
     }
 
-    private static List<Kind> kinds(ClusterState state, SafetyLevel level, Integer... stop) {
-        return kinds(state, policy(level), Set.of(stop), NONE);
+    private static List<Category> categories(ClusterState state, SafetyLevel level, Integer... stop) {
+        return categories(state, policy(level), Set.of(stop), NONE);
     }
 
     @Test
@@ -118,7 +120,8 @@ class RestartGateTest {
 
         for (ClusterState state : List.of(lost, unanswered)) {
             assertThat(RestartSafety.check(state, Set.of(2)).reasons()).hasSize(1);
-            assertThat(kinds(state, RestartPolicy.DEFAULT, Set.of(2), NONE)).isEmpty();
+            assertThat(categories(state, RestartPolicy.DEFAULT, Set.of(2), NONE))
+                    .isEmpty();
         }
     }
 
@@ -164,15 +167,15 @@ class RestartGateTest {
     @Test
     void refusesTwoReplicasOfAPartitionThatCanSpareOne() {
         // Node 4 holds nothing.
-        assertThat(kinds(healthy().state(), SafetyLevel.HEALTHY_PARTITIONS_STAY_HEALTHY, 3, 4))
+        assertThat(categories(healthy().state(), SafetyLevel.HEALTHY_PARTITIONS_STAY_HEALTHY, 3, 4))
                 .isEmpty();
         ClusterState state = Sketch.ofBrokers(4)
                 .voters(4)
                 .topic("t", 2)
                 .partition("t", 1, 2, 3)
                 .state();
-        assertThat(kinds(state, SafetyLevel.HEALTHY_PARTITIONS_STAY_HEALTHY, 1, 2))
-                .containsExactly(Kind.UNDER_MIN_ISR);
+        assertThat(categories(state, SafetyLevel.HEALTHY_PARTITIONS_STAY_HEALTHY, 1, 2))
+                .containsExactly(Category.UNDER_MIN_ISR);
     }
 
     @Test
@@ -183,7 +186,8 @@ class RestartGateTest {
                 .partition("t", 1, 2, 3)
                 .state();
 
-        assertThat(kinds(state, RestartPolicy.DEFAULT, Set.of(2), Set.of(1))).containsExactly(Kind.UNDER_MIN_ISR);
+        assertThat(categories(state, RestartPolicy.DEFAULT, Set.of(2), Set.of(1)))
+                .containsExactly(Category.UNDER_MIN_ISR);
     }
 
     @Test
@@ -200,7 +204,7 @@ class RestartGateTest {
         RestartPolicy tolerant =
                 new RestartPolicy(SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY, 0, QuorumRule.MAJORITY, Set.of("one"));
 
-        assertThat(kinds(state, tolerant, Set.of(4), NONE)).isEmpty();
+        assertThat(categories(state, tolerant, Set.of(4), NONE)).isEmpty();
     }
 
     @ParameterizedTest
@@ -219,7 +223,7 @@ class RestartGateTest {
                 .state();
 
         // Node 3 is not in the ISR: stopping it takes nothing away now.
-        assertThat(kinds(state, level, 3).stream().map(Enum::name))
+        assertThat(categories(state, level, 3).stream().map(Enum::name))
                 .containsExactly(expected == null ? new String[0] : expected.split(" "));
     }
 
@@ -231,7 +235,8 @@ class RestartGateTest {
                 .partition("t", List.of(1, 2, 3), List.of(1))
                 .state();
 
-        assertThat(kinds(state, SafetyLevel.HEALTHY_PARTITIONS_STAY_HEALTHY, 1)).containsExactly(Kind.OFFLINE);
+        assertThat(categories(state, SafetyLevel.HEALTHY_PARTITIONS_STAY_HEALTHY, 1))
+                .containsExactly(Category.OFFLINE);
     }
 
     @Test
@@ -241,11 +246,12 @@ class RestartGateTest {
                 .partition("elsewhere", List.of(1, 3), List.of(1))
                 .state();
 
-        assertThat(kinds(state, SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY, 2)).isEmpty();
-        assertThat(kinds(state, SafetyLevel.FULLY_REPLICATED, 2)).containsExactly(Kind.UNDER_REPLICATED);
-        assertThat(kinds(state, policy(SafetyLevel.FULLY_REPLICATED), Set.of(2), Set.of(3)))
-                .contains(Kind.UNDER_MIN_ISR)
-                .doesNotContain(Kind.UNDER_REPLICATED);
+        assertThat(categories(state, SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY, 2))
+                .isEmpty();
+        assertThat(categories(state, SafetyLevel.FULLY_REPLICATED, 2)).containsExactly(Category.UNDER_REPLICATED);
+        assertThat(categories(state, policy(SafetyLevel.FULLY_REPLICATED), Set.of(2), Set.of(3)))
+                .contains(Category.UNDER_MIN_ISR)
+                .doesNotContain(Category.UNDER_REPLICATED);
     }
 
     @Test
@@ -253,7 +259,7 @@ class RestartGateTest {
         RestartPolicy margin =
                 new RestartPolicy(SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY, 1, QuorumRule.MAJORITY, Set.of());
 
-        assertThat(kinds(healthy().state(), margin, Set.of(2), NONE)).containsExactly(Kind.UNDER_REPLICATED);
+        assertThat(categories(healthy().state(), margin, Set.of(2), NONE)).containsExactly(Category.UNDER_REPLICATED);
     }
 
     @Test
@@ -261,7 +267,8 @@ class RestartGateTest {
         ClusterState state =
                 healthy().topic("over", 5).partition("over", 1, 2, 4).state();
 
-        assertThat(kinds(state, SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY, 4)).containsExactly(Kind.UNDER_MIN_ISR);
+        assertThat(categories(state, SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY, 4))
+                .containsExactly(Category.UNDER_MIN_ISR);
         assertThat(gate(4, RestartPolicy.DEFAULT).check(state, Set.of(4), NONE).describe())
                 .contains("min.insync.replicas=3");
     }
@@ -273,14 +280,16 @@ class RestartGateTest {
                 .partition("electing", List.of(3, 4), List.of())
                 .state();
 
-        assertThat(kinds(state, SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY, 4)).containsExactly(Kind.OFFLINE);
+        assertThat(categories(state, SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY, 4))
+                .containsExactly(Category.OFFLINE);
     }
 
     @Test
     void stopsNothingWhileAnotherNodeIsDown() {
-        assertThat(kinds(healthy().fenced(4).state(), SafetyLevel.READY_FOR_REQUESTS, 3))
-                .containsExactly(Kind.NODE_DOWN);
-        assertThat(kinds(healthy().fenced(4).state(), policy(SafetyLevel.READY_FOR_REQUESTS), Set.of(3), Set.of(4)))
+        assertThat(categories(healthy().fenced(4).state(), SafetyLevel.READY_FOR_REQUESTS, 3))
+                .containsExactly(Category.NODE_DOWN);
+        assertThat(categories(
+                        healthy().fenced(4).state(), policy(SafetyLevel.READY_FOR_REQUESTS), Set.of(3), Set.of(4)))
                 .isEmpty();
         GateVerdict absent = gate(5, RestartPolicy.DEFAULT).check(healthy().state(), Set.of(3), NONE);
         assertThat(absent.describe()).contains("node 5: is fenced or not registered.");
@@ -291,8 +300,8 @@ class RestartGateTest {
         ClusterState state =
                 healthy().behind(1, Duration.ofSeconds(6)).leader(2).state();
 
-        assertThat(kinds(state, SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY, 3))
-                .contains(Kind.NODE_DOWN, Kind.QUORUM, Kind.UNDER_MIN_ISR);
+        assertThat(categories(state, SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY, 3))
+                .contains(Category.NODE_DOWN, Category.QUORUM, Category.UNDER_MIN_ISR);
     }
 
     @Test
@@ -304,7 +313,8 @@ class RestartGateTest {
                 .partition("t", List.of(1, 2, 4), List.of(1, 2))
                 .state();
 
-        assertThat(kinds(state, SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY, 4)).isEmpty();
+        assertThat(categories(state, SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY, 4))
+                .isEmpty();
     }
 
     @ParameterizedTest
@@ -358,16 +368,18 @@ class RestartGateTest {
                 .behind(103, Duration.ofMinutes(1))
                 .state();
 
-        assertThat(kinds(leaderless, SafetyLevel.READY_FOR_REQUESTS, 1)).containsExactly(Kind.QUORUM);
-        assertThat(kinds(halfDead, SafetyLevel.READY_FOR_REQUESTS, 1)).containsExactly(Kind.QUORUM);
+        assertThat(categories(leaderless, SafetyLevel.READY_FOR_REQUESTS, 1)).containsExactly(Category.QUORUM);
+        assertThat(categories(halfDead, SafetyLevel.READY_FOR_REQUESTS, 1)).containsExactly(Category.QUORUM);
     }
 
     @Test
     void refusesWhatItDoesNotKnow() {
-        assertThat(kinds(healthy().state(), SafetyLevel.READY_FOR_REQUESTS, 9)).containsExactly(Kind.UNKNOWN_NODE);
-        assertThat(new GateReason(Kind.UNKNOWN_NODE, "node 9", "", "").mayPass())
+        assertThat(categories(healthy().state(), SafetyLevel.READY_FOR_REQUESTS, 9))
+                .containsExactly(Category.UNKNOWN_NODE);
+        assertThat(new GateReason(Category.UNKNOWN_NODE, new Subject.Other("node 9"), "", "").mayPass())
                 .isFalse();
-        assertThat(new GateReason(Kind.QUORUM, "quorum", "", "").mayPass()).isTrue();
+        assertThat(new GateReason(Category.QUORUM, new Subject.Other("quorum"), "", "").mayPass())
+                .isTrue();
     }
 
     @Test
@@ -375,20 +387,21 @@ class RestartGateTest {
         Gap gap = new Gap("topic orders", Gap.Category.UNREACHABLE, "TimeoutException");
         ClusterState.Builder state = healthy().builder();
 
-        assertThat(kinds(state.topics(Observed.unavailable(gap)).build(), SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY, 4))
-                .containsExactly(Kind.NOT_OBSERVED);
+        assertThat(categories(
+                        state.topics(Observed.unavailable(gap)).build(), SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY, 4))
+                .containsExactly(Category.NOT_OBSERVED);
         state = healthy().builder();
-        assertThat(kinds(
+        assertThat(categories(
                         state.topicConfigs(Observed.unavailable(gap)).build(),
                         SafetyLevel.ALL_PARTITIONS_STAY_HEALTHY,
                         3))
-                .containsExactly(Kind.NOT_OBSERVED, Kind.NOT_OBSERVED);
+                .containsExactly(Category.NOT_OBSERVED, Category.NOT_OBSERVED);
         state = healthy().builder();
-        assertThat(kinds(state.quorum(Observed.unavailable(gap)).build(), SafetyLevel.READY_FOR_REQUESTS, 4))
-                .containsExactly(Kind.NOT_OBSERVED);
+        assertThat(categories(state.quorum(Observed.unavailable(gap)).build(), SafetyLevel.READY_FOR_REQUESTS, 4))
+                .containsExactly(Category.NOT_OBSERVED);
         state = healthy().builder();
-        assertThat(kinds(state.brokers(Observed.unavailable(gap)).build(), SafetyLevel.READY_FOR_REQUESTS, 4))
-                .contains(Kind.NOT_OBSERVED, Kind.NODE_DOWN);
+        assertThat(categories(state.brokers(Observed.unavailable(gap)).build(), SafetyLevel.READY_FOR_REQUESTS, 4))
+                .contains(Category.NOT_OBSERVED, Category.NODE_DOWN);
     }
 
     @Test
@@ -416,11 +429,11 @@ class RestartGateTest {
                 .topic("t", 2)
                 .partition("t", List.of(1, 2, 3), List.of(1, 2))
                 .state();
-        List<Kind> here = kinds(state, level, 2);
+        List<Category> here = categories(state, level, 2);
 
         for (SafetyLevel weaker : SafetyLevel.values()) {
             if (level.demands(weaker)) {
-                assertThat(here).containsAll(kinds(state, weaker, 2));
+                assertThat(here).containsAll(categories(state, weaker, 2));
             }
         }
     }

@@ -10,6 +10,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.internal.config.BrokerSettings;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.ClusterGateway.FeatureChange;
 import io.quorate.upgrade.internal.run.ListenerCertificate;
@@ -105,12 +106,12 @@ final class MigrationGateway implements ClusterGateway {
     }
 
     @Override
-    public Optional<String> loginFailure(int brokerId, Duration limit) {
+    public Optional<Problem> loginFailure(int brokerId, Duration limit) {
         return brokerGateway.loginFailure(brokerId, limit);
     }
 
     @Override
-    public Optional<String> denial(int brokerId, Duration limit) {
+    public Optional<Problem> denial(int brokerId, Duration limit) {
         return brokerGateway.denial(brokerId, limit);
     }
 

@@ -95,7 +95,7 @@ public final class MigrationRolls {
 
         brokers.forEach(node -> versions.put(node, version(node)));
         plan.request().controllers().keySet().forEach(node -> versions.put(node, version(node)));
-        Rollback refusedRollback = new Rollback.Refused(List.of("Use ZooKeeperMigration.rollBack."));
+        Rollback refusedRollback = Rollback.Refused.asUnsafe(List.of("Use ZooKeeperMigration.rollBack."));
         boolean isBrokerRoll = roll.steps().stream().allMatch(step -> step.role() == NodeRole.BROKER);
         RestartPolicy policy = plan.request().policy();
         // A quorum of one or two controllers is lost whenever one of them restarts. The override has accepted that.

@@ -50,8 +50,9 @@ public record MetadataInUse(RunContext context) {
             }
         }
         return MetadataSupport.kraftObstacle(release.get(), levels, ReleaseTable.builtIn())
-                .<Rollback>map(obstacle -> new Rollback.Refused(List.of("The rollback would install " + release.get()
-                        + ", which " + obstacle + ". Plan a downgrade to see which levels must be lowered first.")))
+                .<Rollback>map(obstacle ->
+                        Rollback.Refused.asUnsafe(List.of("The rollback would install " + release.get() + ", which "
+                                + obstacle + ". Plan a downgrade to see which levels must be lowered first.")))
                 .orElse(rollback);
     }
 

@@ -6,6 +6,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.roll.BaselineVerifier;
 import io.quorate.upgrade.internal.roll.NodeRoller;
 import io.quorate.upgrade.internal.run.ClusterGateway.FeatureChange;
@@ -81,7 +82,7 @@ public final class UpgradeRollback {
         if (highestCoveredMetadataVersion(plan, journal)
                 .filter(highest -> metadataVersion > highest)
                 .isPresent()) {
-            return new Rollback.Refused(List.of("metadata.version was raised to " + metadataVersion
+            return Rollback.Refused.asUnsafe(List.of("metadata.version was raised to " + metadataVersion
                     + " outside this plan, so the previous release may not start. Plan a downgrade to check that."));
         }
         // Any other level that was raised outside this run counts as a finalization too.
@@ -94,7 +95,7 @@ public final class UpgradeRollback {
         // The steps after a finalization lower the levels for one release, which must be the one in the journal.
         Rollback afterFinalization = plan.rollbackAfterFinalization();
         return afterFinalization.isPossible() && !leadsToJournaledRelease(afterFinalization, journal)
-                ? new Rollback.Refused(List.of(
+                ? Rollback.Refused.asUnsafe(List.of(
                         "This plan was made after nodes had been upgraded, so it does not know which feature levels "
                                 + journal.runValue(PREVIOUS_RELEASE_KEY)
                                 + " needs. Roll back with the plan that started the run."))
@@ -250,7 +251,10 @@ public final class UpgradeRollback {
         context.tracker().enterPhase(RunPhase.ROLLING_BACK, "");
         List<RollbackStep> steps = switch (rollback) {
             case Rollback.Possible possible -> possible.steps();
-            case Rollback.Refused refused -> throw new RunStoppedException(Outcome.BLOCKED, refused.reasons());
+            case Rollback.Refused refused ->
+                throw new RunStoppedException(
+                        Outcome.BLOCKED,
+                        refused.problems().stream().map(Problem::message).toList());
         };
         PinUpdates pins = new PinUpdates(context);
         // A shortened pin (a dynamic retention or roll time) goes on deleting records, so it is raised again first. If

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.internal.roll;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.PollSettings;
 import io.quorate.upgrade.plan.GateReason;
 import java.util.Optional;
@@ -53,8 +54,8 @@ final class AgreeingPolls {
             return Optional.empty();
         }
         return Optional.of(new GateReason(
-                GateReason.Kind.QUORUM,
-                "cluster",
+                GateReason.Category.QUORUM,
+                new Subject.Other("cluster"),
                 "changed between polls: next nodes " + previous.nodes() + " at quorum epoch " + previous.quorumEpoch()
                         + ", then nodes " + decision.nodes() + " at epoch " + decision.quorumEpoch() + ".",
                 "Wait until the cluster is stable, or find out what keeps changing it."));

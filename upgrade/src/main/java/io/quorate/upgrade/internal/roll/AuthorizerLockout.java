@@ -56,7 +56,7 @@ record AuthorizerLockout(RunContext context, Roll roll) {
                 .flatMap(node -> context
                         .gateway()
                         .denial(node, SignsOfLife.PROBE_TIMEOUT)
-                        .map(error -> "broker " + node + " denies this client since its restart: " + error)
+                        .map(error -> "broker " + node + " denies this client since its restart: " + error.message())
                         .stream())
                 .toList();
     }

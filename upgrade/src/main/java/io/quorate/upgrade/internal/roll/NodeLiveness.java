@@ -69,7 +69,8 @@ final class NodeLiveness {
                         .gateway()
                         .loginFailure(step.nodeId(), SignsOfLife.PROBE_TIMEOUT)
                         .map(error -> Reasons.concat(
-                                "broker " + step.nodeId() + " refuses the login of this client: ", error))
+                                "broker " + step.nodeId() + " refuses the login of this client: ",
+                                Reasons.carry(error)))
                         .stream())
                 .toList();
     }

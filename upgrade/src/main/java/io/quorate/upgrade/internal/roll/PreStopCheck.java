@@ -6,6 +6,9 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.roll.AgreeingPolls.Decision;
 import io.quorate.upgrade.internal.roll.StorageCheck.Basis;
 import io.quorate.upgrade.internal.run.ClusterIdCheck;
@@ -413,7 +416,7 @@ final class PreStopCheck {
 
     static List<GateReason> withoutGaps(List<GateReason> reasons) {
         return reasons.stream()
-                .filter(reason -> reason.kind() != GateReason.Kind.NOT_OBSERVED)
+                .filter(reason -> reason.category() != GateReason.Category.NOT_OBSERVED)
                 .toList();
     }
 
@@ -463,9 +466,11 @@ final class PreStopCheck {
         state.reassignments().orElse(List.of()).stream()
                 .limit(10)
                 .forEach(ongoing -> reasons.add(new GateReason(
-                        GateReason.Kind.UNDER_REPLICATED,
-                        ongoing.partition().toString(),
-                        "is being reassigned.",
+                        GateReason.Category.UNDER_REPLICATED,
+                        Reason.of(
+                                Problem.Kind.CONFLICT,
+                                new Subject.Partition(ongoing.partition()),
+                                "is being reassigned."),
                         "Wait for the reassignment to finish, or cancel it.")));
         state.reassignments().gaps().stream()
                 .filter(gap -> gap.category() != Gap.Category.UNSUPPORTED)

@@ -4,7 +4,7 @@ package io.quorate.upgrade.internal.roll;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.TopicVisibility;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.roll.AgreeingPolls.Decision;
 import io.quorate.upgrade.internal.roll.StorageCheck.Basis;
 import io.quorate.upgrade.internal.run.RequiredReads;
@@ -204,7 +204,7 @@ final class RevertCheck {
         latestState = lastPoll.state();
         List<GateReason> reasons = lastPoll.verdict().reasons();
         lastPoll.state().ifPresent(state -> updateObjections(state, reasons));
-        isOwnLoginFailing = reasons.stream().map(GateReason::saw).anyMatch(Reasons::isOfFailedLogin)
+        isOwnLoginFailing = reasons.stream().anyMatch(reason -> reason.kind() == Problem.Kind.LOGIN_FAILED)
                 && new RunLogins(context).isClientSideFailure();
         boolean isOverdue = waited.hasLasted(WAIT_BEFORE_BLIND_STOP)
                 || waited.hasLasted(context.settings().gateTimeout());

@@ -3,6 +3,7 @@ package io.quorate.upgrade.internal.roll;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.plan.GateReason;
 import io.quorate.upgrade.plan.GateVerdict;
@@ -22,12 +23,12 @@ import java.util.Set;
  */
 record RollbackWait(RunContext context, Roll roll, List<NodeStep> failedSteps) {
     /** The reasons that a failed node can cause. Their own remedies are for nodes that are lost, not for those that await their repair. */
-    private static final Set<GateReason.Kind> CAUSED_BY_FAILED_NODES = Set.of(
-            GateReason.Kind.NODE_DOWN,
-            GateReason.Kind.QUORUM,
-            GateReason.Kind.OFFLINE,
-            GateReason.Kind.UNDER_MIN_ISR,
-            GateReason.Kind.ALREADY_UNDER_MIN_ISR);
+    private static final Set<GateReason.Category> CAUSED_BY_FAILED_NODES = Set.of(
+            GateReason.Category.NODE_DOWN,
+            GateReason.Category.QUORUM,
+            GateReason.Category.OFFLINE,
+            GateReason.Category.UNDER_MIN_ISR,
+            GateReason.Category.ALREADY_UNDER_MIN_ISR);
 
     /** Finds no nodes in any other roll than that of a rollback. */
     static RollbackWait of(RunContext context, Roll roll, ClusterState state, Set<Integer> excludedNodes) {
@@ -57,14 +58,14 @@ record RollbackWait(RunContext context, Roll roll, List<NodeStep> failedSteps) {
         running.removeIf(node -> !context.status(node).isRunning());
         if (running.isEmpty()
                 || refusal.reasons().stream()
-                        .noneMatch(reason -> CAUSED_BY_FAILED_NODES.contains(reason.kind())
-                                || reason.kind() == GateReason.Kind.NOT_OBSERVED)) {
+                        .noneMatch(reason -> CAUSED_BY_FAILED_NODES.contains(reason.category())
+                                || reason.category() == GateReason.Category.NOT_OBSERVED)) {
             return refusal;
         }
         List<GateReason> reasons = new ArrayList<>();
         reasons.add(new GateReason(
-                GateReason.Kind.NODE_DOWN,
-                Text.named("node", running),
+                GateReason.Category.NODE_DOWN,
+                new Subject.Other(Text.named("node", running)),
                 Text.plural(running.size(), "has", "have") + " the run's change, and "
                         + Text.plural(running.size(), "is", "are")
                         + " silent or out of sync, but cannot be stopped safely.",
@@ -74,8 +75,8 @@ record RollbackWait(RunContext context, Roll roll, List<NodeStep> failedSteps) {
                         + " The rollback restores a stopped node at once."));
         refusal.reasons()
                 .forEach(reason -> reasons.add(
-                        CAUSED_BY_FAILED_NODES.contains(reason.kind())
-                                ? new GateReason(reason.kind(), reason.subject(), reason.saw(), "")
+                        CAUSED_BY_FAILED_NODES.contains(reason.category())
+                                ? new GateReason(reason.category(), reason.reason(), "")
                                 : reason));
         return new GateVerdict(reasons);
     }

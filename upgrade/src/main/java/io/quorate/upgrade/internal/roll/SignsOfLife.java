@@ -5,6 +5,7 @@ import io.quorate.availability.QuorumImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.QuorumReplica;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.plan.GateReason;
 import io.quorate.upgrade.plan.SafetyLevel;
@@ -65,7 +66,7 @@ record SignsOfLife(RunContext context, ClusterState state, Set<Integer> nodesToS
         String loginNote = silentBrokers.stream()
                 .findFirst()
                 .flatMap(node -> context.gateway().loginFailure(node, PROBE_TIMEOUT))
-                .map(error -> " A login failed: " + error)
+                .map(error -> " A login failed: " + error.message())
                 .orElse("");
         silentBrokers.forEach(node -> reasons.add(
                 nodeDownReason(node, "is listed as online, but does not respond to this client." + loginNote)));
@@ -164,8 +165,8 @@ record SignsOfLife(RunContext context, ClusterState state, Set<Integer> nodesToS
 
     private static GateReason nodeDownReason(int nodeId, String observation) {
         return new GateReason(
-                GateReason.Kind.NODE_DOWN,
-                "node " + nodeId,
+                GateReason.Category.NODE_DOWN,
+                new Subject.Other("node " + nodeId),
                 observation,
                 "Start it or restore the connection to it. If it is gone for good, remove it from the cluster.");
     }

@@ -39,8 +39,10 @@ import java.util.function.Predicate;
  * </ul>
  */
 final class UndoGate {
-    private static final Set<GateReason.Kind> TOO_FEW_IN_SYNC = Set.of(
-            GateReason.Kind.UNDER_REPLICATED, GateReason.Kind.UNDER_MIN_ISR, GateReason.Kind.ALREADY_UNDER_MIN_ISR);
+    private static final Set<GateReason.Category> TOO_FEW_IN_SYNC = Set.of(
+            GateReason.Category.UNDER_REPLICATED,
+            GateReason.Category.UNDER_MIN_ISR,
+            GateReason.Category.ALREADY_UNDER_MIN_ISR);
 
     private final RunContext context;
     private final RestartGate gate;
@@ -173,8 +175,9 @@ final class UndoGate {
         Set<GateReason> kept = Set.copyOf(reasonsToKeep);
         return new GateVerdict(verdict.reasons().stream()
                 .filter(reason -> kept.contains(reason)
-                        || !TOO_FEW_IN_SYNC.contains(reason.kind())
-                        || Optional.ofNullable(partitionsByName.get(reason.subject()))
+                        || !TOO_FEW_IN_SYNC.contains(reason.category())
+                        || Optional.ofNullable(
+                                        partitionsByName.get(reason.subject().text()))
                                 .filter(isExempt)
                                 .isEmpty())
                 .toList());

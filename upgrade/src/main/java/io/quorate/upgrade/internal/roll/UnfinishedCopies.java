@@ -7,6 +7,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.BrokerRelease;
 import io.quorate.internal.gap.FailedLogins;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.plan.GateReason;
 import io.quorate.upgrade.version.ReleaseLine;
@@ -49,8 +50,8 @@ record UnfinishedCopies(ClusterGateway gateway, ClusterState state) {
                 .filter(atRisk::contains)
                 .limit(10)
                 .forEach(partition -> reasons.add(new GateReason(
-                        GateReason.Kind.UNDER_REPLICATED,
-                        partition.toString(),
+                        GateReason.Category.UNDER_REPLICATED,
+                        new Subject.Partition(partition),
                         "its only in-sync replica is moving between log dirs of broker " + broker
                                 + ". On Kafka 3.7.1 to 3.8.1, a restart during that move can lose records.",
                         "Wait for the move to finish, or cancel it.")));
