@@ -7,6 +7,8 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.internal.facade.FeatureContexts;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.reassignment.execute.ReassignmentExecution;
 import io.quorate.reassignment.execute.ReassignmentExecutor;
 import io.quorate.reassignment.execute.ReassignmentResult;
@@ -84,12 +86,13 @@ public final class TopicReplicas implements TopicReassigner {
                         ReassignmentRequest.of(new ReassignmentGoal.ChangeReplicationFactor(0, factors)),
                         new AdminGateway(FeatureContexts.of(quorate), claims)::oldestRecords));
         return selected.plan().isEmpty()
-                ? new AllRefused(selected.refused())
-                : new Run(settings.apply(executor).build().start(selected.plan().get()), selected.refused());
+                ? new AllRefused(toProblems(selected.refused()))
+                : new Run(
+                        settings.apply(executor).build().start(selected.plan().get()), toProblems(selected.refused()));
     }
 
     /** Nothing was begun. */
-    private record AllRefused(Map<String, String> refused) implements TopicReassignment {
+    private record AllRefused(Map<String, Problem> refused) implements TopicReassignment {
         @Override
         public Progress progress() {
             return new Progress(1, Optional.empty(), "nothing was started");
@@ -110,7 +113,7 @@ public final class TopicReplicas implements TopicReassigner {
         public void close() {}
     }
 
-    private record Run(ReassignmentExecution execution, Map<String, String> refused) implements TopicReassignment {
+    private record Run(ReassignmentExecution execution, Map<String, Problem> refused) implements TopicReassignment {
         @Override
         public Progress progress() {
             return execution
@@ -136,7 +139,7 @@ public final class TopicReplicas implements TopicReassigner {
                 return Optional.of(new Result(
                         result.outcome() == ReassignmentResult.Outcome.COMPLETED,
                         describe(result),
-                        unfinishedByTopic(result)));
+                        toProblems(unfinishedByTopic(result))));
             } catch (StillRunningException _) {
                 return Optional.empty();
             }
@@ -175,5 +178,12 @@ public final class TopicReplicas implements TopicReassigner {
             result.pendingCleanup().forEach(item -> parts.add("cleanup pending: " + item));
             return Reasons.from(String.join("; ", parts), result.describe());
         }
+    }
+
+    private static Map<String, Problem> toProblems(Map<String, String> reasons) {
+        return reasons.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey,
+                        entry -> Reasons.toProblem(new Subject.Topic(entry.getKey()), entry.getValue()))); // BRIDGE
     }
 }

@@ -3,7 +3,11 @@ package io.quorate.internal.planning;
 
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.List;
+import org.apache.kafka.common.errors.PolicyViolationException;
 
 /**
  * The wording that the reports and plans for topics and for access share. A drift is a difference between a policy and the cluster, and is
@@ -39,6 +43,23 @@ public final class DriftText {
     /** Returns the two lines of a remark in a report, each after a line break. */
     public static String remarkLines(String text, String remedy) {
         return "\n  remark: " + text + "\n    -> " + remedy;
+    }
+
+    /** Returns the problem of a drift that stays unfixed because the mode allows too little. */
+    public static Reason modeRequired(Subject subject, String needed, String actual) {
+        return Reason.of(
+                        PolicyViolationException.class,
+                        subject,
+                        "mode " + needed + " is required, but the mode is " + actual)
+                .withKind(Problem.Kind.UNSAFE);
+    }
+
+    /** Returns whether the problem is one of {@link #modeRequired}. A violation of the brokers' own policy is invalid instead. */
+    public static boolean isModeRequired(Problem problem) {
+        return problem.kind() == Problem.Kind.UNSAFE
+                && problem.errorType()
+                        .filter(PolicyViolationException.class::equals)
+                        .isPresent();
     }
 
     /** Returns the reason for leaving a drift unfixed because the mode allows too little. */

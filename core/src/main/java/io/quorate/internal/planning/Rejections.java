@@ -2,6 +2,9 @@
 package io.quorate.internal.planning;
 
 import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 
 /**
@@ -17,6 +20,21 @@ public final class Rejections {
     /** Returns the reason for a rejected change. Its exception type is that of the cause, or else {@link InvalidConfigurationException}. */
     public static String rejectionReason(String cause) {
         return Reasons.typed(Reasons.concat(PREFIX, cause), InvalidConfigurationException::new);
+    }
+
+    /** Returns the problem of a change that brokers would reject for this cause. It has the cause's kind, subject and error type. */
+    public static Reason rejection(Problem cause) {
+        return cause.withMessage(PREFIX + cause.message());
+    }
+
+    /** Returns the problem of a change that brokers would reject with an {@link InvalidConfigurationException}. */
+    public static Reason rejection(Subject subject, String cause) {
+        return rejection(Reason.of(InvalidConfigurationException.class, subject, cause));
+    }
+
+    /** Returns what is unverified about a change that stays in the plan although brokers could not validate it. */
+    public static Reason unvalidated(Problem cause) {
+        return cause.withMessage(unvalidatedNote(cause.message()));
     }
 
     /** Returns the note for a change that stays in the plan although brokers could not validate it. */

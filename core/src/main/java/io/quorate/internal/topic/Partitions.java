@@ -6,7 +6,8 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.gap.GapSubjects;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -32,23 +33,22 @@ public final class Partitions {
      * not exist.
      */
     public static Gap explainAbsence(ClusterState state, TopicPartition name) {
+        Subject partition = new Subject.Partition(name);
         Optional<Topic> topic = state.topic(name.topic());
         if (topic.isPresent()) {
-            return new Gap(
-                    name.toString(),
-                    Gap.Category.VANISHED,
-                    Reasons.typed(
-                            "the partition does not exist; the topic's partition count is "
-                                    + topic.get().partitionCount(),
-                            UnknownTopicOrPartitionException::new));
+            return notFound(
+                    partition,
+                    "the partition does not exist; the topic's partition count is "
+                            + topic.get().partitionCount());
         }
         return GapSubjects.gapsHidingTopic(state, name.topic())
                 .findFirst()
-                .map(gap -> new Gap(name.toString(), gap.category(), gap.cause()))
-                .orElseGet(() -> new Gap(
-                        name.toString(),
-                        Gap.Category.VANISHED,
-                        Reasons.typed("the topic does not exist", UnknownTopicOrPartitionException::new)));
+                .map(gap -> gap.about(partition))
+                .orElseGet(() -> notFound(partition, "the topic does not exist"));
+    }
+
+    private static Gap notFound(Subject partition, String cause) {
+        return new Gap(Gap.Category.VANISHED, Reason.of(UnknownTopicOrPartitionException.class, partition, cause));
     }
 
     /**

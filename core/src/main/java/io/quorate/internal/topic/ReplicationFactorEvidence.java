@@ -8,6 +8,8 @@ import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.gap.FailedLogins;
 import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -52,7 +54,7 @@ public final class ReplicationFactorEvidence {
      * as many replicas as an arbitrary existing one has at that moment, and rejects assignments of another length
      * ({@code ReplicationControlManager.createPartitions}).
      */
-    public static Optional<String> objectionToAddingPartitions(
+    public static Optional<Reason> findObjectionToAddingPartitions(
             Topic topic, Observed<List<OngoingReassignment>> reassignments) {
         List<OngoingReassignment> topicReassignments = reassignments.orElse(List.of()).stream()
                 .filter(ongoing -> ongoing.partition().topic().equals(topic.name()))
@@ -67,12 +69,13 @@ public final class ReplicationFactorEvidence {
                     .findFirst()
                     .orElse(targetLength);
             if (otherLength != targetLength) {
-                return Optional.of(Reasons.typed(
+                return Optional.of(Reason.of(
+                        ReassignmentInProgressException.class,
+                        new Subject.Topic(topic.name()),
                         "partition " + ongoing.partition().partition()
                                 + " is being reassigned, so new partitions could get replication factor " + otherLength
                                 + " instead of " + targetLength
-                                + "; add them after the reassignment has completed or been cancelled",
-                        ReassignmentInProgressException::new));
+                                + "; add them after the reassignment has completed or been cancelled"));
             }
         }
         if (reassignments.isComplete()) {
@@ -87,7 +90,8 @@ public final class ReplicationFactorEvidence {
                         + " partitions when all replicas are in sync"
                         + (gap.category() == Gap.Category.DENIED && !FailedLogins.isFailedLogin(gap)
                                 ? ", or grant DESCRIBE on the cluster"
-                                : ""));
+                                : ""))
+                .map(text -> gap.withMessage(text).about(new Subject.Topic(topic.name())));
     }
 
     /** Returns a clause that says why an unconfirmed partition may be, or may just have been, in a reassignment. */
@@ -134,5 +138,11 @@ public final class ReplicationFactorEvidence {
             merged.partition((ended ? later : first).partition(index));
         }
         return (first.isInternal() ? merged.internal() : merged).build();
+    }
+
+    /** Like {@link #findObjectionToAddingPartitions}, as a typed string. */
+    public static Optional<String> objectionToAddingPartitions(
+            Topic topic, Observed<List<OngoingReassignment>> reassignments) {
+        return findObjectionToAddingPartitions(topic, reassignments).map(Reasons::carry); // BRIDGE
     }
 }

@@ -4,6 +4,7 @@ package io.quorate.topic.apply;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
 import io.quorate.topic.TopicChanges;
 import io.quorate.topic.TopicDrift;
 import io.quorate.topic.TopicReport;
@@ -110,10 +111,10 @@ final class ReplicaSteps {
             return results(steps, Outcome.NOT_REASSIGNED, Reasons.causedBy(String.valueOf(e.getMessage()), e));
         }
         Optional<TopicReassignment.Result> end = reassignment.await(reassignWithin);
-        Map<String, String> refused = reassignment.refused();
+        Map<String, Problem> refused = reassignment.refused();
         return steps.stream()
                 .map(step -> Optional.ofNullable(refused.get(step.topic()))
-                        .map(why -> new StepResult(step, Outcome.NOT_REASSIGNED, why))
+                        .map(why -> new StepResult(step, Outcome.NOT_REASSIGNED, Reasons.carry(why)))
                         .orElseGet(() -> end.map(result -> resultAfterEnd(step, result))
                                 .orElseGet(() -> new StepResult(
                                         step,
@@ -124,9 +125,9 @@ final class ReplicaSteps {
 
     /** Returns the result of a step whose reassignment has ended. If the result names failed topics, all other topics have succeeded. */
     private static StepResult resultAfterEnd(TopicStep step, TopicReassignment.Result result) {
-        String why = result.undone().get(step.topic());
+        Problem why = result.undone().get(step.topic());
         return why != null
-                ? new StepResult(step, Outcome.NOT_REASSIGNED, why)
+                ? new StepResult(step, Outcome.NOT_REASSIGNED, Reasons.carry(why))
                 : new StepResult(
                         step,
                         result.isDone() || !result.undone().isEmpty() ? Outcome.DONE : Outcome.NOT_REASSIGNED,

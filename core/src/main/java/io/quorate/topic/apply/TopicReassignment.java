@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.result.OperationResult;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** A running reassignment that brings topics to their declared replication factor. The topics remain usable while it runs. Thread-safe. */
 public interface TopicReassignment extends AutoCloseable {
@@ -24,11 +29,36 @@ public interface TopicReassignment extends AutoCloseable {
      * @param describe a human-readable summary of the completed and incomplete changes
      * @param undone the topics that did not reach their declared replication factor, each with the reason. If the map has entries, all
      *     other topics succeeded. If the map is empty, either all topics succeeded or the results of individual topics are unknown
+     * @param problems why the reassignment is not done; empty if it is
+     * @param changed how much the reassignment has changed
      */
-    record Result(boolean isDone, String describe, Map<String, String> undone) implements OperationResult {
-        /** Copies the map. */
+    record Result(boolean isDone, String describe, Map<String, Problem> undone, List<Problem> problems, Changed changed)
+            implements OperationResult {
+        /** Copies the collections. */
         public Result {
             undone = Map.copyOf(undone);
+            problems = List.copyOf(problems);
+        }
+
+        /**
+         * Creates a result whose problems are those of the undone topics. If it is not done, it does not tell how much was changed.
+         *
+         * @param isDone whether every partition has as many replicas as declared
+         * @param describe a human-readable summary
+         * @param undone the topics that did not reach their declared replication factor, if they are known
+         */
+        public Result(boolean isDone, String describe, Map<String, Problem> undone) {
+            List<Problem> known = List.copyOf(new TreeMap<>(undone).values());
+            this(
+                    isDone,
+                    describe,
+                    undone,
+                    isDone
+                            ? List.of()
+                            : known.isEmpty()
+                                    ? List.of(Reason.of(Problem.Kind.FAILED, new Subject.Cluster(), describe))
+                                    : known,
+                    isDone ? Changed.ALL : Changed.UNKNOWN);
         }
 
         @Override
@@ -38,7 +68,7 @@ public interface TopicReassignment extends AutoCloseable {
     }
 
     /** {@return the topics that were refused when the reassignment started, each with the reason; the other topics are still reassigned} */
-    default Map<String, String> refused() {
+    default Map<String, Problem> refused() {
         return Map.of();
     }
 

@@ -3,6 +3,9 @@ package io.quorate.topic.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.topic.TopicStep;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,14 +53,17 @@ class ReplicaStepsTest {
 
     @Test
     void aTopicThatCannotBeReassignedDoesNotKeepTheOthersFromIt() {
-        run.refused = Map.of("a", "too few brokers");
+        run.refused = Map.of("a", Reason.of(Problem.Kind.INVALID, new Subject.Topic("a"), "too few brokers"));
 
         assertThat(steps(run).reassign(List.of(step("a"), step("b"))))
                 .extracting(StepResult::describe)
                 .containsExactly(
                         "NOT_REASSIGNED: change the replication factor of topic a from 1 to 3 (too few brokers)",
                         "REASSIGNING: change the replication factor of topic b from 1 to 3 (half)");
-        run.result = new TopicReassignment.Result(false, "incomplete", Map.of("b", "its disk is full"));
+        run.result = new TopicReassignment.Result(
+                false,
+                "incomplete",
+                Map.of("b", Reason.of(Problem.Kind.UNSAFE, new Subject.Topic("b"), "its disk is full")));
         assertThat(outcomes(steps(run), "a", "b", "c"))
                 .containsExactly(
                         StepResult.Outcome.NOT_REASSIGNED, StepResult.Outcome.NOT_REASSIGNED, StepResult.Outcome.DONE);
@@ -94,10 +100,10 @@ class ReplicaStepsTest {
 
     private static final class Run implements TopicReassignment {
         private @Nullable Result result;
-        private Map<String, String> refused = Map.of();
+        private Map<String, Problem> refused = Map.of();
 
         @Override
-        public Map<String, String> refused() {
+        public Map<String, Problem> refused() {
             return refused;
         }
 
