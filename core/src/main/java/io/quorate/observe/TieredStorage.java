@@ -47,13 +47,13 @@ import org.apache.kafka.common.TopicPartition;
  * <p>Thread-safe. The caller owns {@code Admin} and closes it.
  */
 public final class TieredStorage {
-    private static final String UPLOADS = "uploads of ";
+    private static final String UPLOADS = "uploads";
     private static final OffsetQuery END =
-            new OffsetQuery(UPLOADS, partition -> OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
+            new OffsetQuery(UPLOADS, "of", partition -> OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
     private static final OffsetQuery LOCAL_START =
-            new OffsetQuery(UPLOADS, partition -> OffsetSpec.earliestLocal(), IsolationLevel.READ_UNCOMMITTED);
+            new OffsetQuery(UPLOADS, "of", partition -> OffsetSpec.earliestLocal(), IsolationLevel.READ_UNCOMMITTED);
     private static final OffsetQuery LATEST_TIERED =
-            new OffsetQuery(UPLOADS, partition -> OffsetSpec.latestTiered(), IsolationLevel.READ_UNCOMMITTED);
+            new OffsetQuery(UPLOADS, "of", partition -> OffsetSpec.latestTiered(), IsolationLevel.READ_UNCOMMITTED);
 
     private final AdminCalls calls;
     private final FeatureContext context;
@@ -137,7 +137,7 @@ public final class TieredStorage {
                         .ifPresentOrElse(
                                 known -> offsets.put(partition, known),
                                 () -> gaps.add(new Gap(
-                                        UPLOADS + partition,
+                                        END.subject(partition),
                                         Gap.Category.FAILED,
                                         "its leader has not loaded the remote log metadata yet"))));
         return offsets;
@@ -167,7 +167,7 @@ public final class TieredStorage {
                 logs.put(partition, new LocalLog(its, size.getAsLong(), set));
             } else if (dirs.isComplete() && configs.isComplete()) {
                 gaps.add(new Gap(
-                        UPLOADS + partition, Gap.Category.FAILED, "its size or its retention was not reported"));
+                        END.subject(partition), Gap.Category.FAILED, "its size or its retention was not reported"));
             }
         });
         return logs;
@@ -199,11 +199,11 @@ public final class TieredStorage {
                 .toList();
         leaders.listOffsets(OffsetQuery.HIGHEST_TIMESTAMP, unfound, ListOffsetsResultInfo::timestamp)
                 .forEach((partition, reply) -> {
-                    Observed<Long> highest = reply.observed(UPLOADS + partition);
+                    Observed<Long> highest = reply.observed(END.subject(partition));
                     gaps.addAll(highest.gaps());
                     if (highest.orElse(0L) < 0) {
                         gaps.add(new Gap(
-                                UPLOADS + partition, Gap.Category.UNSUPPORTED, "its records have no timestamp"));
+                                END.subject(partition), Gap.Category.UNSUPPORTED, "its records have no timestamp"));
                     }
                     first.put(partition, highest.orElse(-1L) < 0 ? 0 : Long.MAX_VALUE);
                 });

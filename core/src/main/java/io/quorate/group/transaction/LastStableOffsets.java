@@ -32,7 +32,7 @@ final class LastStableOffsets {
         List<TopicPartition> partitions = LeaderCalls.allPartitionsOf(topics);
         // Read the ends first: a stable offset that is still behind them afterwards is not due to writes in between.
         var ends = new OffsetQuery(
-                        "transactions in ", partition -> OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED)
+                        "transactions", "in", partition -> OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED)
                 .send(leaders, partitions);
         List<TopicPartition> written = new ArrayList<>();
         for (TopicPartition partition : partitions) {

@@ -247,8 +247,9 @@ public final class AdminErrors {
             case NOT_FOUND -> Gap.Category.VANISHED;
             case ALREADY_DONE, REJECTED -> Gap.Category.FAILED;
         };
+        Reason problem = problem(subject, error);
         return new Gap(
-                subject, kind, Reasons.concat(kind == Gap.Category.VANISHED ? "not found, " : "", reason(error)));
+                kind, kind == Gap.Category.VANISHED ? problem.withMessage("not found, " + problem.message()) : problem);
     }
 
     /** The gaps that the failures of a write leave. */

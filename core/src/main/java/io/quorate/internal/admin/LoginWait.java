@@ -2,11 +2,15 @@
 package io.quorate.internal.admin;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.gap.FailedLogins;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.HasProblems;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.time.Time;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -39,7 +43,7 @@ public final class LoginWait {
     private volatile Consumer<String> listener = reason -> {};
     private volatile boolean waiting;
     private volatile boolean ended;
-    private volatile Optional<String> givenUpReason = Optional.empty();
+    private volatile Optional<Reason> givenUpReason = Optional.empty();
 
     public LoginWait(Time time) {
         this.time = time;
@@ -74,7 +78,7 @@ public final class LoginWait {
     }
 
     /** The failed login at which the run gave up, because the attempts had run out or {@link #endWaiting} was called; empty until then. */
-    public Optional<String> givenUpReason() {
+    public Optional<Reason> givenUpReason() {
         return givenUpReason;
     }
 
@@ -116,12 +120,12 @@ public final class LoginWait {
      * ended, it records that the run has given up.
      */
     private boolean pauseIfLoginFailed(Object result, int attempt) {
-        Optional<String> failure = failedLoginIn(result);
+        Optional<Reason> failure = failedLoginIn(result);
         // For a later attempt, the caller has already asked the condition.
         if (failure.isEmpty() || givenUpReason.isPresent() || (attempt == 0 && !mayWait.getAsBoolean())) {
             return false;
         }
-        String reason = Text.withoutPeriod(failure.get());
+        String reason = Text.withoutPeriod(failure.get().message());
         if (attempt < PAUSE_SECONDS.size() && !ended) {
             pauseCount.incrementAndGet();
             waiting = true;
@@ -134,29 +138,34 @@ public final class LoginWait {
             return true;
         }
         givenUpReason = Optional.of(
-                Reasons.from("The login failed" + (ended ? "" : " for 5 min") + ": " + reason + ".", failure.get()));
+                failure.get().withMessage("The login failed" + (ended ? "" : " for 5 min") + ": " + reason + "."));
         return false;
     }
 
     /**
-     * The reason of the first failed login in an error, a reason, an {@link Observed}, a {@link ClusterState}, or an optional, collection
-     * or map of those. A string counts only if {@link Reasons} has marked it, whatever its text. Any other type counts as having no
+     * The first failed login in an error, a problem, something that has problems, an {@link Observed}, a {@link ClusterState}, or an
+     * optional, collection or map of those. Any other type counts as having no
      * failure, so a new return type that can carry one must be added here.
      */
-    public static Optional<String> failedLoginIn(@Nullable Object result) {
+    public static Optional<Reason> failedLoginIn(@Nullable Object result) {
         return switch (result) {
-            case String reason -> Optional.of(reason).filter(Reasons::isOfFailedLogin);
+            case String reason ->
+                Optional.of(reason)
+                        .filter(Reasons::isOfFailedLogin)
+                        .map(text -> Reasons.toProblem(new Subject.Cluster(), text)); // BRIDGE
+            case Gap gap -> failedLoginIn(gap.withMessage(gap.cause()));
+            case Problem problem ->
+                Optional.of(problem.withMessage(problem.message()))
+                        .filter(reason -> reason.kind() == Problem.Kind.LOGIN_FAILED);
             case Throwable error ->
                 ClientFailures.causeChain(error)
                         .filter(AdminErrors::isFailedLogin)
                         .findFirst()
-                        .map(AdminErrors::reason)
-                        .or(() -> failedLoginIn(error.getMessage()));
-            case Observed<?> read ->
-                read.gaps().stream()
-                        .filter(FailedLogins::isFailedLogin)
-                        .findFirst()
-                        .map(gap -> gap.cause());
+                        .map(login -> AdminErrors.problem(new Subject.Cluster(), login))
+                        .or(() -> error instanceof HasProblems ours ? failedLoginIn(ours.problems()) : Optional.empty())
+                        .or(() -> failedLoginIn(error.getMessage())); // BRIDGE
+            case HasProblems ours -> failedLoginIn(ours.problems());
+            case Observed<?> read -> failedLoginIn(read.gaps());
             case ClusterState state ->
                 failedLoginIn(List.of(
                         state.brokers(),
@@ -168,7 +177,7 @@ public final class LoginWait {
                         state.reassignments(),
                         state.quorum(),
                         state.features(),
-                        state.topicVisibility().gap().map(gap -> gap.cause())));
+                        state.topicVisibility().gap()));
             case Optional<?> optional -> optional.flatMap(LoginWait::failedLoginIn);
             case Collection<?> all ->
                 all.stream().flatMap(one -> failedLoginIn(one).stream()).findFirst();

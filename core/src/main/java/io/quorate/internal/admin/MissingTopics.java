@@ -5,6 +5,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.text.NearestName;
 import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
 import java.util.Optional;
 import java.util.Set;
@@ -24,20 +25,21 @@ public final class MissingTopics {
         this.calls = calls;
     }
 
-    /**
-     * Returns the text that follows the topic's name in a message; it begins with "does not exist". The string is marked with
-     * {@code UnknownTopicOrPartitionException} as its cause, so extend it with {@link Reasons}, since {@code +} loses the mark.
-     */
+    /** The problem that a topic does not exist. Its message follows the topic's name; it begins with "does not exist". */
+    public Reason problem(String topic) {
+        String advice = findSimilarTopic(topic)
+                .map(name -> "did you mean " + name + "?")
+                .orElse("check the name and the cluster");
+        return Reason.of(UnknownTopicOrPartitionException.class, new Subject.Topic(topic), "does not exist; " + advice);
+    }
+
+    /** BRIDGE: use {@link #problem}. */
     public String describe(String topic) {
-        String text = "does not exist; "
-                + findSimilarTopic(topic)
-                        .map(name -> "did you mean " + name + "?")
-                        .orElse("check the name and the cluster");
-        return Reasons.typed(text, UnknownTopicOrPartitionException::new);
+        return Reasons.carry(problem(topic));
     }
 
     public Gap gap(Subject subject, String topic) {
-        return new Gap(subject, Gap.Category.VANISHED, Reasons.concat("it ", describe(topic)));
+        return new Gap(Gap.Category.VANISHED, problem(topic).about(subject)).reworded(text -> "it " + text);
     }
 
     /** Returns the topic that was probably meant, among those that the principal may describe. */

@@ -2,7 +2,7 @@
 package io.quorate.internal.gap;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
 
 /**
  * Distinguishes a failed login from a missing ACL, although both leave a {@code DENIED} gap. Code that explains or reacts to such a gap
@@ -19,12 +19,9 @@ public final class FailedLogins {
 
     private FailedLogins() {}
 
-    /**
-     * Returns whether a failed login caused the gap. The answer comes from what {@link Reasons} has attached to the gap's cause, not from
-     * the wording of that cause.
-     */
+    /** Returns whether a failed login caused the gap. */
     public static boolean isFailedLogin(Gap gap) {
-        return gap.category() == Gap.Category.DENIED && Reasons.isOfFailedLogin(gap.cause());
+        return gap.category() == Gap.Category.DENIED && gap.kind() == Problem.Kind.LOGIN_FAILED;
     }
 
     /** Returns the remedy for a {@code DENIED} gap, as a clause: that for a failed login, or else the given one. */

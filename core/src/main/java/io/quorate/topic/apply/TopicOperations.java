@@ -33,7 +33,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -305,7 +304,7 @@ public final class TopicOperations {
     }
 
     private static OffsetQuery query(OffsetSpec spec) {
-        return new OffsetQuery("offset of ", partition -> spec, IsolationLevel.READ_UNCOMMITTED);
+        return OffsetQuery.of("offset", partition -> spec);
     }
 
     private static SortedMap<Integer, Long> withoutAbsent(SortedMap<Integer, Long> offsets) {

@@ -4,6 +4,7 @@ package io.quorate.reassignment.execute;
 import io.quorate.claim.ClaimException;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.text.Reasons;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
 import io.quorate.reassignment.internal.admission.BrokerWatch;
@@ -205,11 +206,15 @@ final class ReassignmentRun {
             } catch (JournalOwnershipException | ClaimException e) {
                 // If the run has given up on a failed login, report that as the cause. Otherwise rethrow to the
                 // handlers below.
-                return endAfterFailedLogin(
-                        context.control().logins().givenUpReason().orElseThrow(() -> e));
+                return endAfterFailedLogin(context.control()
+                        .logins()
+                        .givenUpReason()
+                        .map(Reasons::carry)
+                        .orElseThrow(() -> e));
             } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
                 failure = Optional.of(OperationHaltedException.translate("running a reassignment", e));
-                Optional<String> login = context.control().logins().givenUpReason();
+                Optional<String> login =
+                        context.control().logins().givenUpReason().map(Reasons::carry);
                 if (login.isPresent()) {
                     return endAfterFailedLogin(login.get());
                 } else if (context.control().hasLostSight(e)) {

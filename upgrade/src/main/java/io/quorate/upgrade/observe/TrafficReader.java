@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -113,7 +112,7 @@ final class TrafficReader {
 
     private Observed<Map<TopicPartition, Long>> listOffsets(
             String subject, List<TopicPartition> partitions, OffsetSpec when) {
-        OffsetQuery query = new OffsetQuery(subject, partition -> when, IsolationLevel.READ_UNCOMMITTED);
+        OffsetQuery query = OffsetQuery.of(subject, partition -> when);
         return leaders.listOffsets(query, partitions).observed(partition -> subject);
     }
 }

@@ -376,7 +376,7 @@ public final class RunControl {
             if (found.missing().isEmpty()) {
                 return true;
             }
-            logins.givenUpReason().ifPresent(why -> {
+            logins.givenUpReason().map(Reasons::carry).ifPresent(why -> {
                 throw HaltException.blind(what, List.of(why));
             });
             trackProgress(found);

@@ -4,6 +4,7 @@ package io.quorate.upgrade.internal.run;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.admin.LoginWait;
 import io.quorate.internal.poll.Poller;
+import io.quorate.internal.text.Reasons;
 import io.quorate.time.Time;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.RunControl;
@@ -119,7 +120,7 @@ public final class RunSignals {
         if (aborted) {
             throw new RunStoppedException(Outcome.ABORTED, "The run was aborted. No node is down because of it.");
         }
-        loginWait.givenUpReason().ifPresent(reason -> {
+        loginWait.givenUpReason().map(Reasons::carry).ifPresent(reason -> {
             throw new RunStoppedException(
                     Outcome.BLOCKED, List.of(reason, RunStoppedException.remedyForDenial(reason)));
         });
