@@ -7,13 +7,14 @@ import io.quorate.internal.config.ControllerElections;
 import io.quorate.internal.config.OfflineTopics;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonTree;
-import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.text.ReadableTimes;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
 import io.quorate.result.AbstractPlan;
 import io.quorate.result.Consent;
@@ -47,13 +48,20 @@ public final class ConfigPlan extends AbstractPlan {
 
     private final ConfigPlanBasis basis;
     private final List<Effect> effects;
-    private final List<String> refusals;
+    private final List<Reason> problems;
+    private final List<Problem> unverified;
     private final List<String> notes;
 
-    ConfigPlan(ConfigPlanBasis basis, Collection<Effect> effects, List<String> refusals, List<String> notes) {
+    ConfigPlan(
+            ConfigPlanBasis basis,
+            Collection<Effect> effects,
+            List<Reason> problems,
+            List<String> notes,
+            List<Problem> unverified) {
         this.basis = basis;
         this.effects = List.copyOf(effects);
-        this.refusals = List.copyOf(refusals);
+        this.problems = List.copyOf(problems);
+        this.unverified = List.copyOf(unverified);
         this.notes = List.copyOf(notes);
     }
 
@@ -62,7 +70,11 @@ public final class ConfigPlan extends AbstractPlan {
      * the brokers have different defaults for that config. Immutable.
      */
     public static final class Effect {
-        private final String subject;
+        private final Subject subject;
+
+        /** The words for the subject in texts and tickets, which may add what is unknown about it. */
+        private final String subjectText;
+
         private final String key;
         private final Optional<ConfigValue> before;
         private final Optional<ConfigValue> after;
@@ -71,17 +83,18 @@ public final class ConfigPlan extends AbstractPlan {
         private final Optional<List<String>> offlineTopics;
 
         Effect(
-                String subject,
+                Subject subject,
                 String key,
                 Optional<ConfigValue> before,
                 Optional<ConfigValue> after,
                 List<ConfigRisk> judged) {
-            this(subject, key, before, after, judged, Optional.empty());
+            this(subject, subject.text(), key, before, after, judged, Optional.empty());
         }
 
         /** Only the effect on eligible leader replicas has offline topics, because it alone stands for many topics. */
         Effect(
-                String subject,
+                Subject subject,
+                String subjectText,
                 String key,
                 Optional<ConfigValue> before,
                 Optional<ConfigValue> after,
@@ -89,6 +102,7 @@ public final class ConfigPlan extends AbstractPlan {
                 Optional<List<String>> offlineTopics) {
             this.offlineTopics = offlineTopics;
             this.subject = subject;
+            this.subjectText = subjectText;
             this.key = key;
             this.before = before;
             this.after = after;
@@ -106,8 +120,12 @@ public final class ConfigPlan extends AbstractPlan {
         }
 
         /** {@return where the value applies, for example {@code broker 1} or {@code topic orders}} */
-        public String subject() {
+        public Subject subject() {
             return subject;
+        }
+
+        String subjectText() {
+            return subjectText;
         }
 
         /**
@@ -152,7 +170,7 @@ public final class ConfigPlan extends AbstractPlan {
 
         @Override
         public String toString() {
-            return subject + ": " + change();
+            return subjectText + ": " + change();
         }
     }
 
@@ -191,14 +209,23 @@ public final class ConfigPlan extends AbstractPlan {
 
     /** The subject of this plan's consents. Consent for a default also covers the topics that inherit it. */
     Subject subject() {
-        return resource().type().name().equals("GROUP")
-                ? new Subject.Group(resource().name())
-                : Subject.parse(Resources.subject(resource()));
+        return Resources.toSubject(resource());
     }
 
     /** {@return why the plan cannot be applied, even if you accept its risks; empty if the plan can be applied} */
-    public List<String> refusals() {
-        return refusals;
+    @Override
+    public List<Reason> problems() {
+        return problems;
+    }
+
+    /** {@return why brokers did not validate the change, and the brokers and topics that could not be read} */
+    @Override
+    public List<Problem> unverified() {
+        return unverified;
+    }
+
+    private List<String> problemTexts() {
+        return problems.stream().map(Reason::message).toList();
     }
 
     /** {@return notes to review before applying the plan, for example that a change is irreversible} */
@@ -222,9 +249,9 @@ public final class ConfigPlan extends AbstractPlan {
         return OfflineTopics.describeAdded("writing " + ElrImpact.CONFIG, planned, offlineTopics());
     }
 
-    ConfigPlan refusing(List<String> more) {
+    ConfigPlan refusing(List<Reason> more) {
         return new ConfigPlan(
-                basis, effects, Stream.concat(more.stream(), refusals.stream()).toList(), notes);
+                basis, effects, Stream.concat(more.stream(), problems.stream()).toList(), notes, unverified);
     }
 
     /** {@return a human-readable plan} Resources with the same effect share one line. Each line names at most ten resources. */
@@ -232,15 +259,15 @@ public final class ConfigPlan extends AbstractPlan {
     public String describe() {
         String subject = Resources.subject(resource());
         List<String> lines = new ArrayList<>();
-        if (!refusals.isEmpty()) {
+        if (!problems.isEmpty()) {
             lines.add("Refused to change the configs of " + subject + ":");
         } else {
             lines.add(basis.isDone() ? "Nothing to change on " + subject + "." : "Will change " + subject + ":");
         }
-        lines.addAll(refusals);
+        lines.addAll(problemTexts());
         lines.addAll(lines(effects));
         notes.forEach(note -> lines.add("Note: " + note));
-        if (refusals.isEmpty() && !risks().isEmpty()) {
+        if (problems.isEmpty() && !risks().isEmpty()) {
             lines.add("Needs consent to " + risks());
         }
         return ReadableTimes.addTo(String.join("\n  ", lines));
@@ -249,7 +276,9 @@ public final class ConfigPlan extends AbstractPlan {
     static List<String> lines(List<Effect> effects) {
         Map<String, List<String>> subjects = effects.stream()
                 .collect(Collectors.groupingBy(
-                        Effect::change, LinkedHashMap::new, Collectors.mapping(Effect::subject, Collectors.toList())));
+                        Effect::change,
+                        LinkedHashMap::new,
+                        Collectors.mapping(Effect::subjectText, Collectors.toList())));
         List<String> lines = new ArrayList<>();
         subjects.forEach((change, all) -> lines.add(Text.list(all, SHOWN) + ": " + change));
         return lines;
@@ -262,7 +291,7 @@ public final class ConfigPlan extends AbstractPlan {
                 .put("name", resource().name())
                 .put("keys", basis.writes().keySet())
                 .put("risks", risks())
-                .put("refusals", refusals)
+                .put("refusals", problemTexts())
                 .put("notes", notes)
                 .put(UNREAD_BROKERS_FIELD, Optional.of(basis.unreadBrokers()).filter(all -> !all.isEmpty()))
                 .put("effects", effects.stream().map(ConfigPlan::json).toList());
@@ -270,15 +299,21 @@ public final class ConfigPlan extends AbstractPlan {
 
     @Override
     public boolean isExecutable() {
-        return refusals.isEmpty();
+        return problems.isEmpty();
     }
 
     @Override
     public List<Finding> findings() {
         List<Effect> risky =
                 effects.stream().filter(effect -> !effect.risks().isEmpty()).toList();
-        return Finding.of(
-                refusals, Stream.concat(lines(risky).stream(), notes.stream()).toList());
+        return Stream.<Finding>concat(
+                        problems.stream(),
+                        Finding.of(
+                                List.of(),
+                                Stream.concat(lines(risky).stream(), notes.stream())
+                                        .toList())
+                                .stream())
+                .toList();
     }
 
     @Override
@@ -286,11 +321,11 @@ public final class ConfigPlan extends AbstractPlan {
         PlanFacts facts = basis.facts();
         // Topics that inherit a default come and go. Their risks are checked against the consent.
         effects.stream()
-                .filter(effect -> resource().type() == ConfigResource.Type.TOPIC
-                        || GapSubjects.parseTopicSubject(effect.subject()).isEmpty())
+                .filter(effect ->
+                        resource().type() == ConfigResource.Type.TOPIC || !(effect.subject instanceof Subject.Topic))
                 .filter(effect -> basis.writes().containsKey(effect.key()) && !basis.isSecret(effect.key()))
                 .collect(Collectors.groupingBy(
-                        effect -> "effective " + effect.key() + " of " + effect.subject(),
+                        effect -> "effective " + effect.key() + " of " + effect.subjectText,
                         Collectors.mapping(
                                 effect -> value(effect.before()) + " -> " + value(effect.after()), Collectors.toSet())))
                 .forEach(facts::put);
@@ -321,14 +356,13 @@ public final class ConfigPlan extends AbstractPlan {
                     return key;
                 }));
         for (Effect effect : effects) {
-            String scope = effect.key() + " of " + effect.subject();
+            String scope = effect.key() + " of " + effect.subjectText;
             // A topic that was created since may share a risk that was approved for the others. But an unclean election
             // loses records only of a topic that is offline, so the approver must have seen that very topic. Likewise,
             // a
             // loss on a broker depends on that broker's own file.
             Set<String> shared = new HashSet<>(shown.getOrDefault(effect.key(), Set.of()));
-            if (effect.key().equals(ControllerElections.CONFIG)
-                    || effect.subject().startsWith("broker ")) {
+            if (effect.key().equals(ControllerElections.CONFIG) || effect.subject instanceof Subject.Broker) {
                 shared.remove(Risk.DATA_LOSS.name());
             }
             Set<String> approved = shown.getOrDefault(scope, shared);
@@ -376,7 +410,7 @@ public final class ConfigPlan extends AbstractPlan {
     private static JsonObject json(Effect effect) {
         JsonObject risks = new JsonObject();
         effect.risks().forEach((risk, reason) -> risks.put(risk.name(), reason));
-        return JsonObject.of("subject", effect.subject())
+        return JsonObject.of("subject", effect.subjectText)
                 .put("key", effect.key())
                 .put("before", effect.before().map(ConfigPlan::json))
                 .put("after", effect.after().map(ConfigPlan::json))

@@ -9,7 +9,9 @@ import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.config.Redaction;
 import io.quorate.internal.planning.ClusterMismatch;
 import io.quorate.internal.planning.PlanFacts;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -106,7 +108,7 @@ final class ConfigPlanBasis {
                 pins.byResource().getOrDefault(change.resource().name(), Map.of());
         // No other resource needs a pin, a pin replaces every write, and this resource already has each of its pins. A
         // plan without writes and pins passes all three.
-        return pins.byResource().keySet().stream().allMatch(change.resource().name()::equals)
+        return !pinsOtherResources()
                 && pinsOfResource.keySet().containsAll(writes.keySet())
                 && pinsOfResource.entrySet().stream()
                         .allMatch(pin -> Values.certainlyEquals(
@@ -182,15 +184,17 @@ final class ConfigPlanBasis {
         List<String> values = secrets.stream()
                 .flatMap(key -> writes.getOrDefault(key, Optional.empty()).stream())
                 .toList();
-        return Reasons.from(Redaction.hideSecrets(text, values, 1), text);
+        return Redaction.hideSecrets(text, values, 1);
     }
 
     /** Why the resource is not the one that was planned for. */
-    Optional<String> resourceMismatch(ObservedConfigs now) {
-        return ClusterMismatch.find(clusterId, now.state().clusterId())
+    Optional<Reason> resourceMismatch(ObservedConfigs now) {
+        return ClusterMismatch.findProblem(clusterId, now.state().clusterId())
                 .or(() -> topicId.equals(now.topic().map(Topic::id))
                         ? Optional.empty()
-                        : Optional.of("the topic has been deleted or recreated since the plan was made"));
+                        : Optional.of(Reason.outdated(
+                                Resources.toSubject(change.resource()),
+                                "the topic has been deleted or recreated since the plan was made")));
     }
 
     /** The keys that have neither the value that they had, nor the one that the plan sets. */
@@ -231,18 +235,29 @@ final class ConfigPlanBasis {
         return new ConfigUpdate(change.resource(), back, unchecked, true);
     }
 
-    List<String> objectionsToUndo(ObservedConfigs now) {
-        List<String> objections = new ArrayList<>(resourceMismatch(now).stream().toList());
+    List<Reason> objectionsToUndo(ObservedConfigs now) {
+        Subject subject = Resources.toSubject(change.resource());
+        List<Reason> objections = new ArrayList<>(resourceMismatch(now).stream().toList());
         irreversibleKeys()
-                .forEach(key -> objections.add("the previous value of " + key + " is sensitive, so it is unknown"));
+                .forEach(key -> objections.add(Reason.of(
+                        Problem.Kind.UNSUPPORTED,
+                        subject,
+                        "the previous value of " + key + " is sensitive, so it is unknown")));
         undo().edits().forEach((key, earlier) -> {
             Optional<ConfigValue> own = now.own(key);
             Optional<String> written = now.expected(key, outcome().getOrDefault(key, Optional.empty()));
             if (!Values.mayEqual(own, written) && !Values.certainlyEquals(own, earlier)) {
-                objections.add("another client has since changed " + key + " to "
-                        + (own.isEmpty() ? "its default" : Values.text(own)));
+                objections.add(Reason.of(
+                        Problem.Kind.CONFLICT,
+                        subject,
+                        "another client has since changed " + key + " to "
+                                + (own.isEmpty() ? "its default" : Values.text(own))));
             }
         });
         return objections;
+    }
+
+    boolean pinsOtherResources() {
+        return !pins.byResource().keySet().stream().allMatch(change.resource().name()::equals);
     }
 }

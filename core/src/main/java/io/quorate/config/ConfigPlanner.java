@@ -3,7 +3,6 @@ package io.quorate.config;
 
 import io.quorate.availability.ElrImpact;
 import io.quorate.cluster.ConfigValue;
-import io.quorate.cluster.Gap;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.bugs.BlindPin;
@@ -18,8 +17,10 @@ import io.quorate.internal.config.ControllerElections;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.config.OfflineTopics;
 import io.quorate.internal.planning.Rejections;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.topic.InternalTopics;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
@@ -39,18 +40,24 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
  * risks and notes. Runs when a change is planned, and again when {@link ConfigRun} applies it.
  */
 final class ConfigPlanner {
+    private static final Subject ELIGIBLE_LEADERS = new Subject.Other("eligible leader replicas");
+
     private final ObservedConfigs seen;
     private final ConfigResource resource;
     private final ConfigPlanBasis basis;
     private final List<ConfigPlan.Effect> effects = new ArrayList<>();
-    private final List<String> refusals = new ArrayList<>();
+    private final Subject subject;
+    private final List<Reason> refusals = new ArrayList<>();
+    private final List<Problem> unverified;
     private final List<String> notes;
 
     private ConfigPlanner(ObservedConfigs seen, ConfigUpdate change) {
         this.seen = seen;
         this.resource = change.resource();
+        this.subject = Resources.toSubject(resource);
         this.basis = new ConfigPlanBasis(seen, change);
         this.notes = new ArrayList<>(seen.notes());
+        this.unverified = new ArrayList<>(seen.unread());
     }
 
     /** The validator gets the writes, and returns the brokers' error if they have one. */
@@ -66,37 +73,41 @@ final class ConfigPlanner {
         if (planner.refusals.isEmpty()) {
             planner.addEffectsAndNotes();
         }
-        return new ConfigPlan(planner.basis, planner.effects, planner.refusals, planner.notes);
+        return new ConfigPlan(planner.basis, planner.effects, planner.refusals, planner.notes, planner.unverified);
     }
 
     private void addKeyRefusals() {
         ConfigUpdate change = basis.change();
         change.edits()
                 .forEach((key, wanted) -> ConfigKeys.objection(seen, key, wanted, change)
-                        .map(reason -> Reasons.typed(reason, InvalidConfigurationException::new))
+                        .map(reason -> Reason.of(InvalidConfigurationException.class, subject, reason))
                         .ifPresent(refusals::add));
         if (Resources.isTopic(resource) && seen.topic().isEmpty()) {
-            refusals.add(Reasons.from(
-                    "the topic could not be described: "
-                            + seen.state().topics().gaps().stream()
-                                    .map(Gap::describe)
-                                    .findFirst()
-                                    .orElse("it does not exist"),
-                    seen.state().topics().gaps().stream().map(Gap::cause)));
+            String prefix = "the topic could not be described: ";
+            refusals.add(seen.state().topics().gaps().stream()
+                    .findFirst()
+                    .map(gap -> gap.withMessage(prefix + gap.describe()))
+                    .orElseGet(() -> Reason.of(Problem.Kind.NOT_FOUND, subject, prefix + "it does not exist")));
         }
         if (Resources.isTopic(resource)) {
             basis.writes()
                     .forEach((key, wanted) -> InternalTopics.objectionToConfigChange(resource.name(), key, wanted)
-                            .ifPresent(refusals::add));
+                            .ifPresent(reason -> refusals.add(Reason.of(Problem.Kind.UNSAFE, subject, reason))));
         }
     }
 
     private void recordValidationError(KafkaException error) {
-        String reason = basis.redact(AdminErrors.reason(error));
+        Reason reported = AdminErrors.problem(subject, error);
+        Reason problem = reported.withMessage(basis.redact(reported.message()));
         if (AdminErrors.isRejection(error)) {
-            refusals.add(Rejections.rejectionReason(reason));
+            refusals.add(
+                    problem.errorType().isPresent()
+                            ? Rejections.rejection(problem)
+                            : Rejections.rejection(subject, problem.message()));
         } else {
-            notes.add(Rejections.unvalidatedNote(reason));
+            Reason unvalidated = Rejections.unvalidated(problem);
+            notes.add(unvalidated.message());
+            unverified.add(unvalidated);
         }
     }
 
@@ -105,7 +116,8 @@ final class ConfigPlanner {
         // stale.
         ConfigRisk.ofEligibleLeaders(seen.state(), resource, basis.writes().keySet())
                 .ifPresent(risk -> effects.add(new ConfigPlan.Effect(
-                        "eligible leader replicas",
+                        ELIGIBLE_LEADERS,
+                        ELIGIBLE_LEADERS.text(),
                         ElrImpact.CONFIG,
                         Values.of(seen.config().get(ElrImpact.CONFIG)),
                         basis.redactedWrites()
@@ -134,7 +146,7 @@ final class ConfigPlanner {
         } else {
             basis.redactedWrites()
                     .forEach((key, value) -> effects.add(new ConfigPlan.Effect(
-                            Resources.subject(resource),
+                            subject,
                             key,
                             Values.of(seen.config().get(key)),
                             value.or(() -> valueAfterRemoval(key)),
@@ -164,7 +176,7 @@ final class ConfigPlanner {
     private void addEffectsOfBlindPin(BlindPin pin) {
         pin.brokers()
                 .forEach(nodeId -> effects.add(new ConfigPlan.Effect(
-                        "broker " + nodeId,
+                        new Subject.Broker(nodeId),
                         RetentionReset.RETENTION_KEY,
                         Optional.empty(),
                         Optional.of(new ConfigValue(
@@ -235,11 +247,16 @@ final class ConfigPlanner {
                 if (wanted.isEmpty() || basis.change().keepsOverrides()) {
                     notes.add(text);
                 } else if (RetentionPins.pinReplacesRemoval(before, key)) {
-                    refusals.add(
+                    refusals.add(Reason.of(
+                            Problem.Kind.CONFLICT,
+                            new Subject.Broker(nodeId),
                             text + "; set the default with keepBrokerOverrides(), and then remove the broker's value,"
-                                    + " which until then protects it from " + RetentionReset.BUG);
+                                    + " which until then protects it from " + RetentionReset.BUG));
                 } else {
-                    refusals.add(text + "; remove it there, or accept that with keepBrokerOverrides()");
+                    refusals.add(Reason.of(
+                            Problem.Kind.CONFLICT,
+                            new Subject.Broker(nodeId),
+                            text + "; remove it there, or accept that with keepBrokerOverrides()"));
                 }
             }
             if (basis.writes().containsKey(key)) {
@@ -257,7 +274,7 @@ final class ConfigPlanner {
                 ThreadCounts.lossAtNextStart(
                                 key, before, basis.pins().settingsAfter().getOrDefault(nodeId, after))
                         .ifPresent(reason -> risks.add(new ConfigRisk(Risk.DATA_LOSS, reason)));
-                effects.add(new ConfigPlan.Effect("broker " + nodeId, key, from, to, risks));
+                effects.add(new ConfigPlan.Effect(new Subject.Broker(nodeId), key, from, to, risks));
             }
         });
     }

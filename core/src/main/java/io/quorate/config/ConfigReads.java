@@ -17,6 +17,8 @@ import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.config.change.InheritedChange;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.topic.ReplicaDefaults;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -38,6 +40,9 @@ import org.apache.kafka.common.config.TopicConfig;
  * affects.
  */
 final class ConfigReads {
+
+    private static final Subject ANY_BROKER = new Subject.Other("the configs of any broker");
+
     private final AdminCalls calls;
     private final boolean assumeVisible;
 
@@ -64,8 +69,8 @@ final class ConfigReads {
         }
     }
 
-    private static String what(ConfigResource resource) {
-        return "the configs of " + Resources.subject(resource);
+    private static Subject what(ConfigResource resource) {
+        return new Subject.Part("the configs", Resources.toSubject(resource));
     }
 
     /** Fails at once for a broker that is not running. The client would wait for that broker until its timeout. */
@@ -92,24 +97,32 @@ final class ConfigReads {
         }
         Config config = readConfig(resource);
         List<String> notes = new ArrayList<>();
+        List<Problem> unread = new ArrayList<>();
         Map<Integer, BrokerValues> brokers = new TreeMap<>();
         Set<Integer> unreachable = new TreeSet<>();
         if (resource.equals(Resources.CLUSTER)) {
             List<Gap> gaps = readBrokers(state.onlineBrokers(), brokers);
             if (brokers.isEmpty()) {
                 throw new ClusterReadException(
-                        new Gap(
-                                "the configs of any broker",
-                                gaps.isEmpty()
-                                        ? Gap.Category.UNREACHABLE
-                                        : gaps.getFirst().category(),
-                                gaps.stream().map(Gap::describe).collect(Collectors.joining("; "))),
+                        gaps.isEmpty()
+                                ? new Gap(ANY_BROKER, Gap.Category.UNREACHABLE, "")
+                                : new Gap(
+                                        gaps.getFirst().category(),
+                                        gaps.getFirst()
+                                                .withMessage(gaps.stream()
+                                                        .map(Gap::describe)
+                                                        .collect(Collectors.joining("; ")))
+                                                .about(ANY_BROKER)),
                         null);
             }
+            unread.addAll(gaps);
             for (Broker broker : state.brokers().orElse(List.of())) {
                 if (brokers.putIfAbsent(broker.nodeId(), BrokerValues.unread(config)) == null) {
                     notes.add("broker " + broker.nodeId() + (broker.isOnline() ? " did not respond" : " is down")
                             + ": it will get the change later, unless it has its own value");
+                    if (!broker.isOnline()) {
+                        unread.add(new Gap(brokerSubject(broker.nodeId()), Gap.Category.UNREACHABLE, "it is down"));
+                    }
                 }
             }
         } else if (Resources.isBrokers(resource)) {
@@ -122,6 +135,7 @@ final class ConfigReads {
             unreachable.addAll(hosts);
             hosts.retainAll(state.onlineBrokers());
             List<Gap> gaps = readBrokers(hosts, brokers);
+            unread.addAll(gaps);
             unreachable.removeIf(nodeId -> hosts.contains(nodeId) && !isUnreachable(nodeId, gaps));
             hosts.removeAll(brokers.keySet());
             hosts.removeAll(unreachable);
@@ -136,13 +150,22 @@ final class ConfigReads {
             notes.add("group " + resource.name() + " does not exist, or may not be described; check its name");
         }
         if (reachesTopics) {
+            InheritedConfigs.gapThatMayHideTopics(state).ifPresent(unread::add);
+            unread.addAll(state.topicConfigs().gaps());
             InheritedConfigs.gapThatMayHideTopics(state)
                     .ifPresent(gap -> notes.add("could not read " + gap.describe()));
             state.topicConfigs().gaps().stream()
                     .findFirst()
                     .ifPresent(gap -> notes.add("could not read " + gap.describe()));
         }
-        return new ObservedConfigs(resource, config, state, brokers, notes, unreachable);
+        return new ObservedConfigs(
+                resource,
+                config,
+                state,
+                brokers,
+                notes,
+                unreachable,
+                unread.stream().distinct().toList());
     }
 
     /** Asks the brokers of the topic for their defaults, if the change could delete records. The gaps are those of their configs. */
@@ -197,7 +220,8 @@ final class ConfigReads {
                 before.state(),
                 brokers,
                 gaps.stream().map(Gap::describe).toList(),
-                Set.of());
+                Set.of(),
+                List.copyOf(gaps));
     }
 
     private List<Gap> readBrokers(Set<Integer> nodeIds, Map<Integer, BrokerValues> into) {
@@ -207,14 +231,14 @@ final class ConfigReads {
                         ConfigReads::brokerSubject, (nodeId, config) -> into.put(nodeId, BrokerValues.of(config)));
     }
 
-    private static String brokerSubject(int nodeId) {
-        return "configs of broker " + nodeId;
+    private static Subject brokerSubject(int nodeId) {
+        return new Subject.Part("configs", new Subject.Broker(nodeId));
     }
 
     private static boolean isUnreachable(int nodeId, List<Gap> gaps) {
         return gaps.stream()
                 .anyMatch(gap -> gap.category() == Gap.Category.UNREACHABLE
-                        && gap.subject().text().equals(brokerSubject(nodeId)));
+                        && gap.subject().equals(brokerSubject(nodeId)));
     }
 
     private ClusterState observeClusterFor(ConfigUpdate change, boolean reachesTopics) {

@@ -2,19 +2,19 @@
 package io.quorate.config;
 
 import io.quorate.cluster.ConfigValue;
-import io.quorate.error.ConsentRequiredException;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.error.OperationInterruptedException;
-import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.WriteMode;
-import io.quorate.internal.admin.WriteOutcome;
 import io.quorate.internal.poll.Poller;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
-import io.quorate.result.OperationResult;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.result.ChangeResult;
+import io.quorate.result.OperationResult.Changed;
 import io.quorate.time.Time;
 import io.quorate.topic.Risk;
 import java.time.Duration;
@@ -47,11 +47,10 @@ final class ConfigRun {
         this.time = time;
     }
 
-    OperationResult apply(ConfigPlan plan, Set<Risk> accepted) {
+    ChangeResult apply(ConfigPlan plan, Set<Risk> accepted) {
         String subject = Resources.subject(plan.resource());
-        String what = "change the configs of " + subject;
-        if (!plan.refusals().isEmpty()) {
-            return WriteOutcome.refused(what, Reasons.join("; ", plan.refusals()));
+        if (!plan.isExecutable()) {
+            return refused(plan, plan.problems());
         }
         ObservedConfigs seen;
         try {
@@ -59,12 +58,12 @@ final class ConfigRun {
         } catch (OperationInterruptedException e) {
             throw e;
         } catch (KafkaOperationException e) {
-            return WriteOutcome.refused(what, Reasons.causedBy(String.valueOf(e.getMessage()), e));
+            return refused(plan, List.of(Reason.causedBy(e, plan.subject(), String.valueOf(e.getMessage()))));
         }
         ConfigPlan fresh = replan(plan, seen);
-        Optional<String> objection = objection(plan, fresh, seen, accepted);
-        if (objection.isPresent()) {
-            return WriteOutcome.refused(what, objection.get());
+        List<Reason> objections = objections(plan, fresh, seen, accepted);
+        if (!objections.isEmpty()) {
+            return refused(fresh, objections);
         }
         ConfigPlanBasis basis = fresh.basis();
         if (!basis.isDone()) {
@@ -77,8 +76,7 @@ final class ConfigRun {
                                 }),
                         () -> recheck(fresh, accepted));
             } catch (KafkaException e) {
-                return new WriteOutcome(
-                        false, basis.redact(WriteOutcome.failed(what, e).describe()));
+                return failed(fresh, e);
             }
             LOG.info("Changed {} on {}", basis.writes().keySet(), subject);
         }
@@ -99,19 +97,19 @@ final class ConfigRun {
     private Recheck recheck(ConfigPlan plan, Set<Risk> accepted) {
         ObservedConfigs seen = reads.forPlan(plan.basis().change());
         ConfigPlan fresh = replan(plan, seen);
-        return objection(plan, fresh, seen, accepted).isPresent()
+        return !objections(plan, fresh, seen, accepted).isEmpty()
                 ? Recheck.UNKNOWN
                 : Recheck.appliedIf(fresh.basis().isDone());
     }
 
     /** Why the plan must not be applied, given the one that would be made now. */
-    static Optional<String> objection(ConfigPlan plan, ConfigPlan fresh, ObservedConfigs seen, Set<Risk> accepted) {
-        Optional<String> mismatch = plan.basis().resourceMismatch(seen);
+    static List<Reason> objections(ConfigPlan plan, ConfigPlan fresh, ObservedConfigs seen, Set<Risk> accepted) {
+        Optional<Reason> mismatch = plan.basis().resourceMismatch(seen);
         if (mismatch.isPresent()) {
-            return mismatch.map(reason -> Reasons.typed(reason, OutdatedPlanException::new));
+            return List.of(mismatch.get());
         }
-        if (!fresh.refusals().isEmpty()) {
-            return Optional.of(Reasons.join("; ", fresh.refusals()));
+        if (!fresh.isExecutable()) {
+            return fresh.problems();
         }
         List<String> stale = new ArrayList<>(plan.basis().changedByOthers(seen));
         if (!fresh.basis().isDone()) {
@@ -132,8 +130,8 @@ final class ConfigRun {
             fresh.describeOfflineTopicsBeyond(plan.offlineTopics()).ifPresent(stale::add);
         }
         if (!stale.isEmpty()) {
-            return Optional.of(Reasons.typed(
-                    "the plan is stale (" + String.join("; ", stale) + "); plan again", OutdatedPlanException::new));
+            return List.of(Reason.outdated(
+                    plan.subject(), "the plan is stale (" + String.join("; ", stale) + "); plan again"));
         }
         List<Risk> lacking =
                 fresh.risks().stream().filter(risk -> !accepted.contains(risk)).toList();
@@ -141,15 +139,15 @@ final class ConfigRun {
                 .filter(effect -> !Collections.disjoint(effect.risks().keySet(), lacking))
                 .toList();
         return lacking.isEmpty()
-                ? Optional.empty()
-                : Optional.of(Reasons.typed(
+                ? List.of()
+                : List.of(Reason.needsConsent(
+                        plan.subject(),
                         "there is no consent to " + lacking + "; to accept that, pass it to apply(plan, ...)\n  "
                                 + String.join("\n  ", ConfigPlan.lines(risky))
                                 // A risk may come only from what could not be seen.
                                 + fresh.notes().stream()
                                         .map(note -> "\n  Note: " + note)
-                                        .collect(Collectors.joining()),
-                        ConsentRequiredException::new));
+                                        .collect(Collectors.joining())));
     }
 
     private static Stream<String> riskKeys(ConfigPlan.Effect effect) {
@@ -168,7 +166,7 @@ final class ConfigRun {
     }
 
     private static String subjectAndKey(ConfigPlan.Effect effect) {
-        return effect.subject() + " " + effect.key();
+        return effect.subjectText() + " " + effect.key();
     }
 
     private static Optional<String> valueAfter(ConfigPlan.Effect effect) {
@@ -181,7 +179,7 @@ final class ConfigRun {
                 .get(resource));
     }
 
-    private OperationResult readBack(ConfigPlan plan, ObservedConfigs before) {
+    private ChangeResult readBack(ConfigPlan plan, ObservedConfigs before) {
         String subject = Resources.subject(plan.resource());
         // Any broker may answer for a topic or a group, and one may lag.
         Poller.Result<List<String>> missing = Poller.every(Duration.ofMillis(100), time)
@@ -192,15 +190,18 @@ final class ConfigRun {
                         () -> unconfirmed(plan.basis().outcome(), before),
                         List::isEmpty);
         boolean wrote = !plan.basis().isDone();
+        Changed changed = wrote ? Changed.ALL : Changed.NOTHING;
         if (!missing.last().isEmpty()) {
-            return new WriteOutcome(
-                    false,
-                    Reasons.typed(
-                            "Not confirmed: the cluster " + (wrote ? "accepted" : "already had") + " the change of "
-                                    + subject
-                                    + ", but brokers did not report it within " + SEEN_WITHIN.toSeconds() + " s: "
-                                    + String.join("; ", missing.last()),
-                            TimeoutException::new));
+            String text = "Not confirmed: the cluster " + (wrote ? "accepted" : "already had") + " the change of "
+                    + subject
+                    + ", but brokers did not report it within " + SEEN_WITHIN.toSeconds() + " s: "
+                    + String.join("; ", missing.last());
+            return new ChangeResult(
+                    plan.subject(),
+                    changed,
+                    text,
+                    List.of(Reason.of(TimeoutException.class, plan.subject(), text)),
+                    plan.unverified());
         }
         List<String> pinned = plan.basis().replacedRemovals();
         List<String> lines = new ArrayList<>(List.of((wrote ? "Changed " : "Nothing to change on ")
@@ -209,7 +210,7 @@ final class ConfigRun {
                 + (wrote ? ":" : ".")));
         lines.addAll(ConfigPlan.lines(plan.effects()));
         plan.notes().forEach(note -> lines.add("Note: " + note));
-        return WriteOutcome.done(String.join("\n  ", lines));
+        return new ChangeResult(plan.subject(), changed, String.join("\n  ", lines), List.of(), plan.unverified());
     }
 
     private List<String> unconfirmed(Map<String, Optional<String>> edits, ObservedConfigs before) {
@@ -244,5 +245,33 @@ final class ConfigRun {
             });
         });
         return differences;
+    }
+
+    private static ChangeResult refused(ConfigPlan plan, List<Reason> problems) {
+        String text = "Did not change the configs of " + plan.subject().text() + ": "
+                + problems.stream().map(Reason::message).collect(Collectors.joining("; "));
+        return new ChangeResult(plan.subject(), Changed.NOTHING, text, List.copyOf(problems), plan.unverified());
+    }
+
+    /** The broker's error may quote a secret, so both the text and the problem are redacted. */
+    private static ChangeResult failed(ConfigPlan plan, KafkaException error) {
+        Reason reported = AdminErrors.writeProblem(plan.subject(), error);
+        Reason problem = reported.withMessage(plan.basis().redact(reported.message()));
+        if (problem.kind() != Problem.Kind.OUTCOME_UNKNOWN) {
+            ChangeResult refusal = refused(plan, List.of(problem));
+            // Pins on other resources are separate writes, and the error does not say which of the writes were made.
+            return plan.basis().pinsOtherResources()
+                    ? new ChangeResult(
+                            plan.subject(),
+                            Changed.UNKNOWN,
+                            refusal.describe(),
+                            refusal.problems(),
+                            refusal.unverified())
+                    : refusal;
+        }
+        String text = "Outcome unknown: the request to change the configs of "
+                + plan.subject().text() + " may have been applied (" + problem.message()
+                + "). Read the state before you try again.";
+        return new ChangeResult(plan.subject(), Changed.UNKNOWN, text, List.of(problem), plan.unverified());
     }
 }

@@ -7,8 +7,9 @@ import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.RequiredReads;
 import io.quorate.internal.client.ClientFeature;
 import io.quorate.internal.context.FeatureContext;
+import io.quorate.result.ChangeResult;
+import io.quorate.result.CombinedResult;
 import io.quorate.result.Consent;
-import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import io.quorate.topic.Risk;
 import java.util.Arrays;
@@ -239,8 +240,10 @@ public final class Configs {
      * @param accepted the risks in {@link ConfigPlan#risks()} that you accept; a risk that the plan does not have is ignored
      * @return a success if the values were read back; for a sensitive value, only its presence is verified
      */
-    public OperationResult apply(ConfigPlan plan, Risk... accepted) {
-        return new ConfigRun(calls, reads, time).apply(plan, Set.copyOf(Arrays.asList(accepted)));
+    public CombinedResult apply(ConfigPlan plan, Risk... accepted) {
+        // Kafka changes all keys of a resource together, so the change is one step.
+        ChangeResult write = new ConfigRun(calls, reads, time).apply(plan, Set.copyOf(Arrays.asList(accepted)));
+        return new CombinedResult(write.describe(), List.of(write));
     }
 
     /**
@@ -250,7 +253,7 @@ public final class Configs {
      * @param consents the risks that you accept; only those for the plan's resource count
      * @return a success only if brokers report the new values
      */
-    public OperationResult apply(ConfigPlan plan, Collection<? extends Consent> consents) {
+    public CombinedResult apply(ConfigPlan plan, Collection<? extends Consent> consents) {
         return apply(
                 plan,
                 consents.stream()

@@ -4,6 +4,7 @@ package io.quorate.config;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
+import io.quorate.problem.Problem;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import org.apache.kafka.common.config.ConfigResource;
  * @param brokers the configs of the brokers that the change affects, by id
  * @param notes remarks from the read, such as brokers that did not respond
  * @param unreachableBrokers the brokers of a topic that are down, or did not respond
+ * @param unread what could not be read, and was left out
  */
 record ObservedConfigs(
         ConfigResource resource,
@@ -25,7 +27,8 @@ record ObservedConfigs(
         ClusterState state,
         Map<Integer, BrokerValues> brokers,
         List<String> notes,
-        Set<Integer> unreachableBrokers) {
+        Set<Integer> unreachableBrokers,
+        List<Problem> unread) {
 
     Optional<ConfigValue> own(String key) {
         return Values.own(resource, config, key);

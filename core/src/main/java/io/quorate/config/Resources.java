@@ -2,6 +2,7 @@
 package io.quorate.config;
 
 import io.quorate.cluster.ConfigValue;
+import io.quorate.problem.Subject;
 import java.util.Locale;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
@@ -68,5 +69,16 @@ final class Resources {
                     : ConfigValue.Source.DYNAMIC_BROKER;
         }
         return isTopic(resource) ? ConfigValue.Source.DYNAMIC_TOPIC : ConfigValue.Source.OTHER;
+    }
+
+    /** The subject of the consents and problems of a resource. Its text is that of {@link #subject}. */
+    static Subject toSubject(ConfigResource resource) {
+        return switch (resource.type().name()) {
+            case "BROKER" ->
+                resource.isDefault() ? new Subject.Cluster() : new Subject.Broker(Integer.parseInt(resource.name()));
+            case "TOPIC" -> new Subject.Topic(resource.name());
+            case "GROUP" -> new Subject.Group(resource.name());
+            default -> new Subject.Other(subject(resource));
+        };
     }
 }

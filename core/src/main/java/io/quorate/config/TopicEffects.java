@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
@@ -10,6 +9,9 @@ import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.config.change.InheritedChange;
 import io.quorate.internal.config.change.InheritedChange.Defaults;
 import io.quorate.internal.topic.InternalTopics;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.ReplicaDefaults;
 import io.quorate.topic.Risk;
@@ -34,7 +36,7 @@ final class TopicEffects {
     static final String UNOBSERVED_TOPICS = "hidden or unreadable topics";
 
     private final Set<ConfigPlan.Effect> effects = new LinkedHashSet<>();
-    private final Set<String> refusals = new LinkedHashSet<>();
+    private final Set<Reason> refusals = new LinkedHashSet<>();
     private final Set<String> warnings = new LinkedHashSet<>();
     private final Set<String> topicsWithElectionRisk = new HashSet<>();
     private final ConfigUpdate change;
@@ -53,7 +55,7 @@ final class TopicEffects {
     }
 
     /** Why no consent is enough: one of Kafka's internal topics would inherit a value that loses its state. */
-    Collection<String> refusals() {
+    Collection<Reason> refusals() {
         return refusals;
     }
 
@@ -110,18 +112,18 @@ final class TopicEffects {
     /** Adds an effect for a topic that is at risk, or a warning, unless the defaults of the topic's brokers already gave it a risk. */
     private void addElectionByController(Topic topic, ConfigPlanBasis basis) {
         String key = ControllerElections.CONFIG;
-        String subject = "topic " + topic.name();
+        Subject subject = new Subject.Topic(topic.name());
         ConfigRisk risk = ConfigRisk.ofElectionByController(topic);
         if (!topicsWithElectionRisk.contains(topic.name())) {
             risk.warning()
                     .ifPresentOrElse(
                             warning -> warnings.add(key + ": " + warning),
-                            () -> addEffect(
+                            () -> addEffect(new ConfigPlan.Effect(
                                     subject,
                                     key,
                                     Optional.empty(),
                                     basis.redactedWrites().getOrDefault(key, Optional.empty()),
-                                    List.of(risk)));
+                                    List.of(risk))));
         }
     }
 
@@ -131,17 +133,27 @@ final class TopicEffects {
         String subject = inherited.isOfUnobservedTopics()
                 ? UNOBSERVED_TOPICS
                 : "topic " + topic + (inherited.areOverridesKnown() ? "" : " (its configs could not be read)");
-        ConfigPlan.Effect effect = addEffect(subject, key, inherited.before(), inherited.after(), inherited.risks());
+        ConfigPlan.Effect effect = new ConfigPlan.Effect(
+                inherited.isOfUnobservedTopics() ? new Subject.Other(UNOBSERVED_TOPICS) : new Subject.Topic(topic),
+                subject,
+                key,
+                inherited.before(),
+                inherited.after(),
+                withoutWaivedRisk(key, inherited.risks()),
+                Optional.empty());
+        addEffect(effect);
         if (key.equals(ControllerElections.CONFIG) && !effect.risks().isEmpty()) {
             topicsWithElectionRisk.add(topic);
         }
         if (effect.risks().containsKey(Risk.DATA_LOSS)) {
             InternalTopics.objectionToConfigChange(topic, key, inherited.after().map(ConfigValue::value))
-                    .ifPresent(reason -> refusals.add(
+                    .ifPresent(reason -> refusals.add(Reason.of(
+                            Problem.Kind.UNSAFE,
+                            effect.subject(),
                             inherited.areOverridesKnown()
                                     ? subject + " inherits " + key + ": " + reason + "; set that on the topic first"
                                     : subject + " may inherit " + key + ": " + reason
-                                            + "; plan again with DESCRIBE_CONFIGS on the topic"));
+                                            + "; plan again with DESCRIBE_CONFIGS on the topic")));
         }
     }
 
@@ -214,12 +226,12 @@ final class TopicEffects {
                             risks,
                             worst));
                 }
-                all.addEffect(
-                        "topic " + topic.name(),
+                all.addEffect(new ConfigPlan.Effect(
+                        new Subject.Topic(topic.name()),
                         key,
                         Optional.ofNullable(before.get(key)),
                         Optional.ofNullable(after.get(key)),
-                        risks);
+                        all.withoutWaivedRisk(key, risks)));
             }
         }
         return all;
@@ -246,21 +258,18 @@ final class TopicEffects {
         return copy.build();
     }
 
-    @CanIgnoreReturnValue
-    private ConfigPlan.Effect addEffect(
-            String subject, String key, Optional<ConfigValue> from, Optional<ConfigValue> to, List<ConfigRisk> risks) {
-        ConfigPlan.Effect effect = new ConfigPlan.Effect(
-                subject,
-                key,
-                from,
-                to,
-                risks.stream()
-                        // A topic config that Quorate does not know is assumed to risk data loss. The caller waives
-                        // that assumed risk, and no other, by setting the key with ConfigUpdate.setUnchecked.
-                        .filter(risk -> !(risk.isAssumed() && change.isUnchecked(key)))
-                        .toList());
+    private void addEffect(ConfigPlan.Effect effect) {
         effects.add(effect);
-        effect.warnings().forEach(warning -> warnings.add(key + ": " + warning));
-        return effect;
+        effect.warnings().forEach(warning -> warnings.add(effect.key() + ": " + warning));
+    }
+
+    /**
+     * A topic config that Quorate does not know is assumed to risk data loss. The caller waives that assumed risk, and no other, by setting
+     * the key with {@link ConfigUpdate#setUnchecked}.
+     */
+    private List<ConfigRisk> withoutWaivedRisk(String key, List<ConfigRisk> risks) {
+        return risks.stream()
+                .filter(risk -> !(risk.isAssumed() && change.isUnchecked(key)))
+                .toList();
     }
 }

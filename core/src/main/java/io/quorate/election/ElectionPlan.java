@@ -5,15 +5,14 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
-import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.remedy.LostNodeRemedies;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
+import io.quorate.problem.Reason;
 import io.quorate.result.AbstractPlan;
 import io.quorate.result.Consent;
 import io.quorate.topic.Risk;
@@ -148,9 +147,18 @@ public final class ElectionPlan extends AbstractPlan {
 
     @Override
     public List<Finding> findings() {
-        return Finding.of(
-                problems.stream().map(Gap::describe).toList(),
-                leftOut.stream().map(Gap::describe).toList());
+        return Stream.<Finding>concat(
+                        problems.stream(),
+                        Finding.of(
+                                List.of(), leftOut.stream().map(Gap::describe).toList())
+                                .stream())
+                .toList();
+    }
+
+    /** {@return the committed offsets that could not be read, so that more groups may be affected than the plan shows} */
+    @Override
+    public List<Gap> unverified() {
+        return basis.commits().gaps();
     }
 
     @Override
@@ -181,7 +189,7 @@ public final class ElectionPlan extends AbstractPlan {
         Stream<Gap> missing = findMissingConsents().stream()
                 .filter(consent -> !consents.contains(consent))
                 .map(consent -> new Gap(
-                        Gap.topicSubject(consent.topic()), Gap.Category.FAILED, missingConsent(consent.topic())));
+                        Gap.Category.FAILED, Reason.needsConsent(consent.subject(), missingConsent(consent.topic()))));
         return Stream.concat(problems.stream(), missing).toList();
     }
 
@@ -193,11 +201,9 @@ public final class ElectionPlan extends AbstractPlan {
                 .toList();
     }
 
-    private String missingConsent(String topic) {
-        String text =
-                "an unclean election loses the records that the new leader lacks; to accept that, pass new TopicConsent(\""
-                        + topic + "\", Risk.DATA_LOSS)";
-        return problems.isEmpty() ? Reasons.typed(text, ConsentRequiredException::new) : text;
+    private static String missingConsent(String topic) {
+        return "an unclean election loses the records that the new leader lacks; to accept that, pass new TopicConsent(\""
+                + topic + "\", Risk.DATA_LOSS)";
     }
 
     private String text(Choice choice) {

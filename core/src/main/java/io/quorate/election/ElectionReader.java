@@ -16,6 +16,9 @@ import io.quorate.internal.topic.Partitions;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,7 +75,7 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
                 .describeProducers(broker, names)
                 .forEach((name, reply) -> {
                     var byBroker = states.computeIfAbsent(name, _ -> new HashMap<>());
-                    var read = reply.observed("producer state of broker " + broker);
+                    var read = reply.observed(new Subject.Part("producer state", new Subject.Broker(broker)));
                     read.value().ifPresent(found -> byBroker.put(broker, found.activeProducers()));
                     gaps.computeIfAbsent(name, _ -> new ArrayList<>()).addAll(read.gaps());
                 }));
@@ -106,7 +109,7 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
                                         partitions.stream()
                                                 .filter(name -> !ends.containsKey(name))
                                                 .toList())
-                                .forEachValueCollectingGaps(name -> OffsetQuery.END.subjectPrefix() + name, ends::put),
+                                .forEachValueCollectingGaps(OffsetQuery.END::subject, ends::put),
                         missing -> missing.stream().noneMatch(gap -> gap.category() == Gap.Category.UNREACHABLE))
                 .last();
         return Observed.of(ends, gaps);
@@ -143,7 +146,8 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
         List<String> share =
                 groups.stream().filter(isShare).map(ListedGroup::groupId).toList();
         if (!ClientFeature.SHARE_OFFSETS.isAvailable()) {
-            share.forEach(id -> gaps.add(ClientFeature.SHARE_OFFSETS.gap(offsetsOf(id))));
+            share.forEach(id -> gaps.add(
+                    ClientFeature.SHARE_OFFSETS.gap(offsetsOf(id).text()).about(offsetsOf(id))));
         } else {
             gaps.addAll(ShareOffsets.read(calls, share)
                     .forEachValueCollectingGaps(
@@ -166,12 +170,20 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
                 .toList();
     }
 
-    static Gap failure(TopicPartition name, String cause) {
-        return new Gap(name.toString(), Gap.Category.FAILED, cause);
+    static Gap failure(TopicPartition name, Problem.Kind kind, String cause) {
+        return new Gap(Gap.Category.FAILED, Reason.of(kind, new Subject.Partition(name), cause));
     }
 
-    private static String offsetsOf(String groupId) {
-        return "offsets of group " + groupId;
+    /** The failure of an election that was sent, and may still take effect. */
+    static Gap outcomeUnknown(Reason problem) {
+        return new Gap(
+                Gap.Category.UNREACHABLE,
+                problem.withMessage("the outcome is unknown: " + problem.message())
+                        .withKind(Problem.Kind.OUTCOME_UNKNOWN));
+    }
+
+    private static Subject offsetsOf(String groupId) {
+        return new Subject.Part("offsets", new Subject.Group(groupId));
     }
 
     ClusterState readTopicsOf(Collection<TopicPartition> partitions, Set<Section> sections) {

@@ -7,7 +7,6 @@ import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.result.ResultJson;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.topic.ByPartition;
 import io.quorate.internal.topic.InternalTopics;
@@ -107,6 +106,25 @@ public final class ElectionResult implements OperationResult {
     }
 
     @Override
+    public List<Gap> problems() {
+        return failures;
+    }
+
+    @Override
+    public Changed changed() {
+        return Changed.of(
+                elected.size()
+                        + failures.stream().filter(ReplicaOrder::isLeftChanged).count(),
+                failures);
+    }
+
+    /** {@return the gaps of {@link #commitsBeyondEnd()}} */
+    @Override
+    public List<Gap> unverified() {
+        return beyondEnd.gaps();
+    }
+
+    @Override
     public String describe() {
         List<String> lines = new ArrayList<>();
         lines.add("Leaders elected: " + elected.size() + "; no election needed: " + notNeeded.size() + ".");
@@ -133,8 +151,7 @@ public final class ElectionResult implements OperationResult {
                 .forEach(gap -> lines.add(
                         "The list of offsets committed beyond the new log end may be incomplete. Could not read "
                                 + gap.describe()));
-        return Reasons.from(
-                String.join("\n", Repeats.same(lines)), failures.stream().map(Gap::cause));
+        return String.join("\n", Repeats.same(lines));
     }
 
     /** {@return the result as JSON, with {@code elected}, {@code notNeeded}, {@code failures} and {@code commitsBeyondEnd}} */

@@ -6,10 +6,12 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.PreferredLeaders;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.topic.ByPartition;
 import io.quorate.internal.topic.Partitions;
 import io.quorate.observe.Section;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -23,6 +25,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.PreferredLeaderNotAvailableException;
+import org.apache.kafka.common.errors.TimeoutException;
 
 /**
  * Runs one preferred leader election for {@link Elections}: elects in batches until the brokers report each leader, or no partition has
@@ -49,7 +52,7 @@ final class PreferredElection {
                     .isPresent()) {
                 notNeeded.add(name);
             } else {
-                pending.put(name, ElectionReader.failure(name, "the election was not sent"));
+                pending.put(name, ElectionReader.failure(name, Problem.Kind.FAILED, "the election was not sent"));
             }
         }
         updateAndElect(state);
@@ -79,9 +82,9 @@ final class PreferredElection {
                 .sorted(Comparator.comparing(sent::contains))
                 .toList();
         PreferredLeaders.electOneRound(due, this::send).forEach((name, error) -> {
-            Gap gap = AdminErrors.gap(name.toString(), error);
+            Gap gap = AdminErrors.gap(new Subject.Partition(name), error);
             if (AdminErrors.isTransient(error)) {
-                pending.put(name, new Gap(gap.subject(), gap.category(), "the outcome is unknown: " + gap.cause()));
+                pending.put(name, ElectionReader.outcomeUnknown(gap.withMessage(gap.cause())));
             } else {
                 fail(name, gap);
             }
@@ -90,13 +93,12 @@ final class PreferredElection {
 
     private Map<TopicPartition, KafkaException> send(Set<TopicPartition> batch) {
         sent.addAll(batch);
-        batch.forEach(
-                name -> pending.put(
-                        name,
-                        new Gap(
-                                name.toString(),
-                                Gap.Category.UNREACHABLE,
-                                "the outcome is unknown: the election was sent, but no broker reported the new leader in time")));
+        batch.forEach(name -> pending.put(
+                name,
+                ElectionReader.outcomeUnknown(Reason.of(
+                        TimeoutException.class,
+                        new Subject.Partition(name),
+                        "the election was sent, but no broker reported the new leader in time"))));
         return reader.calls().replicas().electPreferredLeaders(batch);
     }
 
@@ -116,7 +118,12 @@ final class PreferredElection {
         Partition now = found.get();
         int preferred = now.preferredLeader();
         if (now.replicas().isEmpty()) {
-            fail(name, new Gap(name.toString(), Gap.Category.UNSUPPORTED, "the cluster does not report replicas"));
+            fail(
+                    name,
+                    new Gap(
+                            new Subject.Partition(name),
+                            Gap.Category.UNSUPPORTED,
+                            "the cluster does not report replicas"));
         } else if (isLedAsPreferred(now)) {
             pending.remove(name);
             elected.put(name, preferred);
@@ -124,21 +131,17 @@ final class PreferredElection {
             if (state.onlineBrokers().contains(preferred)) {
                 pending.put(
                         name,
-                        ElectionReader.failure(
+                        preferredLeaderUnavailable(
                                 name,
-                                Reasons.typed(
-                                        "its preferred leader, broker " + preferred
-                                                + ", is not in the ISR; try again when it has caught up",
-                                        PreferredLeaderNotAvailableException::new)));
+                                "its preferred leader, broker " + preferred
+                                        + ", is not in the ISR; try again when it has caught up"));
             } else {
                 fail(
                         name,
-                        ElectionReader.failure(
+                        preferredLeaderUnavailable(
                                 name,
-                                Reasons.typed(
-                                        "its preferred leader, broker " + preferred
-                                                + ", is offline; start it, or decommission it if it is permanently lost",
-                                        PreferredLeaderNotAvailableException::new)));
+                                "its preferred leader, broker " + preferred
+                                        + ", is offline; start it, or decommission it if it is permanently lost"));
             }
         }
     }
@@ -150,5 +153,11 @@ final class PreferredElection {
 
     private static boolean isLedAsPreferred(Partition partition) {
         return !partition.isOffline() && partition.leader() == partition.preferredLeader();
+    }
+
+    private static Gap preferredLeaderUnavailable(TopicPartition name, String cause) {
+        return new Gap(
+                Gap.Category.FAILED,
+                Reason.of(PreferredLeaderNotAvailableException.class, new Subject.Partition(name), cause));
     }
 }

@@ -8,6 +8,9 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.topic.ByPartition;
 import io.quorate.internal.topic.Partitions;
 import io.quorate.observe.Section;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,6 +32,9 @@ import org.apache.kafka.common.TopicPartition;
  * order afterwards. Both changes are reassignments.
  */
 final class ReplicaOrder {
+
+    private static final String ORDER = "replica order";
+
     private static final Pattern UNREGISTERED = Pattern.compile("broker (\\d+), but no such broker is registered");
 
     private final ElectionReader reader;
@@ -125,7 +131,7 @@ final class ReplicaOrder {
                 // A read without an answer is repeated by the next poll. Any other cause is final.
                 if (why.category() != Gap.Category.UNREACHABLE) {
                     left.remove(name);
-                    failures.add(notRestored(name, why.cause()));
+                    failures.add(notRestored(name, why.kind(), why.cause()));
                 }
                 continue;
             }
@@ -133,6 +139,7 @@ final class ReplicaOrder {
                 left.remove(name);
                 failures.add(notRestored(
                         name,
+                        Problem.Kind.CONFLICT,
                         "another client has changed the replicas to "
                                 + now.get().targetReplicas()));
             } else if (!written.contains(name)) {
@@ -147,12 +154,20 @@ final class ReplicaOrder {
             KafkaException error = errors.get(name);
             if (error == null) {
                 written.add(name);
-                left.put(name, notRestored(name, "the controller accepted it, but no broker reported it in time"));
+                left.put(
+                        name,
+                        notRestored(
+                                name,
+                                Problem.Kind.OUTCOME_UNKNOWN,
+                                "the controller accepted it, but no broker reported it in time"));
             } else if (AdminErrors.isTransient(error)) {
-                left.put(name, notRestored(name, AdminErrors.reason(error)));
+                left.put(name, notRestored(name, Problem.Kind.OUTCOME_UNKNOWN, AdminErrors.reason(error)));
             } else {
                 left.remove(name);
-                failures.add(notRestored(name, AdminErrors.reason(error)));
+                failures.add(notRestored(
+                        name,
+                        AdminErrors.problem(new Subject.Partition(name), error).kind(),
+                        AdminErrors.reason(error)));
             }
         }
     }
@@ -202,10 +217,21 @@ final class ReplicaOrder {
     }
 
     private Gap notRestored(TopicPartition name, String why) {
+        return notRestored(name, Problem.Kind.FAILED, why);
+    }
+
+    private Gap notRestored(TopicPartition name, Problem.Kind kind, String why) {
         return new Gap(
-                "replica order of " + name,
                 Gap.Category.FAILED,
-                "could not restore " + orderToRestore(name) + ": " + why
-                        + ". The order decides only which replica is preferred; a reassignment restores it");
+                Reason.of(
+                        kind,
+                        new Subject.Part(ORDER, new Subject.Partition(name)),
+                        "could not restore " + orderToRestore(name) + ": " + why
+                                + ". The order decides only which replica is preferred; a reassignment restores it"));
+    }
+
+    /** Whether a failure says that a partition has kept its temporary order. */
+    static boolean isLeftChanged(Gap failure) {
+        return failure.subject() instanceof Subject.Part part && part.name().equals(ORDER);
     }
 }

@@ -9,15 +9,16 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.election.ElectionPlan.Choice;
 import io.quorate.error.OperationInterruptedException;
-import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.planning.ClusterMismatch;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.topic.ByPartition;
 import io.quorate.internal.topic.Partitions;
 import io.quorate.observe.Section;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 
 /**
  * Runs one {@link ElectionPlan} for {@link Elections#apply}: drops the stale choices, puts each chosen replica first, elects, reads the new
@@ -53,9 +55,12 @@ final class UncleanElection {
         ClusterState state =
                 reader.forUnclean(Stream.concat(pending.keySet().stream(), plan.basis().notNeeded().stream())
                         .toList());
-        Optional<String> mismatch = ClusterMismatch.find(plan.clusterId(), state.clusterId());
+        Optional<Reason> mismatch = ClusterMismatch.findProblem(plan.clusterId(), state.clusterId());
         if (mismatch.isPresent()) {
-            return ElectionResult.of(Map.of(), Set.of(), List.of(new Gap("plan", Gap.Category.FAILED, mismatch.get())));
+            return ElectionResult.of(
+                    Map.of(),
+                    Set.of(),
+                    List.of(new Gap(Gap.Category.FAILED, mismatch.get().about(new Subject.Other("plan")))));
         }
         UncleanPlanning now =
                 reader.planning(state, pending.keySet(), plan.basis().planning().wanted());
@@ -140,13 +145,14 @@ final class UncleanElection {
         }
         for (TopicPartition name : pending.keySet()) {
             KafkaException error = errors.get(name);
-            failures.add(new Gap(
-                    name.toString(),
-                    Gap.Category.UNREACHABLE,
-                    "the outcome is unknown: "
-                            + (error == null
-                                    ? "the controller accepted the election, but no broker reported a leader in time"
-                                    : AdminErrors.reason(error))));
+            Subject subject = new Subject.Partition(name);
+            failures.add(ElectionReader.outcomeUnknown(
+                    error == null
+                            ? Reason.of(
+                                    TimeoutException.class,
+                                    subject,
+                                    "the controller accepted the election, but no broker reported a leader in time")
+                            : AdminErrors.problem(subject, error)));
             if (error != null) {
                 order.keepTemporaryOrder(
                                 name, "the election request may still arrive, and would then elect another replica")
@@ -181,7 +187,9 @@ final class UncleanElection {
         elected.put(name, leader);
         if (leader != choice.leader()) {
             failures.add(ElectionReader.failure(
-                    name, "broker " + leader + " has become the leader instead of broker " + choice.leader()));
+                    name,
+                    Problem.Kind.CONFLICT,
+                    "broker " + leader + " has become the leader instead of broker " + choice.leader()));
         }
     }
 
@@ -224,14 +232,10 @@ final class UncleanElection {
 
     private static Gap stale(TopicPartition name, String change) {
         return ElectionReader.failure(
-                name,
-                Reasons.typed(
-                        "not elected, because the plan is stale: " + change + "; plan again",
-                        OutdatedPlanException::new));
+                name, Problem.Kind.OUTDATED, "not elected, because the plan is stale: " + change + "; plan again");
     }
 
     private static Gap explained(TopicPartition name, String what, KafkaException error) {
-        Gap gap = AdminErrors.gap(name.toString(), error);
-        return new Gap(gap.subject(), gap.category(), Reasons.concat(what, gap.cause()));
+        return AdminErrors.gap(new Subject.Partition(name), error).reworded(cause -> what + cause);
     }
 }

@@ -7,6 +7,7 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.records.EpochBoundary;
 import io.quorate.internal.records.TruncationSearch;
+import io.quorate.internal.text.Reasons;
 import io.quorate.internal.topic.ByPartition;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -103,7 +104,7 @@ final class ResetTruncation {
                             .ifPresent(reason -> problems.add(new ResetProblem(
                                     ResetProblem.Category.MOVED_SINCE,
                                     log.partition().toString(),
-                                    reason)));
+                                    Reasons.carry(reason))));
                 }
             });
             return problems;

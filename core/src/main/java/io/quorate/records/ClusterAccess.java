@@ -11,7 +11,7 @@ import io.quorate.internal.admin.MissingTopics;
 import io.quorate.internal.admin.Reply;
 import io.quorate.internal.gap.DiagnosedGap;
 import io.quorate.internal.poll.Poller;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
 import io.quorate.time.Time;
 import java.time.Duration;
@@ -73,28 +73,26 @@ record ClusterAccess(AdminCalls calls, ClientSettings settings, BooleanSupplier 
         Subject subject = Gap.topicSubject(topic);
         if (isMissing(error)) {
             return new Gap(
-                    subject,
                     Gap.Category.VANISHED,
-                    Reasons.typed(
-                            "it does not exist; check the name and the cluster",
-                            UnknownTopicOrPartitionException::new));
+                    Reason.of(
+                            UnknownTopicOrPartitionException.class,
+                            subject,
+                            "it does not exist; check the name and the cluster"));
         }
         if (error instanceof InvalidTopicException) {
             return new Gap(
-                    subject,
                     Gap.Category.FAILED,
-                    Reasons.typed(
+                    Reason.of(
+                            InvalidTopicException.class,
+                            subject,
                             "\"" + topic
-                                    + "\" is not a legal name: use up to 249 ASCII letters, digits, '.', '_' and '-'",
-                            InvalidTopicException::new));
+                                    + "\" is not a legal name: use up to 249 ASCII letters, digits, '.', '_' and '-'"));
         }
         Gap gap = AdminErrors.gap(subject, error);
         return gap.category() == Gap.Category.UNREACHABLE
                         && DiagnosedGap.diagnosisIn(gap).isEmpty()
-                ? new Gap(
-                        subject,
-                        gap.category(),
-                        gap.cause() + "; check bootstrap.servers, the security settings and that a broker is running")
+                ? gap.reworded(cause ->
+                        cause + "; check bootstrap.servers, the security settings and that a broker is running")
                 : gap;
     }
 

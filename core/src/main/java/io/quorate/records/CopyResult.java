@@ -2,7 +2,6 @@
 package io.quorate.records;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.result.OperationResult;
 import java.util.Collections;
@@ -118,9 +117,21 @@ public final class CopyResult implements OperationResult {
     }
 
     @Override
+    public List<Gap> problems() {
+        return gaps();
+    }
+
+    @Override
+    public Changed changed() {
+        // A doubt is about records that were all written, so it does not make the copy a partial one.
+        return Changed.of(
+                copied, Stream.concat(read.gaps().stream(), failures.stream()).toList());
+    }
+
+    @Override
     public String describe() {
         boolean complete = read.isSuccess() && failures.isEmpty();
-        String text = "Copied " + Text.count(copied, "record") + " from topic " + topic
+        return "Copied " + Text.count(copied, "record") + " from topic " + topic
                 + (complete ? "." : "; the copy is incomplete.")
                 + (unknown == 0 ? "" : " " + unknown + " more may have been written.")
                 + notes
@@ -132,7 +143,6 @@ public final class CopyResult implements OperationResult {
                         .map(gap -> "Not copied: " + gap.describe())
                         .toList())
                 + (complete ? "" : "\n" + read.continuation() + repeats(afterFailure));
-        return Reasons.from(text, gaps().stream().map(Gap::cause));
     }
 
     /** The sentence that follows the advice to continue. */

@@ -6,8 +6,8 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.cluster.Gap;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.admin.AdminErrors;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Subject;
 import io.quorate.records.NewestValues.Use;
 import io.quorate.records.SendResult.Delivery;
 import java.time.Instant;
@@ -40,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Copying<K, V> {
     private static final int MAX_FAILURES = 100;
+
+    private static final Subject NEWEST_VALUES = new Subject.Other("the newest value of each key");
 
     /** About an eighth of the heap. */
     private static final long MAX_KEYS = Runtime.getRuntime().maxMemory() / 1024;
@@ -131,8 +133,10 @@ final class Copying<K, V> {
                 throw e;
             } catch (RuntimeException e) {
                 // From the caller's filter or mapping, say. Records have been written, so the caller needs the offsets.
-                failures.add(
-                        new Gap("the rest of topic " + reading.selection.topic, Gap.Category.FAILED, e.toString()));
+                failures.add(new Gap(
+                        new Subject.Part("the rest", new Subject.Topic(reading.selection.topic)),
+                        Gap.Category.FAILED,
+                        e.toString()));
             }
             writing.flush();
             if (copied.get() > 0) {
@@ -164,7 +168,7 @@ final class Copying<K, V> {
                 firstOffsets.forEach((partition, offset) -> firstLost.merge(partition, offset, Math::min));
             }
         } catch (KafkaException e) {
-            doubts.add(AdminErrors.gap("id of topic " + topic + " after the copy", e));
+            doubts.add(AdminErrors.gap(new Subject.Other("id of topic " + topic + " after the copy"), e));
         }
     }
 
@@ -174,7 +178,7 @@ final class Copying<K, V> {
                 .sorted(Map.Entry.comparingByValue())
                 .forEach(one ->
                         failures.add(one.getKey().toGap(reading.selection.topic, one.getValue(), read.nextOffsets())));
-        doubt().ifPresent(cause -> addDoubt(Gap.Category.FAILED, cause));
+        doubt().ifPresent(cause -> doubts.add(new Gap(NEWEST_VALUES, Gap.Category.FAILED, cause)));
         doubts.addAll(overflows);
         return new CopyResult(
                 reading.selection.topic,
@@ -267,10 +271,13 @@ final class Copying<K, V> {
                 })
                 .readToEnd();
         before.gaps.forEach(
-                gap -> addDoubt(
-                        gap.category(),
-                        "records outside the query may be newer: " + gap.describe()
-                                + ". If no earlier copy took them, the target needs no repair; otherwise send those keys again"));
+                gap -> doubts.add(
+                        new Gap(
+                                gap.category(),
+                                gap.about(NEWEST_VALUES)
+                                        .withMessage(
+                                                "records outside the query may be newer: " + gap.describe()
+                                                        + ". If no earlier copy took them, the target needs no repair; otherwise send those keys again"))));
     }
 
     private Optional<ProducerRecord<byte[], byte[]>> copyOf(ConsumerRecord<byte[], byte[]> raw) {
@@ -287,10 +294,6 @@ final class Copying<K, V> {
 
     private Optional<String> doubt() {
         return newest == null ? Optional.empty() : newest.doubt(reading.selection.topic);
-    }
-
-    private void addDoubt(Gap.Category kind, String cause) {
-        doubts.add(new Gap("the newest value of each key", kind, cause));
     }
 
     private ReadResult<K, V> readResult() {
@@ -354,12 +357,11 @@ final class Copying<K, V> {
             copied.incrementAndGet();
             return;
         }
-        if (delivery.isOutcomeUnknown()) {
-            unknownOutcomes.incrementAndGet();
-        }
+        // The first unknown outcome is kept beyond the limit, because the result must have a problem of that kind.
+        boolean isFirstUnknown = delivery.isOutcomeUnknown() && unknownOutcomes.incrementAndGet() == 1;
         Gap gap = failure.get();
         Refusal refusal = new Refusal(partition, gap);
-        if (refusals.size() < MAX_FAILURES || refusals.containsKey(refusal)) {
+        if (isFirstUnknown || refusals.size() < MAX_FAILURES || refusals.containsKey(refusal)) {
             refusals.merge(refusal, offset, Math::min);
         }
     }
@@ -374,14 +376,15 @@ final class Copying<K, V> {
                     ? "; or skip the record by continuing at offset " + (offset + 1) + " in that partition."
                     : ".";
             // Continuing alone would stop at the same record.
-            String advice = AdminErrors.isReasonOf(gap.cause(), RecordTooLargeException.class)
+            String advice = gap.errorType()
+                            .filter(RecordTooLargeException.class::equals)
+                            .isPresent()
                     ? " First raise that limit (on the target, max.message.bytes), or set the client's compression.type"
                             + " to that of the source's producer" + skip
                     : "";
-            return new Gap(
-                    "offset " + offset + " of " + topic + "-" + partition + " to " + gap.subject(),
-                    gap.category(),
-                    Reasons.concat(gap.cause(), advice));
+            return gap.about(new Subject.Other(
+                            "offset " + offset + " of " + topic + "-" + partition + " to " + gap.subject()))
+                    .reworded(cause -> cause + advice);
         }
     }
 }

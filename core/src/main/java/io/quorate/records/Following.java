@@ -3,7 +3,6 @@ package io.quorate.records;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.OffsetQuery;
@@ -126,8 +125,7 @@ final class Following {
                                     >= patience.toNanos()
                             && !reading.cluster.closed().getAsBoolean()) {
                         failingSince.remove(partition);
-                        Gap gap = AdminErrors.gap("", error.get());
-                        reading.fail(span, gap.category(), gap.cause());
+                        reading.fail(span, AdminErrors.gap(Reading.subject(partition), error.get()));
                     }
                 });
     }

@@ -2,7 +2,6 @@
 package io.quorate.records;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.result.OperationResult;
 import java.util.Collections;
@@ -91,10 +90,19 @@ public final class ReadResult<K, V> implements OperationResult {
     }
 
     @Override
+    public List<Gap> problems() {
+        return gaps;
+    }
+
+    @Override
+    public Changed changed() {
+        return Changed.NOTHING;
+    }
+
+    @Override
     public String describe() {
-        String text = "Read " + Text.count(count, "record") + " of topic " + topic
+        return "Read " + Text.count(count, "record") + " of topic " + topic
                 + (isSuccess() ? "." : "; the result is incomplete.") + details();
-        return Reasons.from(text, gaps.stream().map(Gap::cause));
     }
 
     /** Returns the gaps, the notes and whatever else the read left out as lines of text, each preceded by a line break. */

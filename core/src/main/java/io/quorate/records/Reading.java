@@ -13,7 +13,9 @@ import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.MissingTopics;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.admin.Reply;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.time.Time;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -210,7 +212,7 @@ final class Reading<K, V> {
             }
             return groups.fetchOffsets(List.of(group)).only().get();
         } catch (KafkaException e) {
-            addGap(AdminErrors.gap("committed offsets of group " + group, e));
+            addGap(AdminErrors.gap(new Subject.Part("committed offsets", new Subject.Group(group)), e));
             partitions.clear();
             stop();
             return Map.of();
@@ -224,10 +226,12 @@ final class Reading<K, V> {
         if (offset > highWatermark) {
             fail(
                     span,
-                    Gap.Category.FAILED,
-                    Reasons.typed(
-                            "offset " + offset + " is beyond the end of the log, which is " + highWatermark,
-                            OffsetOutOfRangeException::new));
+                    new Gap(
+                            Gap.Category.FAILED,
+                            Reason.of(
+                                    OffsetOutOfRangeException.class,
+                                    subject(span.partition),
+                                    "offset " + offset + " is beyond the end of the log, which is " + highWatermark)));
         } else if (offset < logStart && offset < span.end) {
             skipDeletedOffsets(span, logStart);
         }
@@ -298,19 +302,25 @@ final class Reading<K, V> {
         long next = Math.min(logStart, span.end);
         if (span.deletionIsGap) {
             addGap(new Gap(
-                    subject(span.partition),
                     Gap.Category.VANISHED,
-                    Reasons.typed(
-                            "offsets " + span.next + " to " + (next - 1) + " have been deleted; the log starts at "
-                                    + logStart,
-                            OffsetOutOfRangeException::new)));
+                    Reason.of(
+                                    OffsetOutOfRangeException.class,
+                                    subject(span.partition),
+                                    "offsets " + span.next + " to " + (next - 1)
+                                            + " have been deleted; the log starts at " + logStart)
+                            .withKind(Problem.Kind.NOT_FOUND)));
         }
         span.next = next;
     }
 
-    void fail(Span span, Gap.Category kind, String cause) {
+    void fail(Span span, Gap.Category category, String cause) {
+        fail(span, new Gap(subject(span.partition), category, cause));
+    }
+
+    /** Gives up the rest of a span. The gap's subject is replaced with that rest. */
+    void fail(Span span, Gap why) {
         span.failed = giveUpOrAwait(
-                span.partition, new Gap(subject(span.partition) + " from offset " + span.next, kind, cause));
+                span.partition, why.about(new Subject.Other(subject(span.partition) + " from offset " + span.next)));
     }
 
     /** Adds the gap. Returns false if the partition is awaited instead of given up. */
@@ -464,11 +474,13 @@ final class Reading<K, V> {
                 .toList();
     }
 
-    static String subject(TopicPartition partition) {
-        return "partition " + partition;
+    static Subject subject(TopicPartition partition) {
+        return new Subject.Other("partition " + partition);
     }
 
-    static String subject(ConsumerRecord<?, ?> record) {
-        return "offset " + record.offset() + " of " + record.topic() + "-" + record.partition();
+    static Subject subject(ConsumerRecord<?, ?> record) {
+        return new Subject.Part(
+                "offset " + record.offset(),
+                new Subject.Partition(new TopicPartition(record.topic(), record.partition())));
     }
 }

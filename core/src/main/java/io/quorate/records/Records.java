@@ -297,7 +297,7 @@ public final class Records {
     private static <K, V> ReadResult<K, V> requireCompleteUnlessPartial(
             RecordQuery<K, V> query, ReadResult<K, V> result) {
         if (!query.selection().allowPartial) {
-            result.throwIfFailed();
+            result.requireSuccess();
         }
         return result;
     }

@@ -14,6 +14,7 @@ import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.client.Consumers;
 import io.quorate.internal.poll.BackgroundRead;
 import io.quorate.internal.poll.Poller;
+import io.quorate.problem.Subject;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.Collection;
@@ -200,7 +201,7 @@ final class Scan implements AutoCloseable {
             }
             if (bytes >= scanLimit) {
                 reading.addGap(new Gap(
-                        "the rest of topic " + record.topic(),
+                        new Subject.Part("the rest", new Subject.Topic(record.topic())),
                         Gap.Category.NOT_ASKED,
                         "gave up after " + bytes + " bytes; narrow the query, or raise its scanLimit"));
                 reading.stop();
@@ -272,7 +273,8 @@ final class Scan implements AutoCloseable {
             return;
         }
         reading.addGap(new Gap(
-                "offsets " + batch + " to " + (after.get() - 1) + " of " + span.partition,
+                new Subject.Part(
+                        "offsets " + batch + " to " + (after.get() - 1), new Subject.Partition(span.partition)),
                 Gap.Category.FAILED,
                 DamagedLog.wrongChecksum(replicas, after.get())));
         if (!reading.isStopped()) {
@@ -306,7 +308,7 @@ final class Scan implements AutoCloseable {
             long position = error.offsetOutOfRangePartitions().getOrDefault(partition, span.next);
             if (failure.isPresent()) {
                 Gap gap = ClusterAccess.gap(partition.topic(), failure.get());
-                reading.fail(span, gap.category(), "the offset is no longer in the log; " + gap.cause());
+                reading.fail(span, gap.reworded(cause -> "the offset is no longer in the log; " + cause));
             } else if (error instanceof LogTruncationException || reply.get() <= position) {
                 // The log start (the reply) has not passed the position, or the consumer saw the log diverge.
                 handleTruncation(span, error, leaders);

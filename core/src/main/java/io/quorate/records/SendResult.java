@@ -2,8 +2,8 @@
 package io.quorate.records;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
 import io.quorate.result.OperationResult;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +40,14 @@ public final class SendResult implements OperationResult {
         }
 
         static Delivery unknown(Gap why) {
-            return new Delivery(null, why, true);
+            return new Delivery(
+                    null,
+                    new Gap(
+                            why.category(),
+                            why.reason().withKind(Problem.Kind.OUTCOME_UNKNOWN),
+                            why.diagnosis(),
+                            why.needsNewerClient()),
+                    true);
         }
 
         /** {@return the partition, offset and timestamp, if the brokers acknowledged the record} */
@@ -88,10 +95,22 @@ public final class SendResult implements OperationResult {
                 .mapToObj(index ->
                         "Record " + index + ": " + deliveries.get(index).describe())
                 .toList();
-        String text = "Wrote " + (deliveries.size() - failures.size()) + " of "
-                + Text.count(deliveries.size(), "record") + "." + ReadResult.lines(failures);
-        return Reasons.from(
-                text, deliveries.stream().flatMap(one -> one.failure().stream()).map(Gap::cause));
+        return "Wrote " + (deliveries.size() - failures.size()) + " of " + Text.count(deliveries.size(), "record") + "."
+                + ReadResult.lines(failures);
+    }
+
+    /** {@return the failure of each record that was not acknowledged, in the order of the records} */
+    @Override
+    public List<Gap> problems() {
+        return deliveries.stream()
+                .flatMap(delivery -> delivery.failure().stream())
+                .toList();
+    }
+
+    @Override
+    public Changed changed() {
+        List<Gap> problems = problems();
+        return Changed.of(deliveries.size() - problems.size(), problems);
     }
 
     @Override

@@ -4,6 +4,7 @@ package io.quorate.records;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Subject;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -89,7 +90,7 @@ final class SizeRetention {
         String remedy = " Keep the source. To retain all records, copy them to an empty topic with a higher limit.";
         Map<TopicPartition, Long> starts = offsets(OffsetQuery.START, sizes.keySet());
         boolean overflows = minStoredBytes > maxRetainedBytes || overflowsAlone(sizes, starts, limit, limitPlusSegment);
-        String subject = "the copies in topic " + topic;
+        Subject subject = new Subject.Other("the copies in topic " + topic);
         // Compaction may make room in time.
         if (overflows && !targets.configsOf(topic).compacts()) {
             failure.accept(new Gap(

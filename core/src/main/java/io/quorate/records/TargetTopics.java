@@ -8,8 +8,8 @@ import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.MissingTopics;
 import io.quorate.internal.admin.Reply;
 import io.quorate.internal.config.EffectiveConfigs;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.topic.InternalTopics;
+import io.quorate.problem.Reason;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,15 +74,12 @@ final class TargetTopics {
         if (partition != null && partition >= topic.partitionCount()) {
             return refusal(
                     name,
-                    Reasons.typed(
-                            "partition " + partition + " does not exist; the partition count is "
-                                    + topic.partitionCount(),
-                            UnknownTopicOrPartitionException::new));
+                    UnknownTopicOrPartitionException.class,
+                    "partition " + partition + " does not exist; the partition count is " + topic.partitionCount());
         }
         // The broker would reject the valid records of the same batch too.
         return record.key() == null && isCompacted(name).orElse(false)
-                ? refusal(
-                        name, Reasons.typed("it is compacted, so each record needs a key", InvalidRecordException::new))
+                ? refusal(name, InvalidRecordException.class, "it is compacted, so each record needs a key")
                 : Optional.empty();
     }
 
@@ -183,12 +180,11 @@ final class TargetTopics {
     private static Optional<Gap> internalTopicRefusal(String name) {
         return refusal(
                 name,
-                Reasons.typed(
-                        "it is an internal Kafka topic, and writing to it can corrupt the brokers' state",
-                        InvalidTopicException::new));
+                InvalidTopicException.class,
+                "it is an internal Kafka topic, and writing to it can corrupt the brokers' state");
     }
 
-    private static Optional<Gap> refusal(String name, String cause) {
-        return Optional.of(new Gap(Gap.topicSubject(name), Gap.Category.FAILED, cause));
+    private static Optional<Gap> refusal(String name, Class<? extends Throwable> errorType, String cause) {
+        return Optional.of(new Gap(Gap.Category.FAILED, Reason.of(errorType, Gap.topicSubject(name), cause)));
     }
 }

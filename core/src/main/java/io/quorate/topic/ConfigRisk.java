@@ -18,19 +18,44 @@ import org.apache.kafka.common.config.ConfigResource;
  * {@code Quorate.configs()}, or restores a backup. This type is internal; it is public only because another Quorate package uses it.
  *
  * @param risk the risk category
- * @param reason the consequence of the change
+ * @param certainty how sure Quorate is of the consequence
+ * @param consequence what the change does
  */
-public record ConfigRisk(Risk risk, String reason) {
-    static final String WARNING = "warning: ";
+public record ConfigRisk(Risk risk, Certainty certainty, String consequence) {
+
+    /** How sure Quorate is of a consequence. */
+    public enum Certainty {
+        /** It follows from what Quorate knows of the config. */
+        KNOWN,
+        /** Quorate does not know the config, and assumes the worst. */
+        ASSUMED,
+        /** It is unlikely to cause harm, and needs no approval. */
+        WARNING
+    }
+
+    /**
+     * Creates a known risk.
+     *
+     * @param risk the risk category
+     * @param consequence what the change does
+     */
+    public ConfigRisk(Risk risk, String consequence) {
+        this(risk, Certainty.KNOWN, consequence);
+    }
+
+    /** {@return the consequence as plans show it, which says if it is only a warning} */
+    public String reason() {
+        return certainty == Certainty.WARNING ? "warning: " + consequence : consequence;
+    }
 
     /** {@return the warning, if any, for a change that is unlikely to cause harm and therefore does not need your approval} */
     public Optional<String> warning() {
-        return reason.startsWith(WARNING) ? Optional.of(reason.substring(WARNING.length())) : Optional.empty();
+        return certainty == Certainty.WARNING ? Optional.of(consequence) : Optional.empty();
     }
 
     /** {@return whether the risk is only assumed, because Quorate does not know the config} */
     public boolean isAssumed() {
-        return reason.equals(ConfigRules.UNKNOWN);
+        return certainty == Certainty.ASSUMED;
     }
 
     /**

@@ -166,7 +166,7 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
                 after.mayBe(key, "true") && before.mayBeTiered() && !after.isTiered()
                         ? risk(Risk.DATA_LOSS, "the remote tier's data is deleted when tiered storage is turned off")
                         : safe("it deletes nothing unless it is true when tiered storage is turned off");
-            default -> risk(Risk.DATA_LOSS, UNKNOWN);
+            default -> List.of(new ConfigRisk(Risk.DATA_LOSS, ConfigRisk.Certainty.ASSUMED, UNKNOWN));
         };
     }
 
@@ -411,7 +411,7 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
     }
 
     static List<ConfigRisk> warning(String reason) {
-        return safe(ConfigRisk.WARNING + reason);
+        return List.of(new ConfigRisk(Risk.SAFE, ConfigRisk.Certainty.WARNING, reason));
     }
 
     private static List<ConfigRisk> risk(Risk risk, String reason) {

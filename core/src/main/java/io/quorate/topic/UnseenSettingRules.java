@@ -43,6 +43,6 @@ final class UnseenSettingRules {
     }
 
     private static ConfigRisk warning(String reason) {
-        return new ConfigRisk(Risk.SAFE, ConfigRisk.WARNING + reason);
+        return new ConfigRisk(Risk.SAFE, ConfigRisk.Certainty.WARNING, reason);
     }
 }

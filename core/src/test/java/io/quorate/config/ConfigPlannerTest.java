@@ -12,6 +12,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.TopicVisibility;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
 import io.quorate.topic.Risk;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +36,7 @@ class ConfigPlannerTest {
     private static List<String> atRisk(ConfigPlan plan) {
         return plan.effects().stream()
                 .filter(effect -> !effect.risks().isEmpty())
-                .map(ConfigPlan.Effect::subject)
+                .map(ConfigPlan.Effect::subjectText)
                 .toList();
     }
 
@@ -88,13 +90,13 @@ class ConfigPlannerTest {
         scene.withBroker(2, entry("log.retention.ms", "5", DYNAMIC_BROKER_CONFIG))
                 .withTopic("second", Map.of(), 2);
 
-        assertThat(scene.plan(ONE_DAY).refusals())
+        assertThat(scene.plan(ONE_DAY).problems())
                 .singleElement()
                 .asString()
                 .contains("broker 2 has its own log.retention.ms=5");
-        assertThat(scene.plan(ONE_DAY.keepBrokerOverrides()).refusals()).isEmpty();
+        assertThat(scene.plan(ONE_DAY.keepBrokerOverrides()).problems()).isEmpty();
         assertThat(scene.plan(ONE_DAY.keepBrokerOverrides()).describe()).doesNotContain("topic second");
-        assertThat(scene.plan(CLUSTER.set("log.retention.ms", "5")).refusals()).isEmpty();
+        assertThat(scene.plan(CLUSTER.set("log.retention.ms", "5")).problems()).isEmpty();
     }
 
     @Test
@@ -104,7 +106,7 @@ class ConfigPlannerTest {
                 .set("listener.name.OUTSIDE.ssl.key.password", "hunter2")
                 .remove("log.retention.hours"));
 
-        assertThat(plan.refusals()).hasSize(4);
+        assertThat(plan.problems()).hasSize(4);
         assertThat(plan + plan.toJson())
                 .contains(
                         "did you mean log.retention.ms?",
@@ -132,7 +134,7 @@ class ConfigPlannerTest {
 
         ConfigPlan rejected = ConfigPlanner.plan(scene.seen(update.resource()), update, writes -> Optional.of(error));
 
-        assertThat(rejected.refusals())
+        assertThat(rejected.problems())
                 .singleElement()
                 .asString()
                 .endsWith("[hidden], [hidden], [hidden]: Value not specified for key [hidden] in JAAS config");
@@ -149,7 +151,17 @@ class ConfigPlannerTest {
                 ConfigPlanner.plan(seen, update, writes -> Optional.of(new InvalidRequestException("bad hunter2")));
         ConfigPlan unvalidated = ConfigPlanner.plan(seen, update, writes -> Optional.of(new TimeoutException("late")));
 
-        assertThat(rejected.refusals()).singleElement().asString().endsWith("bad [hidden]");
+        assertThat(rejected.problems())
+                .singleElement()
+                .returns(Problem.Kind.INVALID, Reason::kind)
+                .asString()
+                .endsWith("bad [hidden]");
+        assertThat(unvalidated.problems()).isEmpty();
+        assertThat(unvalidated.unverified())
+                .singleElement()
+                .asString()
+                .startsWith("not validated by brokers")
+                .doesNotContain("hunter2");
         assertThat(List.of(update, rejected, unvalidated))
                 .allSatisfy(value ->
                         assertThat(value.toString()).contains("broker 1").doesNotContain("hunter2"));
@@ -185,13 +197,13 @@ class ConfigPlannerTest {
         assertThat(scene.plan(CLUSTER.set("min.insync.replicas", "2")).describe())
                 .contains("clear eligible leader replicas", "Needs consent to");
         assertThat(scene.plan(CLUSTER.set("log.retention.bytes", "9"))
-                        .refusals()
+                        .problems()
                         .toString())
                 .contains("__share_group_state inherits");
         scene.described = new Config(List.of(entry("cleanup.policy", "compact", DYNAMIC_TOPIC_CONFIG)));
         assertThat(scene.plan(ConfigUpdate.of(Configs.topic("__consumer_offsets"))
                                 .remove("cleanup.policy"))
-                        .refusals()
+                        .problems()
                         .toString())
                 .contains("internal topics");
     }
@@ -209,7 +221,7 @@ class ConfigPlannerTest {
                         "topic __share_group_state (its configs could not be read) may inherit retention.ms: it is one of"
                                 + " Kafka's internal topics, and loses state unless it has retention.ms=-1; plan again with"
                                 + " DESCRIBE_CONFIGS on the topic");
-        assertThat(scene.plan(CLUSTER.set("log.retention.ms", "-1")).refusals()).isEmpty();
+        assertThat(scene.plan(CLUSTER.set("log.retention.ms", "-1")).problems()).isEmpty();
         scene.withTopic("__share_group_state", Map.of("retention.ms", "-1"), 1);
         assertThat(scene.objection(scene.plan(ONE_DAY), Risk.DATA_LOSS)).isEmpty();
     }
@@ -299,7 +311,7 @@ class ConfigPlannerTest {
                         .describe())
                 .contains("Refused", "log.retention.ms cannot be set for one listener");
         assertThat(scene.plan(BROKER.set("listener.name.outside.max.connections", "200"))
-                        .refusals())
+                        .problems())
                 .isEmpty();
     }
 

@@ -2,6 +2,7 @@
 package io.quorate.config;
 
 import io.quorate.cluster.ConfigValue;
+import io.quorate.problem.Subject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +21,8 @@ public final class ConfigPlans {
                         .set("log.retention.ms", "1"));
         List<ConfigPlan.Effect> effects = new ArrayList<>();
         retentionByTopic.forEach((topic, millis) -> effects.add(
-                new ConfigPlan.Effect("topic " + topic, "retention.ms", value(millis), value(1), List.of())));
-        return new ConfigPlan(plan.basis(), effects, List.of(), List.of());
+                new ConfigPlan.Effect(new Subject.Topic(topic), "retention.ms", value(millis), value(1), List.of())));
+        return new ConfigPlan(plan.basis(), effects, List.of(), List.of(), List.of());
     }
 
     private static Optional<ConfigValue> value(long millis) {

@@ -66,7 +66,7 @@ class OfflineTopicsTest {
                                 .map(risk -> new ConfigRisk(risk.getKey(), risk.getValue()))
                                 .toList()))
                 .toList();
-        String ticket = new ConfigPlan(plan.basis(), withoutTopics, List.of(), plan.notes()).toJson();
+        String ticket = new ConfigPlan(plan.basis(), withoutTopics, List.of(), plan.notes(), List.of()).toJson();
 
         takeOffline("orders");
 

@@ -47,7 +47,7 @@ class RetentionPinsTest {
     private Map<String, Map<String, String>> pins(ConfigUpdate update) {
         ConfigPlan plan = scene.plan(update);
         Map<String, Map<String, String>> pins = plan.basis().pins().byResource();
-        assertThat(plan.refusals()).isEmpty();
+        assertThat(plan.problems()).isEmpty();
         assertThat(plan.describe().contains("KAFKA-17584")).isEqualTo(!pins.isEmpty());
         return pins;
     }

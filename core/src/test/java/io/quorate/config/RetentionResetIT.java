@@ -93,7 +93,7 @@ class RetentionResetIT {
             assertThat(apply(configs, undo))
                     .startsWith("Nothing to change")
                     .contains("the pin of log.retention.ms stays");
-            assertThat(configs.planUndo(undo).refusals()).isEmpty();
+            assertThat(configs.planUndo(undo).problems()).isEmpty();
             assertThat(finding(quorate)).isEmpty();
             old.assertKept();
         }

@@ -11,6 +11,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
+import io.quorate.problem.Reason;
 import io.quorate.topic.Risk;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
@@ -105,7 +107,8 @@ final class Scene {
                 ? Objects.requireNonNull(brokers.get(Integer.valueOf(resource.name())))
                         .config()
                 : described;
-        return new ObservedConfigs(resource, config, state, new TreeMap<>(brokers), List.of(), Set.copyOf(unreachable));
+        return new ObservedConfigs(
+                resource, config, state, new TreeMap<>(brokers), List.of(), Set.copyOf(unreachable), List.of());
     }
 
     ConfigPlan plan(ConfigUpdate update) {
@@ -114,7 +117,8 @@ final class Scene {
 
     /** Why the plan would not be applied to the scene as it is now; empty text if it would. */
     String objection(ConfigPlan plan, Risk... accepted) {
-        return ConfigRun.objection(plan, plan(plan.basis().change()), seen(plan.resource()), Set.of(accepted))
-                .orElse("");
+        return ConfigRun.objections(plan, plan(plan.basis().change()), seen(plan.resource()), Set.of(accepted)).stream()
+                .map(Reason::message)
+                .collect(Collectors.joining("; "));
     }
 }

@@ -10,6 +10,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.Configs;
 import io.quorate.error.ClusterReadException;
+import io.quorate.error.KafkaOperationException;
 import io.quorate.observe.Live;
 import io.quorate.problem.Problem;
 import io.quorate.result.OperationResult;
@@ -25,7 +26,6 @@ import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.apply.PartitionCondition;
 import io.quorate.topic.apply.RecordDeletion;
 import io.quorate.topic.apply.RecordDeletionPlan;
-import io.quorate.topic.apply.TopicOperationException;
 import io.quorate.topic.apply.TopicOperations;
 import io.quorate.topic.yaml.TopicPolicyFile;
 import java.lang.reflect.Proxy;
@@ -92,7 +92,9 @@ class KafkaToolsIT {
         assertThat(topics.createIfMissing(new NewTopic("ours", 5, (short) 1))).isFalse();
         assertThatThrownBy(() -> topics.create("ours")).hasMessageContaining("it already exists");
         assertThatThrownBy(() -> topics.create("no spaces"))
-                .isInstanceOf(TopicOperationException.class)
+                .isInstanceOfSatisfying(
+                        KafkaOperationException.class,
+                        e -> assertThat(e.decisiveProblem().map(Problem::kind)).contains(Problem.Kind.INVALID))
                 .hasMessageStartingWith("Did not create topic no spaces");
         assertThatThrownBy(() -> topics.create(new NewTopic("wide", 1, (short) 9)))
                 .hasMessageContaining("InvalidReplicationFactor");
@@ -112,7 +114,10 @@ class KafkaToolsIT {
                 () -> topics.latestOffsets(typo),
                 () -> topics.planPartitions(typo, 2))) {
             assertThatThrownBy(call::run)
-                    .isInstanceOf(TopicOperationException.class)
+                    .isInstanceOfSatisfying(
+                            KafkaOperationException.class,
+                            e -> assertThat(e.decisiveProblem().map(Problem::kind))
+                                    .contains(Problem.Kind.NOT_FOUND))
                     .hasMessageEndingWith("topic invoises: it does not exist. Did you mean invoices?");
         }
         assertThat(quorate.recordDeletion().plan(typo, Instant.EPOCH).problems())

@@ -164,8 +164,8 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
             InheritedConfigs.gapThatMayHideTopics(target.state())
                     .ifPresent(gap -> ConfigRisk.between(
                                     InheritedConfigs.UNOBSERVED_TOPIC, topicKey, inheritedBefore, inheritedAfter)
-                            .forEach(risk ->
-                                    risks.add(new ConfigRisk(risk.risk(), risk.reason() + "; " + gap.cause()))));
+                            .forEach(risk -> risks.add(new ConfigRisk(
+                                    risk.risk(), risk.certainty(), risk.consequence() + "; " + gap.cause()))));
             for (Topic topic : new TreeMap<>(target.state().topics().orElse(Map.of())).values()) {
                 if (InheritedConfigs.replicaBrokers(topic, Set.of(nodeId)).contains(nodeId)
                         && !currentOverrides(TOPIC, topic.name()).containsKey(topicKey)) {

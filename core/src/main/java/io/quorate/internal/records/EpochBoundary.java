@@ -3,7 +3,8 @@ package io.quorate.internal.records;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.TopicPartition;
@@ -120,11 +121,13 @@ public final class EpochBoundary {
     }
 
     /** Returns why the records before the cut may not be the planned ones. */
-    public Optional<String> objectionTo(long cut) {
+    public Optional<Reason> objectionTo(long cut) {
+        Subject subject = new Subject.Partition(partition);
         if (firstNewOffset < cut) {
-            return Optional.of(
+            return Optional.of(Reason.outdated(
+                    subject,
                     partition + " was truncated after the plan was made, as by an unclean election, and offset "
-                            + firstNewOffset + " now holds a newer record; plan again");
+                            + firstNewOffset + " now holds a newer record; plan again"));
         }
         if (cut <= oldBefore) {
             return Optional.empty();
@@ -132,10 +135,12 @@ public final class EpochBoundary {
         String unchecked =
                 partition + " has a new leader epoch, and could not be checked for newer records; plan again: ";
         if (failure != null) {
-            return Optional.of(Reasons.from(unchecked + failure.describe(), failure.cause()));
+            return Optional.of(
+                    failure.withMessage(unchecked + failure.describe()).about(subject));
         }
         return isBlind()
-                ? Optional.of(unchecked + "lookups by time do not find the records before offset " + cut)
+                ? Optional.of(Reason.outdated(
+                        subject, unchecked + "lookups by time do not find the records before offset " + cut))
                 : Optional.empty();
     }
 }

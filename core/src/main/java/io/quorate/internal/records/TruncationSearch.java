@@ -7,6 +7,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.topic.ByPartition;
+import io.quorate.problem.Reason;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -52,7 +53,7 @@ public final class TruncationSearch {
                             : OffsetQuery.atTime(partition -> requireNonNull(times.get(partition)));
             leaders.listOffsets(query, times.keySet(), answer -> answer)
                     .forEach((partition, reply) ->
-                            answers.put(partition, reply.observed(() -> query.subjectPrefix() + partition)));
+                            answers.put(partition, reply.observed(() -> query.subject(partition))));
             return answers;
         });
     }
@@ -65,7 +66,7 @@ public final class TruncationSearch {
      * @param plannedEpochs the leader epochs when the plan was made; a partition without one is not searched
      * @param currentEpochs the current leader epochs of the partitions to check
      */
-    public Map<TopicPartition, String> objections(
+    public Map<TopicPartition, Reason> objections(
             Map<TopicPartition, Long> cuts,
             Map<TopicPartition, Integer> plannedEpochs,
             Map<TopicPartition, Integer> currentEpochs) {
@@ -73,7 +74,7 @@ public final class TruncationSearch {
         passed.entrySet()
                 .removeIf(planned -> !cuts.containsKey(planned.getKey())
                         || currentEpochs.getOrDefault(planned.getKey(), -1) <= planned.getValue());
-        Map<TopicPartition, String> objections = new TreeMap<>(ByPartition.ORDER);
+        Map<TopicPartition, Reason> objections = new TreeMap<>(ByPartition.ORDER);
         findBoundaries(passed)
                 .forEach((partition, boundary) -> boundary.objectionTo(requireNonNull(cuts.get(partition)))
                         .ifPresent(reason -> objections.put(partition, reason)));

@@ -11,10 +11,14 @@ import io.quorate.group.ResetProblem;
 import io.quorate.group.ResetTarget;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.OffsetQuery;
-import io.quorate.internal.admin.WriteOutcome;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
+import io.quorate.result.ChangeResult;
+import io.quorate.result.CombinedResult;
 import io.quorate.result.OperationResult;
+import io.quorate.result.OperationResult.Changed;
 import io.quorate.topic.apply.DeletionMoves.Choice;
 import io.quorate.topic.apply.DeletionMoves.Obstacle;
 import io.quorate.topic.apply.RecordDeletionPlan.AffectedGroup;
@@ -53,21 +57,20 @@ final class DeletionMoveRun {
     }
 
     /** Chooses the commits to move, and returns why nothing may be deleted; empty if every move that the plan relies on is possible. */
-    List<String> prepare() {
+    List<Reason> prepare() {
         if (!mustMoveAll && approved.moves().choice() != Choice.STOPPED) {
             return List.of();
         }
-        List<String> refusals = new ArrayList<>();
+        List<Reason> refusals = new ArrayList<>();
         for (AffectedGroup move : movesOf(plan)) {
             Obstacle obstacle = plan.moves().obstacle(move).orElse(null);
             if (obstacle == null || (mustMoveAll && obstacle == Obstacle.MEMBERS)) {
                 // The plan of the reset reports the members, with the group's state.
                 moves.add(move);
             } else if (mustMoveAll) {
-                refusals.add(Reasons.concat(
-                        "cannot move group " + move.groupId() + " to the new start: ",
-                        obstacle.describe(move),
-                        "; grant it, or plan without movingGroups()"));
+                refusals.add(obstacle.toProblem(move)
+                        .withMessage("cannot move group " + move.groupId() + " to the new start: "
+                                + obstacle.describe(move) + "; grant it, or plan without movingGroups()"));
             } else {
                 // A missing ACL refuses nothing here, because a deletion needs none for the groups but DESCRIBE.
                 left.put(move, obstacle.describe(move));
@@ -88,10 +91,8 @@ final class DeletionMoveRun {
                     continue;
                 }
                 if (mustMoveAll || promised.contains(groupId)) {
-                    refusals.add(Reasons.concat(
-                            "cannot move a group to the new start: ",
-                            problem.describe(),
-                            mustMoveAll ? "" : "; to delete without moving groups, use leavingGroups()"));
+                    refusals.add(problem.withMessage("cannot move a group to the new start: " + problem.describe()
+                            + (mustMoveAll ? "" : "; to delete without moving groups, use leavingGroups()")));
                 } else {
                     moves.stream()
                             .filter(move -> move.groupId().equals(groupId))
@@ -126,7 +127,8 @@ final class DeletionMoveRun {
                         AffectedGroup::groupId,
                         move -> "Group " + move.groupId() + " was not moved in " + move.partition()
                                 + ", and may skip the kept records: " + left.get(move))
-                .forEach(line -> results.add(new WriteOutcome(true, line)));
+                .forEach(line -> results.add(
+                        new ChangeResult(new Subject.Cluster(), Changed.NOTHING, line, List.of(), List.of())));
         return results;
     }
 
@@ -138,7 +140,7 @@ final class DeletionMoveRun {
         Map<TopicPartition, Long> later = new HashMap<>(starts);
         later.putAll(calls.leaders(List.of())
                 .listOffsets(OffsetQuery.START, starts.keySet())
-                .observed(TopicPartition::toString)
+                .observed(Subject.Partition::new)
                 .orElse(Map.of()));
         var commits = readCommits(moves);
         List<AffectedGroup> behind = keepThoseBehind(moves, commits, later);
@@ -148,13 +150,17 @@ final class DeletionMoveRun {
             results.add(
                     last.isSuccess()
                             ? last
-                            : new WriteOutcome(
-                                    false,
-                                    Reasons.concat(
-                                            last.describe(),
-                                            "\n  The records are deleted; plan the same offsets again to move the group.")));
+                            : new CombinedResult(
+                                    last.describe()
+                                            + "\n  The records are deleted; plan the same offsets again to move the group.",
+                                    List.of(last)));
         } else if (results.isEmpty()) {
-            results.add(new WriteOutcome(true, "Every group that was to be moved is at the new start."));
+            results.add(new ChangeResult(
+                    new Subject.Cluster(),
+                    attempt.changed() == Changed.NOTHING ? Changed.NOTHING : Changed.ALL,
+                    "Every group that was to be moved is at the new start.",
+                    List.of(),
+                    List.of()));
         }
         return results;
     }
@@ -176,10 +182,16 @@ final class DeletionMoveRun {
                                 + " reset it to the earliest offset of that partition.");
             }
         }
-        return Repeats.similar(reasons.keySet(), AffectedGroup::groupId, move -> requireNonNull(reasons.get(move)))
-                .stream()
-                .<OperationResult>map(line -> new WriteOutcome(false, line))
-                .toList();
+        if (reasons.isEmpty()) {
+            return List.of();
+        }
+        List<Problem> problems = new ArrayList<>();
+        reasons.forEach((move, reason) -> problems.add(
+                Reason.of(Problem.Kind.CONFLICT, new Subject.GroupOffset(move.groupId(), move.partition()), reason)));
+        List<String> lines =
+                Repeats.similar(reasons.keySet(), AffectedGroup::groupId, move -> requireNonNull(reasons.get(move)));
+        return List.of(new ChangeResult(
+                new Subject.Cluster(), Changed.NOTHING, String.join("\n", lines), problems, List.of()));
     }
 
     private static List<AffectedGroup> movesOf(RecordDeletionPlan plan) {
@@ -207,7 +219,7 @@ final class DeletionMoveRun {
                         .map(AffectedGroup::groupId)
                         .distinct()
                         .toList())
-                .observed(groupId -> groupId);
+                .observed(Subject.Group::new);
     }
 
     /** Returns the moves whose commit is still before the start, or cannot be read. By default, a hidden group is left as it is. */
@@ -216,15 +228,15 @@ final class DeletionMoveRun {
             Observed<Map<String, Map<TopicPartition, OffsetAndMetadata>>> observed,
             Map<TopicPartition, Long> starts) {
         var commits = observed.orElse(Map.of());
-        Set<String> hidden = observed.gaps().stream()
+        Set<Subject> hidden = observed.gaps().stream()
                 .filter(gap -> gap.category() == Gap.Category.DENIED)
-                .map(gap -> gap.subject().text())
+                .map(Gap::subject)
                 .collect(Collectors.toSet());
         List<AffectedGroup> behind = new ArrayList<>();
         for (AffectedGroup move : candidates) {
             var ofGroup = commits.get(move.groupId());
             var commit = ofGroup == null ? null : ofGroup.get(move.partition());
-            if (!mustMoveAll && hidden.contains(move.groupId())) {
+            if (!mustMoveAll && hidden.contains(new Subject.Group(move.groupId()))) {
                 left.put(move, Obstacle.NO_READ_ON_GROUP.describe(move));
             } else if (ofGroup == null
                     || (commit != null && commit.offset() < starts.getOrDefault(move.partition(), 0L))) {

@@ -3,7 +3,8 @@ package io.quorate.topic.apply;
 
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.planning.StoredPlanJson;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.topic.apply.RecordDeletionPlan.AffectedGroup;
 import java.util.HashMap;
 import java.util.List;
@@ -41,15 +42,21 @@ record DeletionMoves(Choice choice, Map<List<Object>, Obstacle> obstacles) {
         NO_READ_ON_TOPIC;
 
         String describe(AffectedGroup group) {
+            return toProblem(group).message();
+        }
+
+        Reason toProblem(AffectedGroup group) {
+            Subject subject = new Subject.Group(group.groupId());
+            String topic = group.partition().topic();
             return switch (this) {
-                case MEMBERS -> Reasons.typed("it has members", GroupNotEmptyException::new);
+                case MEMBERS -> Reason.of(GroupNotEmptyException.class, subject, "it has members");
                 case NO_READ_ON_GROUP ->
-                    Reasons.typed("the principal lacks READ on the group", GroupAuthorizationException::new);
+                    Reason.of(GroupAuthorizationException.class, subject, "the principal lacks READ on the group");
                 case NO_READ_ON_TOPIC ->
-                    Reasons.typed(
-                            "the principal lacks READ on topic "
-                                    + group.partition().topic(),
-                            TopicAuthorizationException::new);
+                    Reason.of(
+                            TopicAuthorizationException.class,
+                            new Subject.Topic(topic),
+                            "the principal lacks READ on topic " + topic);
             };
         }
     }

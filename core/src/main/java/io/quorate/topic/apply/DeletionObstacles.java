@@ -7,6 +7,7 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.GroupCalls;
 import io.quorate.internal.admin.Replies;
 import io.quorate.internal.client.ClientFeature;
+import io.quorate.problem.Subject;
 import io.quorate.topic.apply.DeletionMoves.Obstacle;
 import io.quorate.topic.apply.RecordDeletionPlan.AffectedGroup;
 import java.util.HashMap;
@@ -85,7 +86,7 @@ final class DeletionObstacles {
 
     private static Set<String> namesWithoutRead(Replies<String, Set<AclOperation>> replies) {
         Set<String> denied = new HashSet<>();
-        replies.observed(name -> name).orElse(Map.of()).forEach((name, allowed) -> {
+        replies.observed(Subject.Other::new).orElse(Map.of()).forEach((name, allowed) -> {
             // A principal that could ask has DESCRIBE, so an empty set means that the cluster does not report it.
             if (!allowed.isEmpty() && !allowed.contains(AclOperation.READ) && !allowed.contains(AclOperation.ALL)) {
                 denied.add(name);

@@ -11,9 +11,11 @@ import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.MissingTopics;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.records.PrecedingRecords;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.topic.ByPartition;
 import io.quorate.internal.topic.RecordTime;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.topic.apply.RecordDeletionPlan.AffectedGroup;
 import io.quorate.topic.apply.RecordDeletionPlan.Cut;
 import java.time.Instant;
@@ -47,7 +49,7 @@ final class DeletionReader {
     private final AdminCalls calls;
     private final ClusterState state;
     private final List<Topic> topics = new ArrayList<>();
-    private final List<String> problems = new ArrayList<>();
+    private final List<Reason> problems = new ArrayList<>();
     private final LeaderCalls leaders;
     /** The log end offsets of the plan that is checked again; empty for a new plan. */
     private final Map<TopicPartition, Long> plannedEnds = new HashMap<>();
@@ -60,12 +62,12 @@ final class DeletionReader {
     /**
      * Describes the topics. One that is internal, missing or unreadable, or for which {@code objection} gives a reason, becomes a problem.
      */
-    DeletionReader(AdminCalls calls, Set<String> names, BiFunction<ClusterState, String, Optional<String>> objection) {
+    DeletionReader(AdminCalls calls, Set<String> names, BiFunction<ClusterState, String, Optional<Reason>> objection) {
         this.calls = calls;
         this.state = new TopicLookup(calls).readByName(names);
         MissingTopics missing = new MissingTopics(calls);
         for (String name : new TreeSet<>(names)) {
-            DeletionRules.objection(state, name, missing::describe)
+            DeletionRules.objection(state, name, missing::problem)
                     .or(() -> objection.apply(state, name))
                     .ifPresentOrElse(
                             problems::add, () -> topics.add(state.topic(name).orElseThrow()));
@@ -116,8 +118,11 @@ final class DeletionReader {
      */
     RecordDeletionPlan planBeforeTime(Instant time, Instant now, PrecedingRecords preceding) {
         if (time.isAfter(now)) {
-            problems.add("the time " + time
-                    + " is in the future, so every record would be deleted; correct it, or use planPurge");
+            problems.add(Reason.of(
+                    Problem.Kind.INVALID,
+                    new Subject.Cluster(),
+                    "the time " + time
+                            + " is in the future, so every record would be deleted; correct it, or use planPurge"));
             return plan(Map.of(), Map.of());
         }
         // Read the last stable offset before the lookup by time: the answer that all records are older holds only for
@@ -159,10 +164,10 @@ final class DeletionReader {
         Map<TopicPartition, Long> starts = new TreeMap<>(ByPartition.ORDER);
         List<Cut> cuts = new ArrayList<>();
         List<Gap> gaps = new ArrayList<>(leaders.listOffsets(OffsetQuery.START, LeaderCalls.allPartitionsOf(topics))
-                .forEachValueCollectingGaps(partition -> "log of " + partition, starts::put));
+                .forEachValueCollectingGaps(DeletionReader::logSubject, starts::put));
         gaps.addAll(leaders.listOffsets(OffsetQuery.END, starts.keySet())
                 .forEachValueCollectingGaps(
-                        partition -> "log of " + partition,
+                        DeletionReader::logSubject,
                         (partition, end) ->
                                 cuts.add(new Cut(partition, end, Objects.requireNonNull(starts.get(partition)), end))));
         List<TopicPartition> nonEmptyPartitions = cuts.stream()
@@ -172,7 +177,9 @@ final class DeletionReader {
         Map<TopicPartition, Long> highestTimestamps = new TreeMap<>(ByPartition.ORDER);
         gaps.addAll(
                 leaders.listOffsets(OffsetQuery.HIGHEST_TIMESTAMP, nonEmptyPartitions, ListOffsetsResultInfo::timestamp)
-                        .forEachValueCollectingGaps(partition -> "last write to " + partition, highestTimestamps::put));
+                        .forEachValueCollectingGaps(
+                                partition -> new Subject.Part("last write", "to", new Subject.Partition(partition)),
+                                highestTimestamps::put));
         // Kafka reports -1 where it finds no timestamp. That suggests a hidden record only below min ISR; elsewhere
         // the records may have no timestamps, or be in remote storage.
         highestTimestamps.entrySet().removeIf(highest -> highest.getValue() < 0 && !mayBeBelowMinIsr(highest.getKey()));
@@ -224,12 +231,10 @@ final class DeletionReader {
     }
 
     private void addProblem(Gap gap) {
-        problems.add(Reasons.from(
-                gap.describe()
-                        + (gap.category() == Gap.Category.UNREACHABLE
-                                ? " To delete from the others, plan their offsets."
-                                : ""),
-                gap.cause()));
+        problems.add(gap.withMessage(gap.describe()
+                + (gap.category() == Gap.Category.UNREACHABLE
+                        ? " To delete from the others, plan their offsets."
+                        : "")));
     }
 
     /** Builds the plan that deletes the records before the given offset of each partition. An offset that is not allowed adds a problem. */
@@ -239,7 +244,7 @@ final class DeletionReader {
         List<Cut> cuts = new ArrayList<>();
         Map<TopicPartition, ListOffsetsResultInfo> ends = new TreeMap<>(ByPartition.ORDER);
         leaders.listOffsets(OffsetQuery.END, starts.keySet(), answer -> answer)
-                .forEachValueCollectingGaps(partition -> OffsetQuery.END.subjectPrefix() + partition, ends::put)
+                .forEachValueCollectingGaps(OffsetQuery.END::subject, ends::put)
                 .forEach(this::addProblem);
         Map<TopicPartition, Integer> leaderEpochs = new HashMap<>();
         ends.forEach((partition, end) -> {
@@ -267,7 +272,7 @@ final class DeletionReader {
         Map<TopicPartition, Long> written = new HashMap<>();
         if (!plannedEnds.isEmpty() && groups.stream().anyMatch(DeletionRules::isShare)) {
             leaders.listOffsets(OffsetQuery.END, plannedEnds.keySet())
-                    .observed(TopicPartition::toString)
+                    .observed(Subject.Partition::new)
                     .orElse(Map.of())
                     .forEach((partition, end) ->
                             written.put(partition, Math.max(0, end - plannedEnds.getOrDefault(partition, end))));
@@ -306,8 +311,13 @@ final class DeletionReader {
             OffsetQuery query, Collection<TopicPartition> partitions) {
         Map<TopicPartition, Long> offsets = new TreeMap<>(ByPartition.ORDER);
         leaders.listOffsets(query, partitions)
-                .forEachValueCollectingGaps(partition -> query.subjectPrefix() + partition, offsets::put)
+                .forEachValueCollectingGaps(query::subject, offsets::put)
                 .forEach(this::addProblem);
         return offsets;
+    }
+
+    /** The subject of a gap for a partition whose log could not be read. */
+    static Subject logSubject(TopicPartition partition) {
+        return new Subject.Part("log", new Subject.Partition(partition));
     }
 }

@@ -12,9 +12,10 @@ import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.planning.ClusterMismatch;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.InternalTopics;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
 import io.quorate.topic.apply.DeletionMoves.Choice;
 import io.quorate.topic.apply.DeletionMoves.Obstacle;
@@ -28,7 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -47,36 +48,42 @@ final class DeletionRules {
     private DeletionRules() {}
 
     /** Returns why neither a topic nor its records may be deleted: the topic is internal, unreadable or missing. */
-    static Optional<String> objection(ClusterState state, String topic, UnaryOperator<String> describeMissing) {
+    static Optional<Reason> objection(ClusterState state, String topic, Function<String, Reason> explainMissing) {
         if (InternalTopics.contains(topic)) {
-            return Optional.of(
-                    Reasons.typed("topic " + topic + " is one of Kafka's internal topics", InvalidTopicException::new));
+            return Optional.of(Reason.of(
+                    InvalidTopicException.class,
+                    new Subject.Topic(topic),
+                    "topic " + topic + " is one of Kafka's internal topics"));
         }
         if (state.topic(topic).isEmpty()) {
             return Optional.of(GapSubjects.gapsHidingTopic(state, topic)
-                    .map(Gap::describe)
+                    .map(gap -> gap.withMessage(gap.describe()))
                     .findFirst()
-                    .orElseGet(() -> Reasons.concat("topic ", topic, " ", describeMissing.apply(topic))));
+                    .orElseGet(() -> {
+                        Reason missing = explainMissing.apply(topic);
+                        return missing.withMessage("topic " + topic + " " + missing.message());
+                    }));
         }
         return Optional.empty();
     }
 
     /** Why no records may be deleted from a topic. Configs that cannot be read are left to the brokers, which check them too. */
-    static Optional<String> compactionObjection(ClusterState state, String topic) {
+    static Optional<Reason> compactionObjection(ClusterState state, String topic) {
         EffectiveConfigs configs = EffectiveConfigs.of(state, topic);
         return configs.value(EffectiveConfigs.CLEANUP_POLICY)
                 .filter(policy -> configs.onlyCompacts())
-                .map(policy -> Reasons.typed(
+                .map(policy -> Reason.of(
+                        PolicyViolationException.class,
+                        new Subject.Topic(topic),
                         "topic " + topic + " has cleanup.policy=" + policy
-                                + ", so Kafka deletes no records from it; write tombstones instead",
-                        PolicyViolationException::new));
+                                + ", so Kafka deletes no records from it; write tombstones instead"));
     }
 
     /** Why a topic cannot be deleted by its id. */
-    static Optional<String> missingIdObjection(ClusterState state, String topic) {
+    static Optional<Reason> missingIdObjection(ClusterState state, String topic) {
         return state.topic(topic)
                 .filter(found -> found.id().equals(Uuid.ZERO_UUID))
-                .map(found -> NO_TOPIC_IDS);
+                .map(_ -> Reason.of(Problem.Kind.UNSUPPORTED, new Subject.Topic(topic), NO_TOPIC_IDS));
     }
 
     /** Returns the groups that have, or may have, members that read a topic. If a group shows no assignment, its commits decide. */
@@ -93,17 +100,21 @@ final class DeletionRules {
     }
 
     /** Returns why a cut is not allowed: its offset is outside the log, or inside an open transaction. */
-    static Optional<String> objection(Cut cut, long lastStable) {
+    static Optional<Reason> objection(Cut cut, long lastStable) {
         if (cut.before() < 0 || cut.before() > cut.logEnd()) {
-            return Optional.of(Reasons.typed(
+            return Optional.of(Reason.of(
+                    OffsetOutOfRangeException.class,
+                    new Subject.Partition(cut.partition()),
                     cut.partition() + ": offset " + cut.before() + " is outside the log range " + cut.logStart()
-                            + " to " + cut.logEnd(),
-                    OffsetOutOfRangeException::new));
+                            + " to " + cut.logEnd()));
         }
         return cut.deleted() > 0 && cut.before() > lastStable
-                ? Optional.of(cut.partition() + ": offset " + cut.before()
-                        + " would cut through a transaction that is open since offset " + lastStable
-                        + "; wait for it to end, or choose that offset")
+                ? Optional.of(Reason.of(
+                        Problem.Kind.CONFLICT,
+                        new Subject.Partition(cut.partition()),
+                        cut.partition() + ": offset " + cut.before()
+                                + " would cut through a transaction that is open since offset " + lastStable
+                                + "; wait for it to end, or choose that offset"))
                 : Optional.empty();
     }
 
@@ -178,12 +189,14 @@ final class DeletionRules {
     /** Returns how a later plan treats the groups otherwise than an approved one that moves the stopped groups, or leaves all. */
     static List<String> differencesInMoves(RecordDeletionPlan approved, RecordDeletionPlan later) {
         return approved.moves().choice() == later.moves().choice()
-                ? groupsStartedSince(approved, later)
+                ? groupsStartedSince(approved, later).stream()
+                        .map(Reason::message)
+                        .toList()
                 : List.of(DeletionMoves.STOPPED_FIELD + ": not as in the approved plan");
     }
 
     /** Describes the groups that a default plan moves, but that now have members, and so may skip records for which nobody consented. */
-    private static List<String> groupsStartedSince(RecordDeletionPlan plan, RecordDeletionPlan replanned) {
+    private static List<Reason> groupsStartedSince(RecordDeletionPlan plan, RecordDeletionPlan replanned) {
         if (plan.moves().choice() != Choice.STOPPED) {
             return List.of();
         }
@@ -195,22 +208,31 @@ final class DeletionRules {
                 .filter(group -> moved.contains(key(group))
                         && replanned.moves().obstacle(group).equals(Optional.of(Obstacle.MEMBERS)))
                 .map(
-                        group -> "group " + group.groupId()
-                                + " now has members, so it cannot be moved and may skip the kept records; stop it, or plan again")
+                        group -> Reason.outdated(
+                                new Subject.Group(group.groupId()),
+                                "group " + group.groupId()
+                                        + " now has members, so it cannot be moved and may skip the kept records; stop it, or plan again"))
                 .distinct()
                 .toList();
     }
 
     /** Returns why a plan is outdated; empty if it still holds. {@code replanned} is a new plan for the same offsets or whole topic. */
-    static List<String> reasonsOutdated(RecordDeletionPlan plan, RecordDeletionPlan replanned) {
-        Optional<String> mismatch = ClusterMismatch.find(plan.clusterId(), replanned.clusterId());
+    static List<Reason> reasonsOutdated(RecordDeletionPlan plan, RecordDeletionPlan replanned) {
+        Optional<Reason> mismatch = ClusterMismatch.findProblem(plan.clusterId(), replanned.clusterId());
         if (mismatch.isPresent()) {
             return List.of(mismatch.get());
         }
-        List<String> problems = new ArrayList<>(replanned.problemTexts());
+        List<Reason> problems = new ArrayList<>();
+        // The approved plan had no problems, so one that no error of Kafka explains means that the cluster has changed.
+        replanned
+                .problems()
+                .forEach(problem -> problems.add(
+                        problem.errorType().isPresent() ? problem : problem.withKind(Problem.Kind.OUTDATED)));
         replanned.topicIds().forEach((topic, id) -> {
             if (!id.equals(plan.topicIds().get(topic))) {
-                problems.add("topic " + topic + " was recreated after the plan was made; plan again");
+                problems.add(Reason.outdated(
+                        new Subject.Topic(topic),
+                        "topic " + topic + " was recreated after the plan was made; plan again"));
             }
         });
         // Without topic ids, a log start offset that has gone down is the only sign of a recreated topic.
@@ -218,23 +240,25 @@ final class DeletionRules {
                 plan.cuts().stream().collect(Collectors.toMap(Cut::partition, Cut::logStart));
         replanned.cuts().stream()
                 .filter(cut -> cut.logStart() < starts.getOrDefault(cut.partition(), 0L))
-                .forEach(cut -> problems.add(cut.partition() + " starts earlier than in the plan; plan again"));
+                .forEach(cut -> problems.add(Reason.outdated(
+                        new Subject.Partition(cut.partition()),
+                        cut.partition() + " starts earlier than in the plan; plan again")));
         Map<List<Object>, Long> plannedUnread = plan.groups().orElse(List.of()).stream()
                 .collect(Collectors.toMap(DeletionRules::key, AffectedGroup::unread));
         Map<TopicPartition, Long> written = offsetsWrittenSince(plan, replanned);
         replanned.groups().orElse(List.of()).stream()
                 .filter(group -> group.unread()
                         > plannedUnread.getOrDefault(key(group), 0L) + written.getOrDefault(group.partition(), 0L))
-                .forEach(group -> problems.add(
+                .forEach(group -> problems.add(Reason.outdated(
+                        new Subject.GroupOffset(group.groupId(), group.partition()),
                         "group " + group.groupId() + " would lose " + Text.count(group.unread(), "unread offset")
-                                + " of " + group.partition() + ", more than the plan says; plan again"));
+                                + " of " + group.partition() + ", more than the plan says; plan again")));
         problems.addAll(groupsStartedSince(plan, replanned));
         Set<Subject> gapSubjectsInPlan =
                 plan.groups().gaps().stream().map(Gap::subject).collect(Collectors.toSet());
         replanned.groups().gaps().stream()
                 .filter(gap -> gap.category() != Gap.Category.VANISHED && !gapSubjectsInPlan.contains(gap.subject()))
-                .forEach(gap ->
-                        problems.add(Reasons.from("could not check the groups again: " + gap.describe(), gap.cause())));
+                .forEach(gap -> problems.add(gap.withMessage("could not check the groups again: " + gap.describe())));
         return problems;
     }
 

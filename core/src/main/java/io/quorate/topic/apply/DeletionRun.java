@@ -2,6 +2,7 @@
 package io.quorate.topic.apply;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.group.GroupChanges;
 import io.quorate.internal.admin.AdminCalls;
@@ -9,13 +10,16 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.admin.Recheck;
-import io.quorate.internal.admin.WriteOutcome;
-import io.quorate.internal.planning.RefusalCause;
 import io.quorate.internal.records.TruncationSearch;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
+import io.quorate.result.ChangeResult;
+import io.quorate.result.CombinedResult;
 import io.quorate.result.OperationResult;
+import io.quorate.result.OperationResult.Changed;
 import io.quorate.topic.apply.RecordDeletionPlan.Cut;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,12 +39,9 @@ final class DeletionRun {
     private final AdminCalls calls;
     private final GroupChanges groupChanges;
     private final RecordDeletionPlan plan;
-    private final List<String> lines = new ArrayList<>();
-    private final List<String> reasons = new ArrayList<>();
+    private final List<OperationResult> steps = new ArrayList<>();
     /** Why the request must not be sent again, for each partition that is no longer the planned one. It may have been repeated before. */
-    private final Map<TopicPartition, String> notRepeated = new HashMap<>();
-
-    private boolean failed;
+    private final Map<TopicPartition, Reason> notRepeated = new HashMap<>();
 
     DeletionRun(AdminCalls calls, GroupChanges groupChanges, RecordDeletionPlan plan) {
         this.groupChanges = groupChanges;
@@ -48,32 +49,39 @@ final class DeletionRun {
         this.plan = plan;
     }
 
-    static OperationResult refused(List<String> problems) {
-        return new WriteOutcome(
-                false,
-                Reasons.from(
-                        "Did not delete records:\n  " + String.join("\n  ", Repeats.similar(problems)),
-                        RefusalCause.decisiveReasons(problems)));
+    /** The result of a deletion that has changed nothing, with the refusal as its only step. */
+    static CombinedResult refused(RecordDeletionPlan plan, List<Reason> problems) {
+        String text = "Did not delete records:\n  "
+                + String.join(
+                        "\n  ",
+                        Repeats.similar(problems.stream().map(Reason::message).toList()));
+        return new CombinedResult(
+                text,
+                List.of(new ChangeResult(
+                        new Subject.Cluster(), Changed.NOTHING, text, List.copyOf(problems), plan.unverified())));
     }
 
-    OperationResult run(RecordDeletionPlan approved) {
+    CombinedResult run(RecordDeletionPlan approved) {
         DeletionMoveRun moves = new DeletionMoveRun(calls, groupChanges, approved, plan);
-        List<String> obstacles = moves.prepare();
+        List<Reason> obstacles = moves.prepare();
         if (!obstacles.isEmpty()) {
-            return refused(obstacles);
+            return refused(plan, obstacles);
         }
-        for (OperationResult result : moves.moveTo(deleteRecords())) {
-            String text = result.describe();
-            if (!result.isSuccess()) {
-                failed = true;
-                reasons.add(text);
-            }
-            lines.add(text);
+        Map<TopicPartition, Long> starts = deleteRecords();
+        steps.addAll(moves.moveTo(starts));
+        for (Gap gap : plan.groups().gaps()) {
+            steps.add(new ChangeResult(
+                    gap.subject(),
+                    Changed.NOTHING,
+                    "More groups may be affected; could not read " + gap.describe(),
+                    List.of(),
+                    List.of(gap)));
         }
-        plan.groups().gaps().forEach(gap -> lines.add("More groups may be affected; could not read " + gap.describe()));
-        return new WriteOutcome(
-                !failed,
-                lines.isEmpty() ? "No records to delete." : Reasons.from(String.join("\n", lines), reasons.stream()));
+        return new CombinedResult(
+                steps.isEmpty()
+                        ? "No records to delete."
+                        : steps.stream().map(OperationResult::describe).collect(Collectors.joining("\n")),
+                steps);
     }
 
     /**
@@ -89,7 +97,11 @@ final class DeletionRun {
                 if (topic.id().equals(plan.topicIds().get(topic.name()))) {
                     ofPlannedTopics.add(partition);
                 } else {
-                    notRepeated.put(partition, "topic " + topic.name() + " was recreated during the call; plan again");
+                    notRepeated.put(
+                            partition,
+                            Reason.outdated(
+                                    new Subject.Topic(topic.name()),
+                                    "topic " + topic.name() + " was recreated during the call; plan again"));
                 }
             });
         }
@@ -98,7 +110,7 @@ final class DeletionRun {
                         OffsetQuery.END,
                         ofPlannedTopics,
                         end -> end.leaderEpoch().orElse(-1))
-                .observed(TopicPartition::toString)
+                .observed(Subject.Partition::new)
                 .orElse(Map.of());
         notRepeated.putAll(plan.findTruncations(TruncationSearch.using(leaders), epochs));
         return partition -> epochs.containsKey(partition) && !notRepeated.containsKey(partition)
@@ -121,42 +133,63 @@ final class DeletionRun {
                                         Collectors.toMap(one -> one, one -> Objects.requireNonNull(offsets.get(one))))),
                 this::recheckBeforeRepeating);
         Observed<Map<TopicPartition, Long>> starts = readLogStarts(plan.cuts());
-        failures.values().forEach(error -> reasons.add(AdminErrors.reason(error)));
-        starts.gaps().forEach(gap -> reasons.add(gap.cause()));
+
         Map<TopicPartition, Long> reached = new HashMap<>();
         for (Cut cut : plan.cuts()) {
             // The start is -1 if it could not be read back.
             long start = starts.orElse(Map.of()).getOrDefault(cut.partition(), -1L);
             KafkaException error = failures.get(cut.partition());
-            if (start >= cut.before() && error == null) {
+            Subject subject = new Subject.Partition(cut.partition());
+            if (error != null) {
+                steps.add(failedStep(cut, start, error));
+            } else if (start >= cut.before()) {
                 reached.put(cut.partition(), start);
-                lines.add(cut.partition() + " starts at " + start + ": deleted " + Text.count(cut.deleted(), "offset"));
-            } else if (error != null && notRepeated.containsKey(cut.partition())) {
-                failed = true;
-                lines.add(cut.partition() + ": records before " + cut.before() + " may or may not be deleted: "
-                        + notRepeated.get(cut.partition()));
-            } else if (start >= cut.before() && error != null && AdminErrors.isTransient(error)) {
-                failed = true;
-                lines.add(cut.partition() + " starts at " + start
-                        + " on its leader, but not every replica confirmed it; apply the plan again: "
-                        + AdminErrors.reason(error));
+                String text =
+                        cut.partition() + " starts at " + start + ": deleted " + Text.count(cut.deleted(), "offset");
+                steps.add(new ChangeResult(
+                        subject, cut.deleted() > 0 ? Changed.ALL : Changed.NOTHING, text, List.of(), List.of()));
             } else {
-                failed = true;
-                boolean unknown = error == null || AdminErrors.isTransient(error);
-                lines.add(cut.partition() + ": records before " + cut.before()
-                        + (unknown ? " may or may not be deleted: " : " were not deleted: ")
-                        + (error != null
-                                ? AdminErrors.reason(error)
-                                : start < 0 ? "its start could not be read back" : "its log still starts at " + start));
+                String text = describeDoubt(cut)
+                        + (start < 0 ? "its start could not be read back" : "its log still starts at " + start);
+                var errorType = starts.gaps().stream()
+                        .filter(gap -> gap.subject().equals(subject))
+                        .findFirst()
+                        .flatMap(Gap::errorType);
+                steps.add(
+                        ChangeResult.notMade(text, new Reason(Problem.Kind.OUTCOME_UNKNOWN, subject, text, errorType)));
             }
         }
         return reached;
+    }
+
+    private ChangeResult failedStep(Cut cut, long start, KafkaException error) {
+        Reason problem = AdminErrors.problem(new Subject.Partition(cut.partition()), error);
+        Reason objection = notRepeated.get(cut.partition());
+        if (objection == null && !AdminErrors.isTransient(error)) {
+            String text =
+                    cut.partition() + ": records before " + cut.before() + " were not deleted: " + problem.message();
+            return ChangeResult.notMade(text, problem.withMessage(text));
+        }
+        String text;
+        if (objection != null) {
+            text = describeDoubt(cut) + objection.message();
+        } else if (start >= cut.before()) {
+            text = cut.partition() + " starts at " + start
+                    + " on its leader, but not every replica confirmed it; apply the plan again: " + problem.message();
+        } else {
+            text = describeDoubt(cut) + problem.message();
+        }
+        return ChangeResult.notMade(text, problem.withMessage(text).withKind(Problem.Kind.OUTCOME_UNKNOWN));
+    }
+
+    private static String describeDoubt(Cut cut) {
+        return cut.partition() + ": records before " + cut.before() + " may or may not be deleted: ";
     }
 
     private Observed<Map<TopicPartition, Long>> readLogStarts(List<Cut> cuts) {
         return calls.leaders(List.of())
                 .listOffsets(
                         OffsetQuery.START, cuts.stream().map(Cut::partition).toList())
-                .observed(TopicPartition::toString);
+                .observed(Subject.Partition::new);
     }
 }

@@ -1,18 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-import io.quorate.error.ConsentRequiredException;
-import io.quorate.error.OutdatedPlanException;
 import io.quorate.group.GroupChanges;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.records.PrecedingRecords;
 import io.quorate.internal.records.TruncationSearch;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Reason;
 import io.quorate.records.Records;
+import io.quorate.result.CombinedResult;
 import io.quorate.result.Consent;
-import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import io.quorate.topic.Risk;
 import java.io.IOException;
@@ -170,7 +168,7 @@ public final class RecordDeletion {
      * @param consents your acceptance of {@link Risk#DATA_LOSS} for each topic that loses records
      * @return the result, with the reason for each failure
      */
-    public OperationResult apply(RecordDeletionPlan plan, Consent... consents) {
+    public CombinedResult apply(RecordDeletionPlan plan, Consent... consents) {
         return apply(plan, List.of(consents));
     }
 
@@ -194,28 +192,28 @@ public final class RecordDeletion {
      * @param consents your acceptance of {@link Risk#DATA_LOSS} for each topic that loses records
      * @return the result. It is successful if Kafka reports every new log start offset, and if all planned group offsets were committed
      */
-    public OperationResult apply(RecordDeletionPlan plan, Collection<? extends Consent> consents) {
-        List<String> problems = new ArrayList<>(plan.problemTexts());
+    public CombinedResult apply(RecordDeletionPlan plan, Collection<? extends Consent> consents) {
+        List<Reason> problems = new ArrayList<>(plan.problems());
         plan.findMissingConsents().stream()
                 .filter(consent -> !consents.contains(consent))
-                .forEach(consent -> problems.add(Reasons.typed(
+                .forEach(consent -> problems.add(Reason.needsConsent(
+                        consent.subject(),
                         "topic " + consent.topic() + " would lose records; consent with new TopicConsent(\""
-                                + consent.topic() + "\", Risk.DATA_LOSS)",
-                        ConsentRequiredException::new)));
+                                + consent.topic() + "\", Risk.DATA_LOSS)")));
         if (!problems.isEmpty()) {
-            return DeletionRun.refused(problems);
+            return DeletionRun.refused(plan, problems);
         }
         RecordDeletionPlan now = readerOf(plan.offsets()).planAgain(plan);
-        List<String> outdated = new ArrayList<>(DeletionRules.reasonsOutdated(plan, now));
+        List<Reason> outdated = new ArrayList<>(DeletionRules.reasonsOutdated(plan, now));
         if (outdated.isEmpty()) {
             outdated.addAll(plan.findTruncations(
                             TruncationSearch.using(calls.leaders(List.of())),
                             now.marks().leaderEpochs())
                     .values());
         }
-        List<String> changes = outdated.stream()
-                .map(change -> Reasons.typed(change, OutdatedPlanException::new))
-                .toList();
-        return changes.isEmpty() ? new DeletionRun(calls, groupChanges, now).run(plan) : DeletionRun.refused(changes);
+
+        return outdated.isEmpty()
+                ? new DeletionRun(calls, groupChanges, now).run(plan)
+                : DeletionRun.refused(now, outdated);
     }
 }

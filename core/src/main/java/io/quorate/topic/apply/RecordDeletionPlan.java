@@ -12,12 +12,12 @@ import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.records.TruncationSearch;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
+import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
-import io.quorate.problem.Subject;
+import io.quorate.problem.StoredSubjects;
 import io.quorate.result.AbstractPlan;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
@@ -41,7 +41,7 @@ public final class RecordDeletionPlan extends AbstractPlan {
     private final Map<String, Uuid> topicIds;
     private final List<Cut> cuts;
     private final Observed<List<AffectedGroup>> groups;
-    private final List<String> problems;
+    private final List<Reason> problems;
     private final DeletionMoves moves;
     private final List<String> notes;
     private final DeletionLogMarks marks;
@@ -80,7 +80,7 @@ public final class RecordDeletionPlan extends AbstractPlan {
             Map<String, Uuid> topicIds,
             List<Cut> cuts,
             Observed<List<AffectedGroup>> groups,
-            List<String> problems,
+            List<Reason> problems,
             boolean movesGroups) {
         this.clusterId = clusterId;
         this.topicIds = topicIds;
@@ -143,13 +143,17 @@ public final class RecordDeletionPlan extends AbstractPlan {
 
     /** {@return human-readable descriptions of the problems that block the plan; empty if it can be applied} */
     public List<Reason> problems() {
-        return problems.stream()
-                .map(text -> Reasons.toProblem(new Subject.Cluster(), text))
-                .toList(); // BRIDGE
+        return problems;
     }
 
     List<String> problemTexts() {
-        return problems; // BRIDGE
+        return problems.stream().map(Reason::message).toList();
+    }
+
+    /** {@return what could not be read of the groups, so that more of them may be affected than the plan shows} */
+    @Override
+    public List<Problem> unverified() {
+        return List.copyOf(groups.gaps());
     }
 
     @Override
@@ -202,7 +206,7 @@ public final class RecordDeletionPlan extends AbstractPlan {
     }
 
     /** Returns why the offsets to delete may now hold newer records, for each partition of which that is true. */
-    Map<TopicPartition, String> findTruncations(TruncationSearch search, Map<TopicPartition, Integer> currentEpochs) {
+    Map<TopicPartition, Reason> findTruncations(TruncationSearch search, Map<TopicPartition, Integer> currentEpochs) {
         return search.objections(
                 cuts.stream().filter(cut -> cut.deleted() > 0).collect(Collectors.toMap(Cut::partition, Cut::before)),
                 marks().leaderEpochs(),
@@ -217,7 +221,7 @@ public final class RecordDeletionPlan extends AbstractPlan {
     @Override
     public String describe() {
         List<String> lines = new ArrayList<>();
-        Repeats.similar(problems).forEach(problem -> lines.add("refused: " + problem));
+        Repeats.similar(problemTexts()).forEach(problem -> lines.add("refused: " + problem));
         List<String> shown = Repeats.perVictim(
                 cuts,
                 Object::getClass,
@@ -286,7 +290,8 @@ public final class RecordDeletionPlan extends AbstractPlan {
                 .forEach(group ->
                         warnings.add(loss(group) + (isLeftByDeletion(group) ? moves.describeOutcome(group) : "")));
         groups.gaps().forEach(gap -> warnings.add("more groups may be affected; could not read " + gap.describe()));
-        return Finding.of(problems, warnings);
+        return Stream.<Finding>concat(problems.stream(), Finding.of(List.of(), warnings).stream())
+                .toList();
     }
 
     /** The plan of a topic's deletion keeps no records, and so states no choice. */
@@ -349,7 +354,7 @@ public final class RecordDeletionPlan extends AbstractPlan {
                         group.get("needsMove").valueAs(Boolean.class)));
         List<Gap> gaps = json.get("gaps")
                 .list(gap -> new Gap(
-                        gap.get("subject").text(),
+                        StoredSubjects.parse(gap.get("subject").text()),
                         gap.get("kind").enumConstant(Gap.Category.class),
                         gap.get("cause").text()));
         return new RecordDeletionPlan(
@@ -369,7 +374,7 @@ public final class RecordDeletionPlan extends AbstractPlan {
                 .put("clusterId", clusterId)
                 .put("topicIds", new TreeMap<>(topicIds))
                 .put("notes", notes)
-                .put("problems", problems)
+                .put("problems", problemTexts())
                 .put(
                         "cuts",
                         cuts.stream()
@@ -408,7 +413,8 @@ public final class RecordDeletionPlan extends AbstractPlan {
      */
     public String toOffsetJson() {
         if (!problems.isEmpty()) {
-            throw new IllegalStateException("Did not export a refused plan: " + String.join("; ", problems) + ".");
+            throw new IllegalStateException(
+                    "Did not export a refused plan: " + String.join("; ", problemTexts()) + ".");
         }
         return JsonWriter.lines(JsonObject.of("version", 1)
                 .put(

@@ -1,20 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-import io.quorate.error.ConsentRequiredException;
-import io.quorate.error.OutdatedPlanException;
+import io.quorate.error.KafkaOperationException;
+import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.admin.AdminCalls;
-import io.quorate.internal.admin.WriteOutcome;
 import io.quorate.internal.context.FeatureContext;
-import io.quorate.internal.planning.RefusalCause;
 import io.quorate.internal.planning.StoredPlanJson;
-import io.quorate.internal.text.Reasons;
+import io.quorate.observe.ClusterObservationException;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
+import io.quorate.result.ChangeResult;
+import io.quorate.result.CombinedResult;
 import io.quorate.result.Consent;
-import io.quorate.result.OperationResult;
+import io.quorate.result.OperationResult.Changed;
 import io.quorate.time.Time;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Deletes a topic, using a plan that shows whether the topic is still in use. A deleted topic cannot be restored, and Kafka also deletes
@@ -87,31 +91,38 @@ public final class TopicDeletion {
      * @param consents the risks that you accept, which must include {@code DATA_LOSS} for the topic even if the topic is empty
      * @return a success if the controller has deleted the topic; brokers may still list the topic for a short time
      */
-    public OperationResult apply(TopicDeletionPlan plan, Consent... consents) {
+    public CombinedResult apply(TopicDeletionPlan plan, Consent... consents) {
+        ChangeResult step = delete(plan, List.of(consents));
+        return new CombinedResult(step.describe(), List.of(step));
+    }
+
+    private ChangeResult delete(TopicDeletionPlan plan, List<Consent> consents) {
         String topic = plan.topic();
-        List<String> problems =
-                new ArrayList<>(plan.problems().stream().map(Reasons::carry).toList());
-        if (!List.of(consents).containsAll(plan.requiredConsents())) {
-            problems.add(Reasons.typed(
-                    "it cannot be undone; consent with new TopicConsent(\"" + topic + "\", Risk.DATA_LOSS)",
-                    ConsentRequiredException::new));
+        Subject subject = new Subject.Topic(topic);
+        List<Problem> problems = new ArrayList<>(plan.problems());
+        List<Problem> unverified = plan.unverified();
+        if (!consents.containsAll(plan.requiredConsents())) {
+            problems.add(Reason.needsConsent(
+                    subject, "it cannot be undone; consent with new TopicConsent(\"" + topic + "\", Risk.DATA_LOSS)"));
         }
         if (problems.isEmpty()) {
-            plan.outdatedBy(plan(topic))
-                    .forEach(change -> problems.add(Reasons.typed(change, OutdatedPlanException::new)));
+            TopicDeletionPlan now = plan(topic);
+            problems.addAll(plan.outdatedBy(now));
+            unverified = now.unverified();
         }
         if (!problems.isEmpty()) {
-            return new WriteOutcome(
-                    false,
-                    Reasons.from(
-                            "Did not delete topic " + topic + ":\n  " + String.join("\n  ", problems),
-                            RefusalCause.decisiveReasons(problems)));
+            String text = "Did not delete topic " + topic + ":\n  "
+                    + problems.stream().map(Problem::message).collect(Collectors.joining("\n  "));
+            return new ChangeResult(subject, Changed.NOTHING, text, problems, unverified);
         }
         try {
             new TopicEdits(calls).delete(topic, plan.topicId());
-            return new WriteOutcome(true, "Deleted topic " + topic + ".");
-        } catch (TopicOperationException e) {
-            return new WriteOutcome(false, Reasons.causedBy(String.valueOf(e.getMessage()), e));
+            return new ChangeResult(subject, Changed.ALL, "Deleted topic " + topic + ".", List.of(), unverified);
+        } catch (OperationInterruptedException | ClusterObservationException e) {
+            throw e;
+        } catch (KafkaOperationException e) {
+            return new ChangeResult(
+                    subject, Changed.of(0, e.problems()), String.valueOf(e.getMessage()), e.problems(), unverified);
         }
     }
 }

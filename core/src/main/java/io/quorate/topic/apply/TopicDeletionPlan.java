@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonTree;
@@ -10,7 +11,9 @@ import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
+import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.result.AbstractPlan;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
@@ -111,6 +114,12 @@ public final class TopicDeletionPlan extends AbstractPlan {
         return records.problems();
     }
 
+    /** {@return the groups and logs that could not be read, so that more may be lost than the plan shows} */
+    @Override
+    public List<Problem> unverified() {
+        return records.unverified();
+    }
+
     @Override
     protected List<TopicConsent> findMissingConsents() {
         return List.of(new TopicConsent(topic, Risk.DATA_LOSS));
@@ -128,20 +137,23 @@ public final class TopicDeletionPlan extends AbstractPlan {
      * Returns why this plan is outdated, given a new plan for the same topic. New records do not count if this plan already warns of a
      * running producer; otherwise a topic with a producer could never be deleted.
      */
-    List<String> outdatedBy(TopicDeletionPlan now) {
-        List<String> problems = new ArrayList<>(DeletionRules.reasonsOutdated(records, now.records));
+    List<Reason> outdatedBy(TopicDeletionPlan now) {
+        Subject subject = new Subject.Topic(topic);
+        List<Reason> problems = new ArrayList<>(DeletionRules.reasonsOutdated(records, now.records));
         if (lacksPartitionOf(now)) {
-            problems.add("partitions were added after the plan was made; plan again");
+            problems.add(Reason.outdated(subject, "partitions were added after the plan was made; plan again"));
         }
         Stream.concat(
                         now.activeGroups.stream().filter(group -> !activeGroups.contains(group)),
                         now.readersMissingFrom(readers))
                 .distinct()
-                .forEach(group -> problems.add("group " + group + " has started to read it; plan again"));
+                .forEach(group -> problems.add(Reason.outdated(
+                        new Subject.Group(group), "group " + group + " has started to read it; plan again")));
         boolean hasGrown = DeletionRules.offsetsWrittenSince(records, now.records).values().stream()
                 .anyMatch(count -> count > 0);
         if (!isBeingWritten() && (hasGrown || records.marks().hasWritesUntil(now.records.marks()))) {
-            problems.add("records were written after the plan was made; stop the producers, and plan again");
+            problems.add(Reason.outdated(
+                    subject, "records were written after the plan was made; stop the producers, and plan again"));
         }
         return problems;
     }
@@ -149,11 +161,11 @@ public final class TopicDeletionPlan extends AbstractPlan {
     /** Returns whether a new plan has a partition that this one did not know. One whose log could not be read has a gap, but no cut. */
     private boolean lacksPartitionOf(TopicDeletionPlan now) {
         Set<TopicPartition> planned = records.offsets().keySet();
-        Set<String> unread =
-                groups().gaps().stream().map(gap -> gap.subject().text()).collect(Collectors.toSet());
+        Set<Subject> unread = groups().gaps().stream().map(Gap::subject).collect(Collectors.toSet());
         return now.records.cuts().stream()
                 .map(Cut::partition)
-                .anyMatch(partition -> !planned.contains(partition) && !unread.contains("log of " + partition));
+                .anyMatch(partition ->
+                        !planned.contains(partition) && !unread.contains(DeletionReader.logSubject(partition)));
     }
 
     /** {@return the size of the topic, its last write, a line for each group, and what could not be read} */

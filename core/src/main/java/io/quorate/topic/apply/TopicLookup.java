@@ -5,14 +5,16 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.MissingTopics;
 import io.quorate.internal.admin.OffsetQuery;
-import io.quorate.internal.text.Reasons;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +80,8 @@ final class TopicLookup {
             try {
                 offsets.put(partition.partition(), reply.get());
             } catch (KafkaException e) {
-                throw failed("read the offset of " + partition, e);
+                throw failed(
+                        "read the offset of " + partition, AdminErrors.problem(new Subject.Partition(partition), e), e);
             }
         });
         return offsets;
@@ -98,31 +101,35 @@ final class TopicLookup {
         return offsets;
     }
 
-    static TopicOperationException failed(String what, KafkaException error) {
-        return new TopicOperationException("Did not " + what + ": " + AdminErrors.reason(error), error);
+    static KafkaOperationException failed(String what, Reason problem, KafkaException error) {
+        return toException(problem.withMessage("Did not " + what + ": " + problem.message()), error);
+    }
+
+    static KafkaOperationException toException(Reason problem, @Nullable Throwable cause) {
+        return new KafkaOperationException(problem.message(), List.of(problem), cause);
     }
 
     static void requireNoGaps(List<Gap> gaps, String what) {
         if (!gaps.isEmpty()) {
             List<String> reasons = gaps.stream().map(Gap::describe).toList();
-            throw new TopicOperationException(
-                    Reasons.concat("Did not ", what, ": ", Reasons.join("; ", reasons)), null);
+            throw new KafkaOperationException("Did not " + what + ": " + String.join("; ", reasons), gaps);
         }
     }
 
-    TopicOperationException missingTopicError(String what, String topic) {
+    KafkaOperationException missingTopicError(String what, String topic) {
         return missingTopicError(what, topic, null);
     }
 
-    TopicOperationException missingTopicError(String what, String topic, @Nullable KafkaException cause) {
-        return new TopicOperationException(
-                Reasons.typed(
+    KafkaOperationException missingTopicError(String what, String topic, @Nullable KafkaException cause) {
+        return toException(
+                Reason.of(
+                        UnknownTopicOrPartitionException.class,
+                        new Subject.Topic(topic),
                         "Did not " + what + " topic " + topic + ": it does not exist. "
                                 + new MissingTopics(calls)
                                         .findSimilarTopic(topic)
                                         .map(name -> "Did you mean " + name + "?")
-                                        .orElse("Check the name and the cluster."),
-                        UnknownTopicOrPartitionException::new),
+                                        .orElse("Check the name and the cluster.")),
                 cause);
     }
 

@@ -6,6 +6,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
+import io.quorate.error.KafkaOperationException;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.OffsetQuery;
@@ -70,7 +71,7 @@ public final class TopicOperations {
      * Lists the topics that this principal may describe, including internal topics. Changes nothing.
      *
      * @return the topics by name, in alphabetical order
-     * @throws TopicOperationException if a topic could not be read
+     * @throws KafkaOperationException if a topic could not be read
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public SortedMap<String, Topic> list() {
@@ -84,7 +85,7 @@ public final class TopicOperations {
      *
      * @param topic the topic name
      * @return the topic; empty if it does not exist
-     * @throws TopicOperationException if the topic could not be described, for example because the principal is not authorized
+     * @throws KafkaOperationException if the topic could not be described, for example because the principal is not authorized
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public Optional<Topic> observe(String topic) {
@@ -96,7 +97,7 @@ public final class TopicOperations {
      *
      * @param topic the topic name
      * @return its id and the configs that are set on it, and a row for each partition with leader, replicas and ISR
-     * @throws TopicOperationException if the topic does not exist or could not be read
+     * @throws KafkaOperationException if the topic does not exist or could not be read
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public String describeTable(String topic) {
@@ -111,7 +112,7 @@ public final class TopicOperations {
      *
      * @param topic the topic name
      * @return the topic, read back from the cluster
-     * @throws TopicOperationException if the topic already exists, or the brokers reject it
+     * @throws KafkaOperationException if the topic already exists, or the brokers reject it
      */
     @CanIgnoreReturnValue
     public Topic create(String topic) {
@@ -130,7 +131,7 @@ public final class TopicOperations {
      *
      * @param topic the name, the partition count and replication factor (or the replica assignment), and the configs
      * @return the topic, read back from the cluster
-     * @throws TopicOperationException if the topic already exists, the brokers reject it, or it could not be read back
+     * @throws KafkaOperationException if the topic already exists, the brokers reject it, or it could not be read back
      */
     @CanIgnoreReturnValue
     public Topic create(NewTopic topic) {
@@ -143,7 +144,7 @@ public final class TopicOperations {
      * @param topic the name, the partition count and replication factor (or the replica assignment), and the configs
      * @return {@code true} if this call created the topic; {@code false} if it already existed. If the request times out and the topic then
      *     exists, the result is {@code true} only if the topic can be confirmed to match the request
-     * @throws TopicOperationException if the brokers reject the topic, or it could not be read back
+     * @throws KafkaOperationException if the brokers reject the topic, or it could not be read back
      */
     @CanIgnoreReturnValue
     public boolean createIfMissing(NewTopic topic) {
@@ -156,7 +157,7 @@ public final class TopicOperations {
      *
      * @param topic the topic name
      * @return the configs with their sources
-     * @throws TopicOperationException if they could not be read
+     * @throws KafkaOperationException if they could not be read
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public ConfigSet configs(String topic) {
@@ -174,7 +175,7 @@ public final class TopicOperations {
      * @param topic the topic name
      * @return the groups by id, each with all of its topics. The result is partial if ACLs may hide some groups or some of a group's
      *     topics, or if a group or its topics could not be read
-     * @throws TopicOperationException if the topic does not exist or could not be read
+     * @throws KafkaOperationException if the topic does not exist or could not be read
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
     public Observed<Map<String, ConsumerGroup>> readers(String topic) {
@@ -198,7 +199,7 @@ public final class TopicOperations {
      * @param accepted the risks that you accept. Pass {@link Risk#ORDERING}, because keys will map to other partitions. For a compacted
      *     topic, also pass {@link Risk#DATA_LOSS}
      * @return a plan that adds the partitions, or that explains why they cannot be added. The plan never creates a topic
-     * @throws TopicOperationException if the topic does not exist or could not be read
+     * @throws KafkaOperationException if the topic does not exist or could not be read
      * @throws IllegalArgumentException if the name or the count is invalid
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
      */
@@ -240,7 +241,7 @@ public final class TopicOperations {
      * @param topic the topic name
      * @param time the time
      * @return the offset for each partition, which is the log end offset if all of the partition's records are older
-     * @throws TopicOperationException if a partition's offset could not be read
+     * @throws KafkaOperationException if a partition's offset could not be read
      */
     public SortedMap<Integer, Long> offsetsAt(String topic, Instant time) {
         // The ends come first, or a record that arrives between the two reads would count as older.
@@ -256,7 +257,7 @@ public final class TopicOperations {
      *
      * @param topic the topic name
      * @return the offset of the first retained record in each partition
-     * @throws TopicOperationException if a partition's offset could not be read
+     * @throws KafkaOperationException if a partition's offset could not be read
      */
     public SortedMap<Integer, Long> earliestOffsets(String topic) {
         return lookup.offsets(topic, OffsetQuery.START);
@@ -267,7 +268,7 @@ public final class TopicOperations {
      *
      * @param topic the topic name
      * @return the offset that the next record in each partition will get
-     * @throws TopicOperationException if a partition's offset could not be read
+     * @throws KafkaOperationException if a partition's offset could not be read
      */
     public SortedMap<Integer, Long> latestOffsets(String topic) {
         return lookup.offsets(topic, OffsetQuery.END);
@@ -279,7 +280,7 @@ public final class TopicOperations {
      * @param topic the topic name
      * @param spec the offset to look up; {@code OffsetSpec.maxTimestamp()} needs Kafka 3.0 or later
      * @return the offsets by partition; partitions without such an offset are omitted
-     * @throws TopicOperationException if a partition's offset could not be read
+     * @throws KafkaOperationException if a partition's offset could not be read
      */
     public SortedMap<Integer, Long> offsets(String topic, OffsetSpec spec) {
         return withoutAbsent(lookup.offsets(topic, query(spec)));
@@ -292,7 +293,7 @@ public final class TopicOperations {
      * @param partitions the partitions; an empty set selects none
      * @param spec the offset to look up
      * @return the offsets by partition; partitions without such an offset are omitted
-     * @throws TopicOperationException if one of the partitions does not exist or could not be read
+     * @throws KafkaOperationException if one of the partitions does not exist or could not be read
      */
     public SortedMap<Integer, Long> offsets(String topic, Set<Integer> partitions, OffsetSpec spec) {
         return withoutAbsent(lookup.offsets(

@@ -11,6 +11,7 @@ import io.quorate.internal.config.TopicOverrides;
 import io.quorate.internal.text.Text;
 import io.quorate.internal.text.TextTable;
 import io.quorate.internal.topic.ByPartition;
+import io.quorate.problem.Subject;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -74,8 +75,10 @@ final class TopicSurvey {
         Map<String, Long> sizes = new TreeMap<>();
         byBroker.forEach((broker, dirs) -> dirs.forEach(dir -> {
             dir.problem()
-                    .ifPresent(problem -> gaps.add(
-                            new Gap("log dir " + dir.path() + " of broker " + broker, Gap.Category.FAILED, problem)));
+                    .ifPresent(problem -> gaps.add(new Gap(
+                            new Subject.Part("log dir " + dir.path(), new Subject.Broker(broker)),
+                            Gap.Category.FAILED,
+                            problem)));
             dir.sizes().forEach((partition, bytes) -> sizes.merge(partition.topic(), bytes, Long::sum));
         }));
         // Collect the brokers of all replicas; the online ones are removed below.
@@ -88,8 +91,8 @@ final class TopicSurvey {
             }
         }
         offline.removeAll(state.onlineBrokers());
-        offline.forEach(
-                broker -> gaps.add(new Gap("log dirs of broker " + broker, Gap.Category.UNREACHABLE, "it is offline")));
+        offline.forEach(broker -> gaps.add(new Gap(
+                new Subject.Part("log dirs", new Subject.Broker(broker)), Gap.Category.UNREACHABLE, "it is offline")));
         gaps.addAll(state.topics().gaps());
         if (gaps.isEmpty() && !unreported.isEmpty()) {
             gaps.add(new Gap("sizes of topics " + unreported, Gap.Category.UNSUPPORTED, "no log dir reports them"));

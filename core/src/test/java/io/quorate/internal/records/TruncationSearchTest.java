@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -50,7 +52,7 @@ class TruncationSearchTest {
         if (row.get(5) == null) {
             assertThat(objections).as(story).isEmpty();
         } else {
-            assertThat(objections.get(ORDERS)).as(story).contains(row.getString(5));
+            assertThat(objections.get(ORDERS).message()).as(story).contains(row.getString(5));
         }
     }
 
@@ -66,7 +68,12 @@ class TruncationSearchTest {
         });
 
         assertThat(search.objections(Map.of(ORDERS, 110L), Map.of(ORDERS, 0), Map.of(ORDERS, 1)))
-                .hasEntrySatisfying(ORDERS, reason -> assertThat(reason).contains("was truncated", "offset 105"));
+                .hasEntrySatisfying(
+                        ORDERS,
+                        reason -> assertThat(reason)
+                                .returns(Problem.Kind.OUTDATED, Reason::kind)
+                                .asString()
+                                .contains("was truncated", "offset 105"));
         assertThat(search.objections(Map.of(ORDERS, 105L), Map.of(ORDERS, 0), Map.of(ORDERS, 1)))
                 .isEmpty();
     }

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.planning.StoredPlanJson;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +47,8 @@ class DeletionTicketTest {
         assertThat(restore(ticket).outdatedBy(idle(10))).isEmpty();
         assertThat(restore(ticket).outdatedBy(idle(10, "audit"))).isEmpty();
         assertThat(restore(ticket).outdatedBy(idle(10, "audit", "job")))
-                .containsExactly("group job has started to read it; plan again");
+                .containsExactly(
+                        Reason.outdated(new Subject.Group("job"), "group job has started to read it; plan again"));
         assertThatThrownBy(() -> idle(10, "job").requireSameAs(ticket)).hasMessageContaining("risk to group job");
         assertThat(restore(ticket.replace("\"readers\"", "\"other\"")).outdatedBy(idle(10, "job")))
                 .isEmpty();
@@ -59,10 +62,12 @@ class DeletionTicketTest {
 
     @Test
     void anAddedPartitionVoidsTheTicketButOneThatWasOfflineDoesNot() {
-        Gap offline = new Gap("log of orders-1", Gap.Category.UNREACHABLE, "no leader");
+        Gap offline = new Gap(
+                DeletionReader.logSubject(new TopicPartition("orders", 1)), Gap.Category.UNREACHABLE, "no leader");
 
         assertThat(restore(withEmptyPartitions(1).toJson()).outdatedBy(withEmptyPartitions(2)))
-                .containsExactly("partitions were added after the plan was made; plan again");
+                .containsExactly(Reason.outdated(
+                        new Subject.Topic("orders"), "partitions were added after the plan was made; plan again"));
         assertThat(restore(withEmptyPartitions(1, offline).toJson()).outdatedBy(withEmptyPartitions(2)))
                 .isEmpty();
         assertThat(restore(withEmptyPartitions(1, offline).toJson()).outdatedBy(withEmptyPartitions(3)))

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
 import io.quorate.architecture.Await;
+import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.claim.CompactedTopic;
+import io.quorate.problem.Problem;
 import io.quorate.testkit.cluster.Layout;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.Timeouts;
@@ -78,7 +80,10 @@ class RecreatedTopicIT {
 
             Quorate impatient = Quorate.builder(admin).callTimeout(SHORT).build();
             assertThatThrownBy(() -> impatient.topicOperations().createIfMissing(topic("stuck")))
-                    .isInstanceOf(TopicOperationException.class)
+                    .isInstanceOfSatisfying(
+                            KafkaOperationException.class,
+                            e -> assertThat(e.decisiveProblem().map(Problem::kind))
+                                    .contains(Problem.Kind.UNREACHABLE))
                     .hasMessageContainingAll("Did not create topic stuck", "marked for deletion", "is down");
             ReconcileResult applied = TopicReconciler.builder(admin)
                     .usableWithin(SHORT)

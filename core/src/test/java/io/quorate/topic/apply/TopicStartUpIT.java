@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
+import io.quorate.error.KafkaOperationException;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.Live;
+import io.quorate.problem.Problem;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.security.Security;
 import io.quorate.topic.Mode;
@@ -123,7 +125,10 @@ class TopicStartUpIT {
                 assertThat(result.after().of("readable").getFirst().describe())
                         .contains("configs of topic readable: DENIED");
                 assertThatThrownBy(() -> Quorate.using(admin).topicOperations().observe("secret"))
-                        .isInstanceOf(TopicOperationException.class)
+                        .isInstanceOfSatisfying(
+                                KafkaOperationException.class,
+                                e -> assertThat(e.decisiveProblem().map(Problem::kind))
+                                        .contains(Problem.Kind.DENIED))
                         .hasMessageContaining("DENIED");
             }
         }

@@ -283,7 +283,7 @@ class SameGuardIT {
     private static void assertVerdict(ConfigScope scope, String name, String key, String value, Set<Risk> risks) {
         ConfigPlan plan =
                 quorate.configs().plan(ConfigUpdate.of(scope.resource(name)).setUnchecked(key, value));
-        assertThat(plan.refusals()).isEmpty();
+        assertThat(plan.problems()).isEmpty();
         assertThat(plan.risks()).as(plan.describe()).isEqualTo(risks);
 
         Map<String, ConfigBackup> saved = new HashMap<>(Map.of(name, ConfigBackup.of(Map.of(key, value))));
