@@ -7,6 +7,9 @@ import io.quorate.cluster.Gap;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -188,12 +191,14 @@ final class HeldBackRecords<K, V> {
         if (!reading.heldBack.isEmpty()) {
             gaps.add(gap(
                     reading.heldBack.keySet(),
+                    Problem.Kind.CONFLICT,
                     "they are behind an open transaction. Continue once it has been committed or aborted. "
                             + HOW_TO_ACCEPT));
         }
         if (!behindNewerRecord.isEmpty()) {
             gaps.add(gap(
                     behindNewerRecord.keySet(),
+                    Problem.Kind.FAILED,
                     "they are behind a newer record, at which until(time) stops a copy. To copy them now and pass over the newer"
                             + " records, continue with a filter on the timestamp in place of until(time). "
                             + HOW_TO_ACCEPT));
@@ -201,16 +206,19 @@ final class HeldBackRecords<K, V> {
         if (!reading.endNotConfirmed.isEmpty()) {
             gaps.add(gap(
                     reading.endNotConfirmed,
+                    Problem.Kind.UNREACHABLE,
                     "a new leader cannot tell its log end yet, so acknowledged records may follow. Continue once enough replicas are in sync. "
                             + HOW_TO_ACCEPT));
         }
         return gaps;
     }
 
-    private Gap gap(Set<Integer> numbers, String cause) {
+    private Gap gap(Set<Integer> numbers, Problem.Kind kind, String cause) {
         List<String> partitions = numbers.stream()
                 .map(number -> reading.selection.topic + "-" + number)
                 .toList();
-        return new Gap("held-back records of " + Text.list(partitions), Gap.Category.FAILED, cause);
+        return new Gap(
+                Gap.Category.FAILED,
+                Reason.of(kind, new Subject.Other("held-back records of " + Text.list(partitions)), cause));
     }
 }

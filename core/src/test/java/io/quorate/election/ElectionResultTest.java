@@ -3,7 +3,12 @@ package io.quorate.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
+import io.quorate.result.OperationResult;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,5 +33,20 @@ class ElectionResultTest {
         assertThat(unclean.describe()).contains("Unless the producers were stopped");
         assertThat(ElectionResult.of(Map.of(ORDERS, 2), Set.of(), List.of()).describe())
                 .doesNotContain("producers");
+    }
+
+    @Test
+    void anElectionWithoutAnAnswerMayHaveChangedTheCluster() {
+        Gap unanswered = ElectionReader.outcomeUnknown(
+                Reason.of(Problem.Kind.UNREACHABLE, new Subject.Partition(ORDERS), "no answer"));
+        Gap refused = ElectionReader.failure(ORDERS, Problem.Kind.OUTDATED, "stale");
+
+        assertThat(ElectionResult.of(Map.of(), Set.of(), List.of(unanswered)).changed())
+                .isEqualTo(OperationResult.Changed.UNKNOWN);
+        assertThat(ElectionResult.of(Map.of(), Set.of(), List.of(refused)).changed())
+                .isEqualTo(OperationResult.Changed.NOTHING);
+        assertThat(ElectionResult.of(Map.of(ORDERS, 2), Set.of(), List.of(refused))
+                        .changed())
+                .isEqualTo(OperationResult.Changed.PART);
     }
 }

@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.Quorate;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.observe.Live;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
+import io.quorate.result.ChangeResult;
+import io.quorate.result.CombinedResult;
 import io.quorate.result.OperationResult;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
@@ -170,6 +174,43 @@ class DeletionMovesIT {
         awaitShareLag(partition, 10);
         apply(deletion, plan).requireSuccess();
         assertThat(logStart(partition)).isEqualTo(10);
+    }
+
+    @Test
+    void theResultOfAPurgeSaysWhyItWasRefusedAndWhatItChanged() {
+        TopicPartition partition = createWithTenRecords("purged");
+        Live.get(admin.createTopics(
+                        List.of(new NewTopic("compacted", 1, (short) 1).configs(Map.of("cleanup.policy", "compact"))))
+                .all());
+        allow(ResourceType.TOPIC, "purged", AclOperation.DESCRIBE);
+        RecordDeletionPlan plan = deletion.planPurge("purged");
+
+        assertRefused(deletion.apply(plan), Problem.Kind.NEEDS_CONSENT);
+        assertRefused(deletion.apply(deletion.planPurge("missing")), Problem.Kind.NOT_FOUND);
+        assertRefused(deletion.apply(deletion.planPurge("compacted")), Problem.Kind.INVALID);
+        try (Admin restricted = Admin.create(KAFKA.cluster().principal("operator"))) {
+            RecordDeletion operator = Quorate.using(restricted).recordDeletion();
+            assertRefused(apply(operator, operator.planPurge("purged")), Problem.Kind.DENIED);
+            assertRefused(operator.apply(operator.planPurge("compacted")), Problem.Kind.DENIED);
+        }
+        commit("purged-late", partition, 1);
+        assertRefused(apply(deletion, plan), Problem.Kind.OUTDATED);
+        assertThat(logStart(partition)).isZero();
+
+        CombinedResult result = deletion.apply(deletion.planPurge("purged"), plan.requiredConsents());
+        assertThat(result.problems()).isEmpty();
+        assertThat(result.changed()).isEqualTo(OperationResult.Changed.ALL);
+        assertThat(result.steps().getFirst())
+                .isEqualTo(ChangeResult.made(
+                        new Subject.Partition(partition), "purged-0 starts at 10: deleted 10 offsets"));
+        assertThat(committed("purged-late", partition)).isEqualTo(10);
+    }
+
+    private static void assertRefused(OperationResult result, Problem.Kind kind) {
+        assertThat(result.decisiveProblem().map(Problem::kind))
+                .as(result.describe())
+                .contains(kind);
+        assertThat(result.changed()).isEqualTo(OperationResult.Changed.NOTHING);
     }
 
     private void awaitShareLag(TopicPartition partition, long lag) {
