@@ -4,10 +4,13 @@ package io.quorate.result;
 import io.quorate.architecture.ReleasedJsonKeys;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Partition;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 class ReleasedJsonKeysTest extends ReleasedJsonKeys {
     @Override
@@ -19,6 +22,9 @@ class ReleasedJsonKeysTest extends ReleasedJsonKeys {
                 new ConfigValue("x", ConfigValue.Source.STATIC_BROKER),
                 ConfigValue.hidden(ConfigValue.Source.STATIC_BROKER),
                 new TopicConsent("x", Risk.DATA_LOSS),
+                // A subject can contain another, so making one up would never end.
+                new Subject.Topic("x"),
+                Reason.of(TopicAuthorizationException.class, new Subject.Topic("x"), "x"),
                 2L);
     }
 }
