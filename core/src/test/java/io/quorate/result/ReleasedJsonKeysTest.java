@@ -22,6 +22,7 @@ class ReleasedJsonKeysTest extends ReleasedJsonKeys {
                 new ConfigValue("x", ConfigValue.Source.STATIC_BROKER),
                 ConfigValue.hidden(ConfigValue.Source.STATIC_BROKER),
                 new TopicConsent("x", Risk.DATA_LOSS),
+                ChangeResult.made(new Subject.Topic("x"), "x"),
                 // A subject can contain another, so making one up would never end.
                 new Subject.Topic("x"),
                 Reason.of(TopicAuthorizationException.class, new Subject.Topic("x"), "x"),
