@@ -209,10 +209,11 @@ final class PlanReader {
     }
 
     private static PreflightFinding finding(JsonTree json) {
+        PreflightCheck check = json.get("check").enumConstant(PreflightCheck.class);
         return new PreflightFinding(
-                json.get("check").enumConstant(PreflightCheck.class),
+                check,
                 json.get("severity").enumConstant(PreflightFinding.Severity.class),
-                json.get("saw").list(JsonTree::text),
+                json.get("saw").list(line -> StoredObservations.parse(check, line.text())),
                 json.get("remedy").text(),
                 json.optional("override", JsonTree::text));
     }

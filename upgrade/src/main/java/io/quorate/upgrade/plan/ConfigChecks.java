@@ -7,8 +7,8 @@ import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
+import io.quorate.upgrade.plan.Observation.Type;
 import io.quorate.upgrade.plan.internal.Changes;
-import io.quorate.upgrade.plan.internal.FindingText;
 import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -45,9 +45,6 @@ import java.util.stream.Stream;
 final class ConfigChecks {
     private static final int SLOW_BACKOFF_MILLIS = 500;
     private static final long DEFAULT_BACKOFF_MILLIS = 1000;
-    private static final String MUST_CHANGE = FindingText.MUST_CHANGE;
-    private static final String SHOULD_CHECK = FindingText.SHOULD_CHECK;
-    private static final String AFTER_ROLL = FindingText.AFTER_ROLL;
 
     /** Matches a list of throttled replicas with an empty entry, or with a {@code *} beside a replica. Kafka ignores trailing commas. */
     private static final Pattern MALFORMED_THROTTLE = Pattern.compile("(^|,),\\d|\\*,|,\\*");
@@ -101,7 +98,7 @@ final class ConfigChecks {
             findings.addPassed(PreflightCheck.ELR, "eligible.leader.replicas.version is unchanged");
             return;
         }
-        List<String> problems =
+        List<Observation> problems =
                 new ArrayList<>(Findings.describeGaps(survey.state().clusterDefaults()));
         if (problems.isEmpty()
                 && survey.state()
@@ -109,8 +106,8 @@ final class ConfigChecks {
                         .value()
                         .flatMap(defaults -> defaults.value("min.insync.replicas"))
                         .isEmpty()) {
-            problems.add("min.insync.replicas is not set cluster-wide, so the"
-                    + " active controller would set it to its own value");
+            problems.add(Observation.plain("min.insync.replicas is not set cluster-wide, so the"
+                    + " active controller would set it to its own value"));
         }
         findings.addFailedOrPassed(
                 PreflightCheck.ELR,
@@ -125,25 +122,28 @@ final class ConfigChecks {
      * afterwards. The worst entry decides its severity.
      */
     private void checkConfigs(Findings findings) {
-        List<String> failures = new ArrayList<>();
-        List<String> warnings = new ArrayList<>();
-        List<String> notes = new ArrayList<>();
+        List<Observation> failures = new ArrayList<>();
+        List<Observation> warnings = new ArrayList<>();
+        List<Observation> notes = new ArrayList<>();
         // A problem that the lifecycle found on a host does not count if the request changes that key.
         new TreeMap<>(survey.hosts())
                 .forEach((node, host) -> host.configProblems().orElse(List.of()).stream()
                         .filter(problem -> !Changes.keys(changeFor(node)).contains(problem.key()))
-                        .forEach(problem -> failures.add(MUST_CHANGE + "node " + node + ": " + problem.message())));
-        new ListenerChecks(survey.state(), changes).problems().forEach(text -> failures.add(MUST_CHANGE + text));
-        findMalformedThrottles().forEach(text -> failures.add(MUST_CHANGE + text));
+                        .forEach(problem -> failures.add(
+                                Observation.of(Type.MUST_CHANGE, "node " + node + ": " + problem.message()))));
+        new ListenerChecks(survey.state(), changes)
+                .problems()
+                .forEach(text -> failures.add(Observation.of(Type.MUST_CHANGE, text)));
+        findMalformedThrottles().forEach(text -> failures.add(Observation.of(Type.MUST_CHANGE, text)));
         // EffectChecks runs twice, as SettingChecks does below. A failure with the request alone fails the check. A
         // failure that appears only with the pending edits is a warning.
         List<String> effectFailuresOfRequest = new EffectChecks(survey, request, requestedSettings).failures();
-        effectFailuresOfRequest.forEach(text -> failures.add(MUST_CHANGE + text));
+        effectFailuresOfRequest.forEach(text -> failures.add(Observation.of(Type.MUST_CHANGE, text)));
         EffectChecks effects = new EffectChecks(survey, request, settingsWithEdits);
         Stream.of(effects.failures(), effects.warnings(), new SettingRisks(survey, settingsWithEdits).warnings())
                 .flatMap(List::stream)
                 .filter(text -> !effectFailuresOfRequest.contains(text))
-                .forEach(text -> warnings.add(SHOULD_CHECK + text));
+                .forEach(text -> warnings.add(Observation.of(Type.SHOULD_CHECK, text)));
         // Compare the oldest running release with the target. A plain restart is checked against the running release.
         request.target().map(KafkaVersion::line).or(survey::oldestRelease).ifPresent(to -> {
             ReleaseLine from = survey.oldestRelease().orElse(to);
@@ -154,32 +154,36 @@ final class ConfigChecks {
                             ? releaseChecks
                             : new SettingChecks(survey, requestedSettings, from, to))
                     .describeRemarks(SettingChecks.Kind.BREAKS);
-            releaseFailuresOfRequest.forEach(text -> failures.add(MUST_CHANGE + text));
+            releaseFailuresOfRequest.forEach(text -> failures.add(Observation.of(Type.MUST_CHANGE, text)));
             releaseChecks.describeRemarks(SettingChecks.Kind.BREAKS).stream()
                     .filter(text -> !releaseFailuresOfRequest.contains(text))
-                    .forEach(text -> warnings.add(SHOULD_CHECK + text));
-            releaseChecks
-                    .describeRemarks(SettingChecks.Kind.DIFFERS)
-                    .forEach(text -> warnings.add(SHOULD_CHECK + text));
+                    .forEach(text -> warnings.add(Observation.of(Type.SHOULD_CHECK, text)));
+            releaseChecks.describeRemarks(SettingChecks.Kind.DIFFERS).forEach(text -> {
+                Observation remark = Observation.of(Type.SHOULD_CHECK, text);
+                warnings.add(releaseChecks.gapOf(text).map(remark::causedBy).orElse(remark));
+            });
             if (!from.equals(to)) {
-                describeUncheckedControllers().ifPresent(text -> warnings.add(SHOULD_CHECK + text));
+                describeUncheckedControllers().ifPresent(text -> warnings.add(Observation.of(Type.SHOULD_CHECK, text)));
             }
-            releaseChecks.describeRemarks(SettingChecks.Kind.OBSOLETE).forEach(text -> warnings.add(AFTER_ROLL + text));
-            describeNewDefaults("brokers", releaseChecks.defaultsInUse()).ifPresent(notes::add);
+            releaseChecks
+                    .describeRemarks(SettingChecks.Kind.OBSOLETE)
+                    .forEach(text -> warnings.add(Observation.of(Type.AFTER_RUN, text)));
+            describeNewDefaults("brokers", releaseChecks.defaultsInUse())
+                    .ifPresent(text -> notes.add(Observation.of(Type.AFTER_RUN, text)));
             for (Of client : List.of(Of.PRODUCER, Of.CONSUMER, Of.ADMIN)) {
                 describeNewDefaults(
                                 client.name().toLowerCase(Locale.ROOT) + " clients that you upgrade from " + from
                                         + " to " + to,
                                 SettingTable.builtIn().changedDefaults(client, from, to))
-                        .ifPresent(notes::add);
+                        .ifPresent(text -> notes.add(Observation.of(Type.AFTER_RUN, text)));
             }
         });
-        describeObsoletePins().ifPresent(notes::add);
+        describeObsoletePins().ifPresent(text -> notes.add(Observation.of(Type.AFTER_RUN, text)));
         Secrets.pluginValuesWarning(Changes.allWithScopePrefixes(request).set())
-                .ifPresent(text -> warnings.add(SHOULD_CHECK + text));
+                .ifPresent(text -> warnings.add(Observation.of(Type.SHOULD_CHECK, text)));
         warnings.addAll(Findings.describeGaps(survey.state().brokerConfigs()));
         warnings.addAll(Findings.describeGaps(survey.state().topicConfigs()));
-        List<String> allEntries =
+        List<Observation> allEntries =
                 Stream.of(failures, warnings, notes).flatMap(List::stream).toList();
         List<String> scopeProblems = new ScopeChecks(request, roles).problems();
         String remedy = Changes.allWithScopePrefixes(request).set().isEmpty()
@@ -189,14 +193,15 @@ final class ConfigChecks {
             // A request that does not fit the cluster's nodes cannot be overridden.
             findings.addImpossible(
                     PreflightCheck.CONFIGS,
-                    Stream.concat(scopeProblems.stream(), allEntries.stream()).toList(),
+                    Stream.concat(scopeProblems.stream().map(Observation::plain), allEntries.stream())
+                            .toList(),
                     "Correct the request and plan again.");
         } else if (!failures.isEmpty()) {
             findings.addFailed(PreflightCheck.CONFIGS, allEntries, remedy);
         } else if (!warnings.isEmpty()) {
             findings.addWarning(PreflightCheck.CONFIGS, allEntries, request.changesSettings() ? "" : remedy);
         } else {
-            findings.addPassed(PreflightCheck.CONFIGS, allEntries.toArray(String[]::new));
+            findings.addNote(PreflightCheck.CONFIGS, allEntries, "");
         }
     }
 
@@ -229,10 +234,9 @@ final class ConfigChecks {
                 .toList();
         // The files' times are known only if the survey has read the brokers' settings with their synonyms.
         return gainsFix && !pinnedKeys.isEmpty() && !survey.brokerSettings().isEmpty()
-                ? Optional.of(
-                        AFTER_ROLL + "once the upgrade is finalized, you can remove the pin of " + Text.and(pinnedKeys)
-                                + " with quorate.configs(), because the files have the same time. Until then, a rollback may need it ("
-                                + RetentionReset.BUG + ")")
+                ? Optional.of("once the upgrade is finalized, you can remove the pin of " + Text.and(pinnedKeys)
+                        + " with quorate.configs(), because the files have the same time. Until then, a rollback may need it ("
+                        + RetentionReset.BUG + ")")
                 : Optional.empty();
     }
 
@@ -265,7 +269,7 @@ final class ConfigChecks {
                 ? Optional.empty()
                 : Optional.of(changes.entrySet().stream()
                         .map(change -> change.getKey() + " (" + change.getValue() + ")")
-                        .collect(Collectors.joining(", ", AFTER_ROLL + subject + " get new defaults for ", "")));
+                        .collect(Collectors.joining(", ", subject + " get new defaults for ", "")));
     }
 
     /** Names the dedicated controllers whose settings were not checked. A client of the brokers cannot read them; only the lifecycle can. */
@@ -321,19 +325,20 @@ final class ConfigChecks {
         if (!withoutControlledShutdown.isEmpty()) {
             findings.addFailed(
                     PreflightCheck.SHUTDOWN,
-                    List.of("controlled.shutdown.enable=false on " + Text.named("broker", withoutControlledShutdown)),
+                    List.of(Observation.plain(
+                            "controlled.shutdown.enable=false on " + Text.named("broker", withoutControlledShutdown))),
                     "Leadership would move only after the broker has stopped. Remove the setting.");
         } else if (!backoffAboveDefault.isEmpty()) {
             findings.addWarning(
                     PreflightCheck.SHUTDOWN,
-                    List.of("replica.fetch.backoff.ms is above its default of 1000 on "
-                            + Text.named("broker", backoffAboveDefault)),
+                    List.of(Observation.plain("replica.fetch.backoff.ms is above its default of 1000 on "
+                            + Text.named("broker", backoffAboveDefault))),
                     advice);
         } else if (!slowBackoff.isEmpty()) {
             findings.addNote(
                     PreflightCheck.SHUTDOWN,
-                    List.of("replica.fetch.backoff.ms is 500 or more (default 1000) on "
-                            + Text.named("broker", slowBackoff)),
+                    List.of(Observation.plain("replica.fetch.backoff.ms is 500 or more (default 1000) on "
+                            + Text.named("broker", slowBackoff))),
                     advice);
         } else {
             findings.addPassed(PreflightCheck.SHUTDOWN);

@@ -36,7 +36,7 @@ final class EphemeralStorage {
     private final Map<Integer, Set<TopicPartition>> discardedReplicas = new TreeMap<>();
 
     private final Map<Integer, Set<String>> discardedDirectories = new TreeMap<>();
-    private final Map<String, Set<String>> topicsByLoss = new LinkedHashMap<>();
+    private final Map<Observation, Set<String>> topicsByLoss = new LinkedHashMap<>();
 
     EphemeralStorage(UpgradeSurvey survey, UpgradeRequest request, RestartedSettings settings) {
         this.state = survey.state();
@@ -62,7 +62,8 @@ final class EphemeralStorage {
         discardedReplicas.forEach((node, replicas) -> replicas.stream()
                 .filter(replica -> !hasOtherCopy(node, replica))
                 .forEach(replica -> topicsByLoss
-                        .computeIfAbsent(TopicRiskFindings.onlyCopyLossCause(node), _ -> new TreeSet<>())
+                        .computeIfAbsent(
+                                Observation.loss(TopicRiskFindings.onlyCopyLossCause(node), ""), _ -> new TreeSet<>())
                         .add(replica.topic())));
     }
 
@@ -72,7 +73,7 @@ final class EphemeralStorage {
     }
 
     /** The data that has no other copy. Each key is a sentence that describes a loss, and its value is the affected topics. */
-    Map<String, Set<String>> topicsByLoss() {
+    Map<Observation, Set<String>> topicsByLoss() {
         return topicsByLoss;
     }
 
@@ -150,7 +151,8 @@ final class EphemeralStorage {
         if (!hasOtherCopy) {
             Set<String> topics = state.topics().orElse(Map.of()).keySet();
             topicsByLoss.put(
-                    "the restart of controller " + node + " discards the only copy of the metadata",
+                    Observation.loss(
+                            "the restart of controller " + node + " discards the only copy of themetadata", ""),
                     new TreeSet<>(topics.isEmpty() ? Set.of("__cluster_metadata") : topics));
         }
     }

@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
-import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.plan.PreflightFinding.Severity;
-import io.quorate.upgrade.plan.internal.FindingText;
 import io.quorate.upgrade.plan.internal.TopicRiskFindings;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,22 +29,23 @@ final class Findings {
     }
 
     void addPassed(PreflightCheck check, String... observations) {
-        findings.add(new PreflightFinding(check, Severity.PASSED, List.of(observations), "", Optional.empty()));
+        findings.add(new PreflightFinding(
+                check, Severity.PASSED, Observation.plain(List.of(observations)), "", Optional.empty()));
     }
 
     /** Adds a passed finding with remarks that also hold for a healthy cluster, and therefore deserve no warning. */
-    void addNote(PreflightCheck check, List<String> observations, String advice) {
+    void addNote(PreflightCheck check, List<Observation> observations, String advice) {
         findings.add(new PreflightFinding(
                 check, Severity.PASSED, limitLines(check, observations), advice, Optional.empty()));
     }
 
-    void addWarning(PreflightCheck check, List<String> observations, String remedy) {
+    void addWarning(PreflightCheck check, List<Observation> observations, String remedy) {
         findings.add(new PreflightFinding(
                 check, Severity.WARNING, limitLines(check, observations), remedy, Optional.empty()));
     }
 
     /** Adds a finding that blocks the plan unless the request overrides the check. */
-    void addFailed(PreflightCheck check, List<String> observations, String remedy) {
+    void addFailed(PreflightCheck check, List<Observation> observations, String remedy) {
         findings.add(new PreflightFinding(
                 check,
                 Severity.FAILED,
@@ -57,13 +55,13 @@ final class Findings {
     }
 
     /** Adds a finding that blocks the plan and cannot be overridden. */
-    void addImpossible(PreflightCheck check, List<String> observations, String remedy) {
+    void addImpossible(PreflightCheck check, List<Observation> observations, String remedy) {
         findings.add(new PreflightFinding(
                 check, Severity.IMPOSSIBLE, limitLines(check, observations), remedy, Optional.empty()));
     }
 
     /** Adds a failed finding if there are observations, and otherwise a passed one. */
-    void addFailedOrPassed(PreflightCheck check, List<String> observations, String remedy) {
+    void addFailedOrPassed(PreflightCheck check, List<Observation> observations, String remedy) {
         if (observations.isEmpty()) {
             addPassed(check);
         } else {
@@ -72,7 +70,7 @@ final class Findings {
     }
 
     /** Adds a warning if there are observations, and otherwise a passed finding. */
-    void addWarningOrPassed(PreflightCheck check, List<String> observations, String remedy) {
+    void addWarningOrPassed(PreflightCheck check, List<Observation> observations, String remedy) {
         if (observations.isEmpty()) {
             addPassed(check);
         } else {
@@ -81,12 +79,8 @@ final class Findings {
     }
 
     /** Returns a "could not read ..." line for each gap of an observed section; none if the section is complete. */
-    static List<String> describeGaps(Observed<?> section) {
-        List<String> lines = new ArrayList<>();
-        for (Gap gap : section.gaps()) {
-            lines.add(Reasons.concat(FindingText.UNREAD, gap.describe()));
-        }
-        return lines;
+    static List<Observation> describeGaps(Observed<?> section) {
+        return section.gaps().stream().map(Observation::unread).toList();
     }
 
     /**
@@ -94,10 +88,17 @@ final class Findings {
      * must see all those topics. {@code DATA_LOSS} is such a check, but is cut off nevertheless: the facts that a plan's ticket stores are
      * derived from the lines that are kept. Each of its lines describes one loss, with all the topics affected.
      */
-    private static List<String> limitLines(PreflightCheck check, List<String> observations) {
-        return TopicRiskFindings.namesTopicsAtRisk(check) && check != PreflightCheck.DATA_LOSS
-                ? observations
-                : Text.lines(observations, MAX_LINES, "");
+    private static List<Observation> limitLines(PreflightCheck check, List<Observation> observations) {
+        if (observations.size() <= MAX_LINES
+                || (TopicRiskFindings.namesTopicsAtRisk(check) && check != PreflightCheck.DATA_LOSS)) {
+            return observations;
+        }
+        List<Observation> shown = new ArrayList<>(observations.subList(0, MAX_LINES));
+        String omitted = Text.more(observations.size() - MAX_LINES, "");
+        // Among losses, the count is a cause too: it is a term of the ticket, and so covers the causes that are left
+        // out.
+        shown.add(check == PreflightCheck.DATA_LOSS ? Observation.loss(omitted, "") : Observation.plain(omitted));
+        return shown;
     }
 
     PreflightReport toReport() {

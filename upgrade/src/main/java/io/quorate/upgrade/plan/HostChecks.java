@@ -3,6 +3,9 @@ package io.quorate.upgrade.plan;
 
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.Observed;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.HostLimits;
 import io.quorate.upgrade.lifecycle.NodeStatus;
@@ -33,13 +36,13 @@ final class HostChecks {
     private final UpgradeSurvey survey;
     private final UpgradeRequest request;
     /** Nodes whose status is unknown, or contradicts what the cluster reports. */
-    private final List<String> statusProblems = new ArrayList<>();
+    private final List<Observation> statusProblems = new ArrayList<>();
     /** Nodes on which the target release cannot be installed. */
-    private final List<String> releaseProblems = new ArrayList<>();
+    private final List<Observation> releaseProblems = new ArrayList<>();
     /** What could not be checked, and the warnings of the lifecycle. These are reported only if the check does not fail. */
-    private final List<String> warnings = new ArrayList<>();
+    private final List<Observation> warnings = new ArrayList<>();
     /** Hosts whose set-up does not allow a safe restart, or the change of a setting. */
-    private final List<String> setupProblems = new ArrayList<>();
+    private final List<Observation> setupProblems = new ArrayList<>();
 
     HostChecks(UpgradeSurvey survey, UpgradeRequest request) {
         this.survey = survey;
@@ -50,7 +53,7 @@ final class HostChecks {
         if (survey.statuses().isEmpty()) {
             findings.addWarning(
                     PreflightCheck.HOSTS,
-                    List.of("the hosts were not checked, because no lifecycle was given"),
+                    List.of(Observation.plain("the hosts were not checked, because no lifecycle was given")),
                     "Plan with the lifecycle that will run the plan.");
             return;
         }
@@ -60,7 +63,7 @@ final class HostChecks {
                         .flatMap(HostLimits::refusal)
                         .ifPresent(reason -> refusals.add("node " + node + " cannot be used: " + reason)));
         if (!refusals.isEmpty()) {
-            findings.addImpossible(PreflightCheck.HOSTS, refusals, "Then plan again.");
+            findings.addImpossible(PreflightCheck.HOSTS, Observation.plain(refusals), "Then plan again.");
             return;
         }
         Map<Integer, NodeRole> roles =
@@ -101,13 +104,16 @@ final class HostChecks {
     private void addStatusProblems(int node) {
         NodeStatus status = survey.statuses().get(node);
         if (status == null) {
-            warnings.add("the status of node " + node + " was not read");
+            warnings.add(Observation.plain("the status of node " + node + " was not read"));
         } else if (status.state() == ProcessState.UNKNOWN) {
-            statusProblems.add("the status of node " + node + " is unknown"
-                    + status.lastError().map(reason -> ": " + reason).orElse(""));
+            statusProblems.add(Observation.plain("the status of node " + node + " is unknown"
+                            + status.lastError().map(reason -> ": " + reason).orElse(""))
+                    .causedBy(Reason.of(
+                            Problem.Kind.UNREACHABLE, new Subject.Other("status of node " + node), "unknown")));
         } else if (status.isStopped()
                 && survey.state().broker(node).filter(Broker::isOnline).isPresent()) {
-            statusProblems.add("broker " + node + " is online, but the lifecycle reports it as stopped");
+            statusProblems.add(
+                    Observation.plain("broker " + node + " is online, but the lifecycle reports it as stopped"));
         }
     }
 
@@ -115,12 +121,13 @@ final class HostChecks {
         Observed<HostLimits> observedLimits = survey.hostLimits().getOrDefault(node, Observed.present(HostLimits.NONE));
         warnings.addAll(Findings.describeGaps(observedLimits));
         HostLimits limits = observedLimits.orElse(HostLimits.NONE);
-        limits.warnings().forEach(reason -> warnings.add("node " + node + ": " + reason));
+        limits.warnings().forEach(reason -> warnings.add(Observation.plain("node " + node + ": " + reason)));
         limits.obstacles()
-                .forEach(reason -> setupProblems.add("node " + node + " cannot be restarted safely: " + reason));
+                .forEach(reason -> setupProblems.add(
+                        Observation.plain("node " + node + " cannot be restarted safely: " + reason)));
         SecretWrites secrets = new SecretWrites(node, limits, change.set());
-        setupProblems.addAll(secrets.certainRefusals());
-        warnings.addAll(secrets.possibleRefusals());
+        setupProblems.addAll(Observation.plain(secrets.certainRefusals()));
+        warnings.addAll(Observation.plain(secrets.possibleRefusals()));
         Set<String> changedKeys = Changes.keys(change);
         if (survey.era() == Era.ZOOKEEPER
                 && request.target()
@@ -131,7 +138,8 @@ final class HostChecks {
         }
         for (String key : changedKeys) {
             limits.settingObstacle(key)
-                    .ifPresent(reason -> setupProblems.add(key + " cannot be changed on node " + node + ": " + reason));
+                    .ifPresent(reason -> setupProblems.add(
+                            Observation.plain(key + " cannot be changed on node " + node + ": " + reason)));
         }
     }
 
@@ -144,12 +152,12 @@ final class HostChecks {
     private void addReleaseProblems(int node, KafkaVersion target) {
         Observed<Optional<String>> obstacle = survey.installObstacles().get(node);
         if (obstacle == null) {
-            warnings.add("release " + target + " on node " + node + " was not checked");
+            warnings.add(Observation.plain("release " + target + " on node " + node + " was not checked"));
             return;
         }
         warnings.addAll(Findings.describeGaps(obstacle));
         obstacle.orElse(Optional.empty())
-                .ifPresent(
-                        reason -> releaseProblems.add(target + " cannot be installed on node " + node + ": " + reason));
+                .ifPresent(reason -> releaseProblems.add(
+                        Observation.plain(target + " cannot be installed on node " + node + ": " + reason)));
     }
 }

@@ -67,15 +67,17 @@ final class MigrationCheck {
         if (target.isEmpty()) {
             // A restart changes no release, so a migration in progress is only a warning.
             findings.addWarningOrPassed(
-                    PreflightCheck.MIGRATION, migratingNodes, "Restart nodes only between migration steps.");
+                    PreflightCheck.MIGRATION,
+                    Observation.plain(migratingNodes),
+                    "Restart nodes only between migration steps.");
         } else if (!migratingNodes.isEmpty()) {
             // An upgrade during a migration fails the check. For a target of 4.0 or later, no override is possible.
             String remedy = "Finalize the migration or roll it back first: until"
                     + " then, all nodes must stay on the same release.";
             if (targetsKafka4OrLater) {
-                findings.addImpossible(PreflightCheck.MIGRATION, migratingNodes, remedy);
+                findings.addImpossible(PreflightCheck.MIGRATION, Observation.plain(migratingNodes), remedy);
             } else {
-                findings.addFailed(PreflightCheck.MIGRATION, migratingNodes, remedy);
+                findings.addFailed(PreflightCheck.MIGRATION, Observation.plain(migratingNodes), remedy);
             }
         } else if (targetsKafka4OrLater && mayHaveUndetectedMigration()) {
             // Nothing shows a migration, but that is certain only if every controller has answered.
@@ -128,7 +130,7 @@ final class MigrationCheck {
      */
     private void checkControllersWereRead(Findings findings) {
         List<Gap> gaps = survey.migratingControllers().gaps();
-        List<String> unreadControllers = Findings.describeGaps(survey.migratingControllers());
+        List<Observation> unreadControllers = Findings.describeGaps(survey.migratingControllers());
         String remedy = "Set the controllers' endpoints (UpgradeObserver.Builder.controller, with"
                 + " sockets(ClientSockets.of(clientConfig)) for TLS). If the cluster never"
                 + " used ZooKeeper, or its migration was finalized, override this check.";

@@ -121,9 +121,9 @@ final class NewerRelease {
     static void addUnknownReleaseWarning(Findings findings, ReleaseTable table, KafkaVersion target) {
         findings.addWarning(
                 PreflightCheck.KNOWN_ISSUES,
-                List.of("Quorate has no data for Kafka " + target.line()
+                List.of(Observation.plain("Quorate has no data for Kafka " + target.line()
                         + ", so its known issues and invalid settings were not checked; the plan uses the requirements of "
-                        + newestKnownRelease(table).line()),
+                        + newestKnownRelease(table).line())),
                 "Read its upgrade notes. When every node runs it, plan again: the"
                         + " brokers then report which feature levels they support.");
     }

@@ -2,10 +2,12 @@
 package io.quorate.upgrade.plan;
 
 import io.quorate.cluster.ClusterFeatures;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.lifecycle.NextStart;
-import io.quorate.upgrade.plan.internal.FindingText;
 import io.quorate.upgrade.plan.internal.MetadataSupport;
 import io.quorate.upgrade.plan.internal.PendingEdits;
 import io.quorate.upgrade.version.DetectedVersion;
@@ -14,6 +16,7 @@ import io.quorate.upgrade.version.KafkaVersion;
 import io.quorate.upgrade.version.PathQuery;
 import io.quorate.upgrade.version.ReleaseTable;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -55,6 +58,8 @@ final class NextStartChecks {
 
     /** Maps each note on what could not be checked to the nodes that it is about. */
     private final Map<String, Set<Integer>> uncheckedNotes = new LinkedHashMap<>();
+
+    private final Map<String, Gap> gapsByNote = new HashMap<>();
 
     private final Set<String> advice = new LinkedHashSet<>();
 
@@ -108,8 +113,14 @@ final class NextStartChecks {
                                 "loses " + Text.and(dirs) + " in its restart, because no persistent volume holds that",
                                 "A node without its data has to copy it again, and a controller of a dynamic quorum loses its vote."));
         checkDataLoss(findings, requestedSettings);
-        List<String> lines = new ArrayList<>(EffectChecks.describeRemarks(unrequestedChanges));
-        lines.addAll(EffectChecks.describeRemarks(uncheckedNotes));
+        List<Observation> lines = new ArrayList<>(Observation.plain(EffectChecks.describeRemarks(unrequestedChanges)));
+        uncheckedNotes.forEach((note, nodes) -> {
+            // A note without a gap is about settings that the broker or the lifecycle does not report.
+            Problem failure =
+                    gapsByNote.getOrDefault(note, new Gap(new Subject.Cluster(), Gap.Category.UNSUPPORTED, note));
+            EffectChecks.describeRemarks(Map.of(note, nodes))
+                    .forEach(text -> lines.add(Observation.plain(text).causedBy(failure)));
+        });
         if (!uncheckedNotes.isEmpty()) {
             advice.add(
                     "The run notices such an edit only after the broker has started with it, which can be too late for its records.");
@@ -174,9 +185,11 @@ final class NextStartChecks {
 
     /** Notes what could not be checked for pending edits: the node's next start, its running settings, or single keys. */
     private void noteUncheckedSettings(int node, Observed<NextStart> next) {
-        next.gaps()
-                .forEach(gap -> EffectChecks.addRemark(
-                        uncheckedNotes, node, "was not checked for pending edits (" + gap.cause() + ")"));
+        next.gaps().forEach(gap -> {
+            String note = "was not checked for pending edits (" + gap.cause() + ")";
+            gapsByNote.putIfAbsent(note, gap);
+            EffectChecks.addRemark(uncheckedNotes, node, note);
+        });
         // Without a next start there are only the gaps above, and the settings of dedicated controllers are not
         // compared.
         if (next.value().isEmpty() || !settings.brokers().containsKey(node)) {
@@ -204,7 +217,7 @@ final class NextStartChecks {
 
     /** Adds the {@code DATA_LOSS} finding if the new settings, or storage that is not persistent, would lose records or replicas. */
     private void checkDataLoss(Findings findings, RestartedSettings requestedSettings) {
-        Map<String, Set<String>> losses = new LinkedHashMap<>(new SettingRisks(survey, settings).losses());
+        Map<Observation, Set<String>> losses = new LinkedHashMap<>(new SettingRisks(survey, settings).losses());
         List<String> remedies = new ArrayList<>();
         if (!losses.isEmpty()) {
             String keepValueAdvice = settings.pendingEdits().isEmpty()
@@ -223,8 +236,8 @@ final class NextStartChecks {
         if (losses.isEmpty()) {
             return;
         }
-        List<String> lines = new ArrayList<>();
-        losses.forEach((text, topics) -> lines.add(text + FindingText.TOPICS + String.join(", ", topics)));
+        List<Observation> lines = new ArrayList<>();
+        losses.forEach((loss, topics) -> lines.add(loss.affecting(topics)));
         remedies.add("To accept this, add override(PreflightCheck.DATA_LOSS, reason) to the request.");
         // A loss fails the check. The exception is a plan that has to start a stopped node, which only warns. But that
         // plan fails too if the request itself causes a loss, or if it overrides the check: only a failed finding

@@ -7,7 +7,6 @@ import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.QuorumReplica;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.FormerControllers;
 import io.quorate.upgrade.plan.RestartPolicy.QuorumRule;
@@ -52,11 +51,11 @@ final class NodeChecks {
         List<String> omittedFeatures = new FinalizationRules(table)
                 .describeOmittedFeatures(request.optionalFeatures(), finalization, features);
         if (!path.isOpen()) {
-            findings.addImpossible(PreflightCheck.PATH, List.of(path.describe()), "");
+            findings.addImpossible(PreflightCheck.PATH, List.of(Observation.plain(path.describe())), "");
         } else if (omittedFeatures.isEmpty()) {
             findings.addPassed(PreflightCheck.PATH, path.describe());
         } else {
-            findings.addWarning(PreflightCheck.PATH, omittedFeatures, "");
+            findings.addWarning(PreflightCheck.PATH, Observation.plain(omittedFeatures), "");
         }
         request.target().ifPresent(target -> checkKnownIssues(findings, table, target));
         if (survey.era() == Era.KRAFT) {
@@ -69,23 +68,24 @@ final class NodeChecks {
      * former controllers that may block the finalization.
      */
     private void checkNodes(Findings findings) {
-        List<String> failures = new ArrayList<>();
-        List<String> warnings = new ArrayList<>();
-        List<String> notes = new ArrayList<>();
+        List<Observation> failures = new ArrayList<>();
+        List<Observation> warnings = new ArrayList<>();
+        List<Observation> notes = new ArrayList<>();
         for (Gap gap : survey.state().brokers().gaps()) {
             if (gap.category() != Gap.Category.UNSUPPORTED) {
-                failures.add(Reasons.concat("could not read ", gap.describe()));
+                failures.add(Observation.unread(gap));
             } else {
                 // The cluster or the client is too old to list the brokers that are down. That alone is no fault.
                 notes.add(
                         gap.needsNewerClient()
-                                ? "could not read " + gap.describe()
-                                : "this release does not list brokers that are down");
+                                ? Observation.unread(gap)
+                                : Observation.plain("this release does not list brokers that are down"));
             }
         }
         survey.state().brokers().orElse(List.of()).stream()
                 .filter(Broker::fenced)
-                .forEach(broker -> failures.add("broker " + broker.nodeId() + " is registered but fenced"));
+                .forEach(broker ->
+                        failures.add(Observation.plain("broker " + broker.nodeId() + " is registered but fenced")));
         List<String> remedies = new ArrayList<>();
         if (!failures.isEmpty()) {
             remedies.add("Start it, or unregister it if it was decommissioned (Reassignments.unregister):"
@@ -93,7 +93,7 @@ final class NodeChecks {
         } else if (!notes.isEmpty() && hasReplicasOnUnlistedBrokers()) {
             // A note at this point means that brokers which are down cannot be listed. The replica assignments show
             // that one is missing.
-            warnings.add("a broker that hosts replicas is not listed");
+            warnings.add(Observation.plain("a broker that hosts replicas is not listed"));
             remedies.add("Make sure that no broker is down.");
         }
         // The quorum's leader still lists an observer for a while after it has stopped. The planner leaves such a node
@@ -107,12 +107,12 @@ final class NodeChecks {
                         "node " + node + " has stopped and is neither a broker nor a voter, so it is not in the plan")
                 .toList();
         if (!stoppedObservers.isEmpty()) {
-            warnings.addAll(stoppedObservers);
+            warnings.addAll(Observation.plain(stoppedObservers));
             remedies.add("Unless the stopped node was decommissioned, start it and plan again.");
         }
         List<String> formerControllers = describeFormerControllers();
         if (!formerControllers.isEmpty()) {
-            warnings.addAll(formerControllers);
+            warnings.addAll(Observation.plain(formerControllers));
             remedies.add(FormerControllers.REMEDY);
         }
         for (Gap gap : survey.registeredControllers().gaps()) {
@@ -121,12 +121,13 @@ final class NodeChecks {
                 // those two gaps are only notes. If a former controller does block the finalization, the refusal of the
                 // finalization gives the remedy.
                 (gap.category() == Gap.Category.UNSUPPORTED || gap.category() == Gap.Category.DENIED ? notes : warnings)
-                        .add("a former controller, if any, can block the finalization: could not read "
-                                + gap.describe());
+                        .add(Observation.plain("a former controller, if any,can block the finalization: could not read "
+                                        + gap.describe())
+                                .causedBy(gap));
             }
         }
         if (!failures.isEmpty()) {
-            failures.addAll(formerControllers);
+            failures.addAll(Observation.plain(formerControllers));
             findings.addFailed(PreflightCheck.NODES, failures, String.join(" ", remedies));
         } else if (warnings.isEmpty()) {
             findings.addNote(PreflightCheck.NODES, notes, "");
@@ -177,7 +178,7 @@ final class NodeChecks {
         } else if (!unknownReleases.isEmpty()) {
             findings.addFailed(
                     PreflightCheck.VERSIONS,
-                    unknownReleases,
+                    Observation.plain(unknownReleases),
                     "Have the lifecycle report the release, or set it with UpgradeRequest.Builder.source. The"
                             + " finalization needs a report from every node, unless you override this check.");
         } else if (minorReleases.size() > 1) {
@@ -187,7 +188,7 @@ final class NodeChecks {
                     .toList();
             findings.addFailed(
                     PreflightCheck.VERSIONS,
-                    releaseOfEachNode,
+                    Observation.plain(releaseOfEachNode),
                     "Resume the upgrade in progress, or override this check to start a new one from this state.");
         } else {
             findings.addPassed(PreflightCheck.VERSIONS, "every node runs " + Text.and(minorReleases));
@@ -204,10 +205,13 @@ final class NodeChecks {
         if (seriousIssues.isEmpty()) {
             findings.addWarningOrPassed(
                     PreflightCheck.KNOWN_ISSUES,
-                    describeIssues(issues, KnownIssue.Severity.NOTE),
+                    Observation.plain(describeIssues(issues, KnownIssue.Severity.NOTE)),
                     "Review these issues before you start.");
         } else {
-            findings.addFailed(PreflightCheck.KNOWN_ISSUES, seriousIssues, "Choose a target release that has the fix.");
+            findings.addFailed(
+                    PreflightCheck.KNOWN_ISSUES,
+                    Observation.plain(seriousIssues),
+                    "Choose a target release that has the fix.");
         }
     }
 
@@ -225,24 +229,25 @@ final class NodeChecks {
      */
     private void checkQuorum(Findings findings) {
         Optional<MetadataQuorum> observedQuorum = survey.state().quorum().value();
-        List<String> failures =
+        List<Observation> failures =
                 new ArrayList<>(Findings.describeGaps(survey.state().quorum()));
-        List<String> warnings = new ArrayList<>();
+        List<Observation> warnings = new ArrayList<>();
         observedQuorum.ifPresent(quorum -> {
             if (quorum.leadership().leaderId() < 0) {
-                failures.add("the quorum has no leader");
+                failures.add(Observation.plain("the quorum has no leader"));
             }
-            failures.addAll(quorum.notCaughtUp(QuorumImpact.TOLERANCE));
+            failures.addAll(Observation.plain(quorum.notCaughtUp(QuorumImpact.TOLERANCE)));
             int voterCount = quorum.voters().size();
             boolean stopsAVoter = ClusterNodes.of(survey, request.controllers()).restartedBy(request).stream()
                     .anyMatch(quorum::isVoter);
             boolean acceptsQuorumLoss = request.policy().quorumRule() == QuorumRule.MAY_BE_LOST
                     || request.policy().level() == SafetyLevel.NONE;
             if (voterCount < 3 && stopsAVoter && !acceptsQuorumLoss) {
-                failures.add("a quorum of " + Text.count(voterCount, "voter")
-                        + " cannot tolerate a failure: restarting a controller blocks all metadata changes");
+                failures.add(Observation.plain("a quorum of " + Text.count(voterCount, "voter")
+                        + " cannot tolerate a failure: restarting a controller blocks all metadata changes"));
             } else if (voterCount % 2 == 0) {
-                warnings.add(voterCount + " voters tolerate no more failures than " + (voterCount - 1));
+                warnings.add(
+                        Observation.plain(voterCount + " voters tolerate no more failures than " + (voterCount - 1)));
             }
         });
         if (failures.isEmpty()) {

@@ -54,7 +54,7 @@ final class OverrideCheck {
                 .map(cause -> new PreflightFinding(
                         finding.check(),
                         Severity.IMPOSSIBLE,
-                        finding.saw(),
+                        finding.observations(),
                         "The override is refused, because " + cause + ". " + finding.remedy(),
                         Optional.empty()))
                 .orElse(finding);

@@ -8,7 +8,6 @@ import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.remedy.LostNodeRemedies;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -46,13 +45,13 @@ final class PartitionChecks {
 
     private final ClusterState state;
     private final RestartPolicy policy;
-    private final List<String> availabilityProblems = new ArrayList<>();
-    private final List<String> replicationProblems = new ArrayList<>();
-    private final List<String> redundancyProblems = new ArrayList<>();
-    private final List<String> uncleanElectionWarnings = new ArrayList<>();
+    private final List<Observation> availabilityProblems = new ArrayList<>();
+    private final List<Observation> replicationProblems = new ArrayList<>();
+    private final List<Observation> redundancyProblems = new ArrayList<>();
+    private final List<Observation> uncleanElectionWarnings = new ArrayList<>();
 
     /** Problems that are only warnings, because the policy tolerates them or their partitions have no replica on a restarted broker. */
-    private final Map<PreflightCheck, List<String>> nonBlockingProblems = new EnumMap<>(PreflightCheck.class);
+    private final Map<PreflightCheck, List<Observation>> nonBlockingProblems = new EnumMap<>(PreflightCheck.class);
 
     private final RestartedSettings settings;
 
@@ -105,7 +104,7 @@ final class PartitionChecks {
     }
 
     /** Fails the check if there are obstacles. Otherwise warns of its non-blocking problems, or passes it if there are none. */
-    private void addFinding(Findings findings, PreflightCheck check, List<String> obstacles, String remedy) {
+    private void addFinding(Findings findings, PreflightCheck check, List<Observation> obstacles, String remedy) {
         if (obstacles.isEmpty()) {
             findings.addWarningOrPassed(check, nonBlockingProblemsOf(check), "This does not stop the run.");
         } else {
@@ -113,7 +112,7 @@ final class PartitionChecks {
         }
     }
 
-    private List<String> nonBlockingProblemsOf(PreflightCheck check) {
+    private List<Observation> nonBlockingProblemsOf(PreflightCheck check) {
         return nonBlockingProblems.computeIfAbsent(check, _ -> new ArrayList<>());
     }
 
@@ -132,7 +131,7 @@ final class PartitionChecks {
      * report does not show.
      */
     private void addHiddenTopicsFinding(Findings findings, Gap gap) {
-        List<String> observations = List.of(gap.cause());
+        List<Observation> observations = List.of(Observation.plain(gap.cause()).causedBy(gap));
         if (state.topicVisibility().status() == TopicVisibility.Status.PARTIAL) {
             // Topics are known to be hidden.
             findings.addImpossible(
@@ -157,13 +156,13 @@ final class PartitionChecks {
     /** Adds the problems of one topic to the lists that {@link #check} reports. */
     private void addTopicProblems(Topic topic) {
         if (IntStream.range(0, topic.partitionCount()).anyMatch(index -> topic.replicationFactor(index) == 0)) {
-            availabilityProblems.add(
-                    "the replicas of " + topic.name() + " are unknown: the cluster does not report them");
+            availabilityProblems.add(Observation.plain(
+                    "the replicas of " + topic.name() + " are unknown: the cluster does not report them"));
             return;
         }
         OptionalInt minIsr = state.minInSyncReplicas(topic.name());
         if (minIsr.isEmpty() && state.topicConfigs().isComplete()) {
-            redundancyProblems.add("min.insync.replicas of " + topic.name() + " was not read");
+            redundancyProblems.add(Observation.plain("min.insync.replicas of " + topic.name() + " was not read"));
         }
         // Stays at MAX_VALUE if the gate protects no partition of the topic, so that no lack of redundancy is found.
         int minProtectedReplicationFactor = Integer.MAX_VALUE;
@@ -171,13 +170,13 @@ final class PartitionChecks {
             int replicas = topic.replicationFactor(index);
             int inSync = topic.inSyncCount(index);
             boolean isProtected = isProtectedByGate(topic, index);
-            List<String> outages =
+            List<Observation> outages =
                     isProtected ? availabilityProblems : nonBlockingProblemsOf(PreflightCheck.AVAILABILITY);
             if (topic.leader(index) == Partition.NO_LEADER) {
-                outages.add(topic.topicPartition(index) + " has no leader");
+                outages.add(Observation.plain(topic.topicPartition(index) + " has no leader"));
             } else if (minIsr.isPresent() && inSync < state.minIsr().required(topic, index, minIsr.getAsInt())) {
-                outages.add(topic.topicPartition(index) + " has " + Text.count(inSync, "in-sync replica")
-                        + " and min.insync.replicas=" + minIsr.getAsInt());
+                outages.add(Observation.plain(topic.topicPartition(index) + " has "
+                        + Text.count(inSync, "in-sync replica") + " and min.insync.replicas=" + minIsr.getAsInt()));
             }
             if (inSync < replicas) {
                 // FULLY_REPLICATED requires every replica in the cluster to be in sync, also on brokers that are not
@@ -185,15 +184,15 @@ final class PartitionChecks {
                 (isProtected || policy.level() == SafetyLevel.FULLY_REPLICATED
                                 ? replicationProblems
                                 : nonBlockingProblemsOf(PreflightCheck.REPLICATION))
-                        .add(topic.topicPartition(index) + " has " + inSync + " of " + Text.count(replicas, "replica")
-                                + " in sync");
+                        .add(Observation.plain(topic.topicPartition(index) + " has " + inSync + " of "
+                                + Text.count(replicas, "replica") + " in sync"));
             }
             minProtectedReplicationFactor =
                     isProtected ? Math.min(minProtectedReplicationFactor, replicas) : minProtectedReplicationFactor;
         }
         addRedundancyProblem(topic, minProtectedReplicationFactor, minIsr.orElse(1));
         if (EffectiveConfigs.of(state, topic.name()).allowsUncleanElection()) {
-            uncleanElectionWarnings.add(topic.name() + " has unclean.leader.election.enable=true");
+            uncleanElectionWarnings.add(Observation.ofTopic(topic.name(), "has unclean.leader.election.enable=true"));
         }
     }
 
@@ -210,10 +209,12 @@ final class PartitionChecks {
         // sync, and always at least one replica.
         int requiredInSync = Math.max(Math.min(minIsr, replicationFactor) + policy.isrMargin(), 1);
         if (replicationFactor <= requiredInSync) {
-            redundancyProblems.add(topic.name() + " has " + Text.count(replicationFactor, "replica")
-                    + (minIsr == currentMinIsr ? " and " : " and would get ") + "min.insync.replicas=" + minIsr
-                    + (policy.isrMargin() == 0 ? "" : " with a margin of " + policy.isrMargin())
-                    + ", so none of its brokers can be stopped safely");
+            redundancyProblems.add(Observation.ofTopic(
+                    topic.name(),
+                    "has " + Text.count(replicationFactor, "replica")
+                            + (minIsr == currentMinIsr ? " and " : " and would get ") + "min.insync.replicas=" + minIsr
+                            + (policy.isrMargin() == 0 ? "" : " with a margin of " + policy.isrMargin())
+                            + ", so none of its brokers can be stopped safely"));
         }
     }
 
@@ -253,19 +254,19 @@ final class PartitionChecks {
      * replication throttles that are still set.
      */
     private void checkReassignments(Findings findings) {
-        List<String> obstacles = new ArrayList<>();
-        List<String> warnings = new ArrayList<>();
+        List<Observation> obstacles = new ArrayList<>();
+        List<Observation> warnings = new ArrayList<>();
         for (Gap gap : state.reassignments().gaps()) {
-            (gap.category() == Gap.Category.UNSUPPORTED ? warnings : obstacles)
-                    .add(Reasons.concat("could not read ", gap.describe()));
+            (gap.category() == Gap.Category.UNSUPPORTED ? warnings : obstacles).add(Observation.unread(gap));
         }
         state.reassignments()
                 .orElse(List.of())
-                .forEach(ongoing -> obstacles.add(ongoing.partition() + " is being reassigned to " + ongoing.target()));
+                .forEach(ongoing -> obstacles.add(
+                        Observation.plain(ongoing.partition() + " is being reassigned to " + ongoing.target())));
         if (obstacles.isEmpty() || policy.level() == SafetyLevel.NONE) {
             warnings.addAll(obstacles);
             List<String> throttles = obstacles.isEmpty() ? describeThrottledTopics() : List.of();
-            warnings.addAll(throttles);
+            warnings.addAll(Observation.plain(throttles));
             findings.addWarningOrPassed(
                     PreflightCheck.REASSIGNMENTS,
                     warnings,

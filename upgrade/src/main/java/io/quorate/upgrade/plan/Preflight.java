@@ -42,7 +42,7 @@ public final class Preflight {
         new ConfigChecks(survey, request, settings, edited).check(findings, finalization);
         new NextStartChecks(survey, request, edited).check(findings, settings, table);
         if (!survey.changeObstacles().isEmpty()) {
-            findings.addImpossible(PreflightCheck.CONFIGS, survey.changeObstacles(), "");
+            findings.addImpossible(PreflightCheck.CONFIGS, Observation.plain(survey.changeObstacles()), "");
         }
         new SurroundingsChecks(survey, request.target()).check(findings, table);
         OverrideCheck overrides = new OverrideCheck(survey, request, finalization);

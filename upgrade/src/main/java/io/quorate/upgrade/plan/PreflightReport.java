@@ -5,6 +5,7 @@ import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.ReadableTimes;
+import io.quorate.problem.Reason;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -27,6 +28,14 @@ public record PreflightReport(List<PreflightFinding> findings) {
     /** {@return the findings that block the plan} */
     public List<PreflightFinding> blocking() {
         return findings.stream().filter(PreflightFinding::blocks).toList();
+    }
+
+    /** {@return what the checks could not read, as far as that does not block the plan} */
+    public List<Reason> unverified() {
+        return findings.stream()
+                .flatMap(finding -> finding.unverified().stream())
+                .distinct()
+                .toList();
     }
 
     /** {@return the findings that would have blocked the plan but were overridden} Use this list for auditing. */

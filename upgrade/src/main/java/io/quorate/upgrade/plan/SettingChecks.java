@@ -12,6 +12,7 @@ import io.quorate.upgrade.version.ReleaseLine;
 import io.quorate.upgrade.version.ReleaseTable;
 import io.quorate.upgrade.version.internal.SettingTable;
 import io.quorate.upgrade.version.internal.SettingTable.Of;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +70,8 @@ final class SettingChecks {
     /** Brokers are mostly configured alike, so each remark is made once, with the brokers that it is about. */
     private final Map<Remark, Set<Integer>> remarks = new LinkedHashMap<>();
 
+    private final Map<String, Gap> gapsByRemark = new HashMap<>();
+
     SettingChecks(UpgradeSurvey survey, RestartedSettings settings, ReleaseLine from, ReleaseLine to) {
         this.survey = survey;
         this.settings = settings;
@@ -102,6 +105,11 @@ final class SettingChecks {
                 .map(remark ->
                         describeBrokers(remark.getValue()) + remark.getKey().text())
                 .toList();
+    }
+
+    /** Returns the gap that one of the {@link #describeRemarks remarks} reports, if it reports one. */
+    Optional<Gap> gapOf(String remark) {
+        return Optional.ofNullable(gapsByRemark.get(remark));
     }
 
     /** Returns the changed defaults that at least one broker relies on, because it does not set the key. */
@@ -291,7 +299,11 @@ final class SettingChecks {
         }
         survey.topicsAheadOfTheClock().gaps().stream()
                 .filter(gap -> gap.category() != Gap.Category.NOT_ASKED)
-                .forEach(gap -> addRemark(Kind.DIFFERS, "could not read " + gap.describe()));
+                .forEach(gap -> {
+                    String text = Observation.unread(gap).line();
+                    gapsByRemark.put(text, gap);
+                    addRemark(Kind.DIFFERS, text);
+                });
     }
 
     /** Whether the key is removed in the target release, but not yet in the source release. */

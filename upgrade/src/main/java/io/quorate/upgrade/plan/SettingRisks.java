@@ -17,7 +17,6 @@ import io.quorate.internal.text.Text;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
 import io.quorate.upgrade.plan.internal.Changes;
-import io.quorate.upgrade.plan.internal.FindingText;
 import io.quorate.upgrade.plan.internal.PendingEdits;
 import io.quorate.upgrade.version.ReleaseLine;
 import java.time.Instant;
@@ -52,7 +51,7 @@ final class SettingRisks {
     private final RestartedSettings settings;
 
     /** Maps the text of each loss to the topics that it affects. The warnings about topics are kept in the same way. */
-    private final Map<String, Set<String>> losses = new LinkedHashMap<>();
+    private final Map<Observation, Set<String>> losses = new LinkedHashMap<>();
 
     private final Map<String, Set<String>> topicWarnings = new LinkedHashMap<>();
     private final Set<String> brokerWarnings = new LinkedHashSet<>();
@@ -74,12 +73,14 @@ final class SettingRisks {
     /** Returns the topics that the lines of a finding list at their end, as those of {@code DATA_LOSS} do. */
     static Set<String> topicsNamedIn(PreflightFinding finding) {
         Set<String> topics = new TreeSet<>();
-        finding.saw().forEach(line -> topics.addAll(FindingText.topicsIn(line)));
+        finding.observations().stream()
+                .filter(observation -> observation.type() == Observation.Type.RISK)
+                .forEach(risk -> topics.addAll(risk.topics()));
         return topics;
     }
 
     /** Returns the text of each loss that needs consent, with the topics that it affects. */
-    Map<String, Set<String>> losses() {
+    Map<Observation, Set<String>> losses() {
         return losses;
     }
 
@@ -95,14 +96,20 @@ final class SettingRisks {
         if ((risk.risk() == Risk.SAFE && risk.warning().isEmpty()) || risk.isAssumed()) {
             return;
         }
-        String text = "topics inherit " + change.key() + "=" + describeValue(change.after()) + " instead of "
-                + describeValue(change.before()) + ": " + risk.warning().orElse(risk.reason())
+        String cause = "topics inherit " + change.key() + "=" + describeValue(change.after()) + " instead of "
+                + describeValue(change.before());
+        String explanation = risk.warning().orElse(risk.reason())
                 + (change.limitsRemoteSize()
                         ? ", including remote records, whose size is unknown (log.local.retention.bytes loses nothing)"
                         : "");
+        String text = cause + ": " + explanation;
         if (risk.risk() == Risk.DATA_LOSS && losesRecords(change)) {
             // Existing records would be deleted. That needs consent, unless it is only compaction of internal state.
-            addAffectedTopic(onlyCompactsInternalState(change) ? topicWarnings : losses, text, change);
+            if (onlyCompactsInternalState(change)) {
+                addAffectedTopic(topicWarnings, text, change);
+            } else {
+                addAffectedTopic(losses, Observation.loss(cause, explanation), change);
+            }
         } else if (risk.risk() == Risk.DATA_LOSS
                 && change.before().isPresent()
                 && survey.oldestRecords().isComplete()) {
@@ -129,9 +136,9 @@ final class SettingRisks {
         }
     }
 
-    private static void addAffectedTopic(Map<String, Set<String>> topicsByText, String text, InheritedChange change) {
-        topicsByText
-                .computeIfAbsent(text, _ -> new TreeSet<>())
+    private static <K> void addAffectedTopic(Map<K, Set<String>> topicsByRisk, K risk, InheritedChange change) {
+        topicsByRisk
+                .computeIfAbsent(risk, _ -> new TreeSet<>())
                 .add(
                         change.isOfUnobservedTopics()
                                 ? HIDDEN_TOPICS
@@ -249,7 +256,7 @@ final class SettingRisks {
             String text = "without " + Tiering.BROKER_ENABLE_KEY
                     + "=true, records that exist only in remote storage are lost";
             // A value that cannot be judged only warns, because a variable may stand for true.
-            var topicsByText = settings.isJudgeable(node, Tiering.BROKER_ENABLE_KEY) ? losses : topicWarnings;
+            boolean isCertain = settings.isJudgeable(node, Tiering.BROKER_ENABLE_KEY);
             Stream.concat(
                             state.topics().orElse(Map.of()).values().stream()
                                     .filter(this::mayBeTiered)
@@ -260,8 +267,9 @@ final class SettingRisks {
                                     .filter(gap -> wasEnabled)
                                     .map(gap -> HIDDEN_TOPICS)
                                     .stream())
-                    .forEach(topic -> topicsByText
-                            .computeIfAbsent(text, _ -> new TreeSet<>())
+                    .forEach(topic -> (isCertain
+                                    ? losses.computeIfAbsent(Observation.loss(text, ""), _ -> new TreeSet<>())
+                                    : topicWarnings.computeIfAbsent(text, _ -> new TreeSet<>()))
                             .add(topic));
         }
     }
@@ -291,7 +299,10 @@ final class SettingRisks {
                 .filter(dir -> !dir.topics().isEmpty())
                 .filter(dir -> !PendingEdits.isConfiguredLogDir(dir.path(), List.of(newDirs.split(",", -1))))
                 .forEach(dir -> losses.put(
-                        "broker " + node + " would no longer use " + dir.path() + ", and lose the replicas in it",
+                        Observation.loss(
+                                "broker " + node + " would no longer use " + dir.path()
+                                        + ", and lose thereplicas in it",
+                                ""),
                         new TreeSet<>(dir.topics())));
     }
 }

@@ -56,7 +56,7 @@ final class SurroundingsChecks {
         checkTraffic(findings);
         addAssumptions(findings);
         ClaimWarning.describeClaimObstacle(survey.state(), claim -> true, "The run stops no node")
-                .ifPresent(text -> findings.addWarning(PreflightCheck.NODES, List.of(text), ""));
+                .ifPresent(text -> findings.addWarning(PreflightCheck.NODES, List.of(Observation.plain(text)), ""));
     }
 
     /**
@@ -88,18 +88,22 @@ final class SurroundingsChecks {
                         version.line().map(line -> line.isAtLeast(KAFKA_4)).orElse(false));
         if (!tooOld.isEmpty()) {
             findings.addImpossible(
-                    PreflightCheck.JAVA, tooOld, targetLine + " needs Java " + requiredJava + ". Install it first.");
+                    PreflightCheck.JAVA,
+                    Observation.plain(tooOld),
+                    targetLine + " needs Java " + requiredJava + ". Install it first.");
         } else if (unknown.isEmpty() || allNodesRunKafka4OrLater || requiredJava < 17) {
             findings.addPassed(PreflightCheck.JAVA, targetLine + " needs Java " + requiredJava);
         } else {
             findings.addWarning(
-                    PreflightCheck.JAVA, unknown, "Make sure that Java is version " + requiredJava + " or newer.");
+                    PreflightCheck.JAVA,
+                    Observation.plain(unknown),
+                    "Make sure that Java is version " + requiredJava + " or newer.");
         }
     }
 
     private void checkDisks(Findings findings) {
         List<String> failedDirs = new ArrayList<>();
-        List<String> warnings =
+        List<Observation> warnings =
                 new ArrayList<>(Findings.describeGaps(survey.state().logDirs()));
         new TreeMap<>(survey.state().logDirs().orElse(Map.of())).forEach((node, dirs) -> {
             for (LogDir dir : dirs) {
@@ -107,8 +111,9 @@ final class SurroundingsChecks {
                         .ifPresent(problem -> failedDirs.add("broker " + node + ", " + dir.path() + ": " + problem));
                 dir.space()
                         .filter(space -> space.usableBytes() < space.totalBytes() * MIN_FREE_FRACTION)
-                        .ifPresent(space -> warnings.add("broker " + node + ", " + dir.path() + ": "
-                                + Text.bytes(space.usableBytes()) + " of " + Text.bytes(space.totalBytes()) + " free"));
+                        .ifPresent(space -> warnings.add(Observation.plain(
+                                "broker " + node + ", " + dir.path() + ": " + Text.bytes(space.usableBytes()) + " of "
+                                        + Text.bytes(space.totalBytes()) + " free")));
             }
         });
         if (failedDirs.isEmpty()) {
@@ -117,7 +122,7 @@ final class SurroundingsChecks {
                     warnings,
                     "A broker shuts down if its disk fills up while it catches up. Free up space first.");
         } else {
-            findings.addFailed(PreflightCheck.DISK, failedDirs, DiskRemedies.FAILED_LOG_DIR);
+            findings.addFailed(PreflightCheck.DISK, Observation.plain(failedDirs), DiskRemedies.FAILED_LOG_DIR);
         }
     }
 
@@ -126,9 +131,9 @@ final class SurroundingsChecks {
      * only a note.
      */
     private void checkGroups(Findings findings) {
-        List<String> observations = new ArrayList<>(Findings.describeGaps(survey.groups()));
+        List<Observation> observations = new ArrayList<>(Findings.describeGaps(survey.groups()));
         observations.addAll(Findings.describeGaps(survey.hangingTransactions()));
-        observations.addAll(survey.hangingTransactions().orElse(List.of()));
+        observations.addAll(Observation.plain(survey.hangingTransactions().orElse(List.of())));
         if (observations.isEmpty()) {
             findings.addPassed(
                     PreflightCheck.GROUPS,
@@ -205,9 +210,9 @@ final class SurroundingsChecks {
                 + " clients. Older brokers need DEBUG, which logs every request. The metric"
                 + " kafka.network:type=RequestMetrics,name=DeprecatedRequestsPerSec,* counts them.";
         if (oldClients.isEmpty()) {
-            findings.addWarningOrPassed(PreflightCheck.CLIENTS, unknown, remedy);
+            findings.addWarningOrPassed(PreflightCheck.CLIENTS, Observation.plain(unknown), remedy);
         } else {
-            findings.addFailed(PreflightCheck.CLIENTS, oldClients, remedy);
+            findings.addFailed(PreflightCheck.CLIENTS, Observation.plain(oldClients), remedy);
         }
     }
 
@@ -220,19 +225,19 @@ final class SurroundingsChecks {
 
     private void checkTraffic(Findings findings) {
         Observed<Traffic> observedTraffic = survey.traffic();
-        List<String> observations = new ArrayList<>(Findings.describeGaps(observedTraffic));
+        List<Observation> observations = new ArrayList<>(Findings.describeGaps(observedTraffic));
         observedTraffic
                 .value()
                 .filter(traffic -> traffic.recordsPerSecondNow() >= 1)
                 .filter(traffic ->
                         traffic.recordsPerSecondNow() > HIGH_TRAFFIC_FACTOR * traffic.recordsPerSecondBefore())
-                .ifPresent(traffic -> observations.add(String.format(
+                .ifPresent(traffic -> observations.add(Observation.plain(String.format(
                         java.util.Locale.ROOT,
                         "%.0f records/s over the last %d min, %.0f records/s over the %d min before",
                         traffic.recordsPerSecondNow(),
                         traffic.now().toMinutes(),
                         traffic.recordsPerSecondBefore(),
-                        traffic.before().toMinutes())));
+                        traffic.before().toMinutes()))));
         findings.addWarningOrPassed(
                 PreflightCheck.TRAFFIC, observations, "Traffic may be higher than usual; consider a quieter time.");
     }
@@ -241,19 +246,20 @@ final class SurroundingsChecks {
      * Lists what the operator must verify. That is a warning if the upgrade brings a new requirement (ZooKeeper, Log4j), otherwise a note.
      */
     private void addAssumptions(Findings findings) {
-        List<String> observations = new ArrayList<>();
-        observations.add("producers with acks=1 or acks=0 may lose records whenever"
-                + " a leader stops, and Quorate cannot detect them");
-        observations.add("make sure that clients list more than one broker in bootstrap.servers");
+        List<Observation> observations = new ArrayList<>();
+        observations.add(Observation.plain("producers with acks=1 or acks=0 may lose records whenever"
+                + " a leader stops, and Quorate cannot detect them"));
+        observations.add(Observation.plain("make sure that clients list more than one broker in bootstrap.servers"));
         boolean needsNewerZooKeeper =
                 survey.era() == Era.ZOOKEEPER && upgradeCrosses(FIRST_LINE_THAT_NEEDS_ZOOKEEPER_3_5);
         if (needsNewerZooKeeper) {
-            observations.add("the ZooKeeper servers are 3.5 or newer, which Kafka 3.6 and newer need (KIP-902)");
+            observations.add(Observation.plain(
+                    "the ZooKeeper servers are 3.5 or newer, which Kafka 3.6 and newer need (KIP-902)"));
         }
         if (upgradeCrosses(KAFKA_4)) {
-            observations.add("you do not rely on a custom log4j.properties (see"
+            observations.add(Observation.plain("you do not rely on a custom log4j.properties (see"
                     + " KAFKA_LOG4J_OPTS): 4.0 and newer use Log4j 2, which supports such"
-                    + " files only partly. Convert it, or use config/log4j2.yaml");
+                    + " files only partly. Convert it, or use config/log4j2.yaml"));
         }
         String remedy = "Only records acknowledged with acks=all are guaranteed to survive.";
         if (needsNewerZooKeeper || upgradeCrosses(KAFKA_4)) {

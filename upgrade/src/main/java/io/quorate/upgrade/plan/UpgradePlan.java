@@ -8,6 +8,9 @@ import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.text.ReadableTimes;
 import io.quorate.problem.Finding;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.result.AbstractPlan;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -22,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -219,9 +223,30 @@ public final class UpgradePlan extends AbstractPlan {
     @Override
     public List<Finding> findings() {
         return Stream.<Finding>concat(
-                        Finding.of(path.isOpen() ? List.of() : List.of(path.describe()), List.of()).stream(),
+                        closedPath().stream(),
                         preflight.findings().stream().filter(found -> found.level() != Finding.Level.INFO))
                 .toList();
+    }
+
+    /** {@return the findings that block this plan} A path that is not open is always among them. */
+    @Override
+    public List<Problem> problems() {
+        List<PreflightFinding> blocking = preflight.blocking();
+        boolean isPathReported = blocking.stream().anyMatch(found -> found.check() == PreflightCheck.PATH);
+        return Stream.<Problem>concat(closedPath().filter(_ -> !isPathReported).stream(), blocking.stream())
+                .toList();
+    }
+
+    private Optional<Reason> closedPath() {
+        return path.isOpen()
+                ? Optional.empty()
+                : Optional.of(Reason.of(Problem.Kind.UNSUPPORTED, new Subject.Cluster(), path.describe()));
+    }
+
+    /** {@return what the checks could not read, as far as that does not block this plan} */
+    @Override
+    public List<Reason> unverified() {
+        return preflight.unverified();
     }
 
     @Override

@@ -163,7 +163,7 @@ final class PlanPage {
     private static DomContent row(PreflightFinding found) {
         List<String> saw = new ArrayList<>(
                 TopicRiskFindings.namesTopicsAtRisk(found.check())
-                        ? TopicRiskFindings.mergeSimilarLines(found.saw())
+                        ? TopicRiskFindings.mergeSimilarLines(found.observations())
                         : Text.lines(FindingText.linesForReader(found), MAX_LINES_PER_FINDING, ""));
         found.override().ifPresent(why -> saw.add("overridden: " + why));
         return tr(

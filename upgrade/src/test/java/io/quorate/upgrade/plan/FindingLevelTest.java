@@ -33,7 +33,7 @@ class FindingLevelTest {
         PreflightFinding finding = new PreflightFinding(
                 PreflightCheck.DISK,
                 severity,
-                List.of("a", "b"),
+                Observation.plain(List.of("a", "b")),
                 "Fix it.",
                 overridden ? Optional.of("why") : Optional.empty());
 

@@ -499,7 +499,7 @@ class SettingRisksTest {
         var finding = new PreflightFinding(
                 PreflightCheck.DATA_LOSS,
                 PreflightFinding.Severity.FAILED,
-                List.of("records are deleted. Topics: " + String.join(", ", topics)),
+                List.of(Observation.loss("records are deleted", "").affecting(topics)),
                 "Keep the old value.",
                 Optional.empty());
 
@@ -559,7 +559,14 @@ class SettingRisksTest {
                 .mapToObj(i -> "topics inherit retention.ms=" + i + ". Topics: t" + i)
                 .toList();
         var finding = new PreflightFinding(
-                PreflightCheck.DATA_LOSS, PreflightFinding.Severity.FAILED, saw, "", Optional.empty());
+                PreflightCheck.DATA_LOSS,
+                PreflightFinding.Severity.FAILED,
+                IntStream.range(0, 60)
+                        .mapToObj(i -> Observation.loss("topics inherit retention.ms=" + i, "")
+                                .affecting(List.of("t" + i)))
+                        .toList(),
+                "",
+                Optional.empty());
 
         assertThat(finding.describe()).contains(saw);
     }

@@ -3,12 +3,12 @@ package io.quorate.upgrade.internal.phase;
 
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.NodeStep;
+import io.quorate.upgrade.plan.Observation;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.Wave;
 import io.quorate.upgrade.plan.internal.Changes;
-import io.quorate.upgrade.plan.internal.FindingText;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import java.util.ArrayList;
@@ -41,8 +41,8 @@ public final class ControllersOfRun {
     static boolean wasQuorumUnread(UpgradePlan plan) {
         return plan.preflight().findings().stream()
                 .filter(finding -> finding.check() == PreflightCheck.QUORUM)
-                .flatMap(finding -> finding.saw().stream())
-                .anyMatch(line -> line.startsWith(FindingText.UNREAD));
+                .flatMap(finding -> finding.observations().stream())
+                .anyMatch(observation -> observation.type() == Observation.Type.UNREAD);
     }
 
     private static List<Integer> controllerIds(UpgradePlan plan) {

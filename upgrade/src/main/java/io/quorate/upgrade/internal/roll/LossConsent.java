@@ -18,7 +18,7 @@ public record LossConsent(RunContext context) {
     boolean coversAsPlanned(StartVerdict verdict) {
         return plannedCauses()
                 .containsAll(verdict.losses().stream()
-                        .map(TopicRiskFindings::lossCause)
+                        .map(loss -> loss.lossCause().orElseGet(loss::line))
                         .toList());
     }
 

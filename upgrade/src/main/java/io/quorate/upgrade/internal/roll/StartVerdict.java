@@ -12,6 +12,7 @@ import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.NextStart;
+import io.quorate.upgrade.plan.Observation;
 import io.quorate.upgrade.plan.Preflight;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
@@ -39,7 +40,7 @@ import java.util.TreeMap;
  * @param remedy what to do about those losses
  * @param nextStartFinding the {@code NEXT_START} finding, which says how the start differs from the running process, and whether it can succeed
  */
-record StartVerdict(List<String> losses, String remedy, Optional<PreflightFinding> nextStartFinding) {
+record StartVerdict(List<Observation> losses, String remedy, Optional<PreflightFinding> nextStartFinding) {
 
     /**
      * Judges the next start of a running node. The request for an upgrade covers all nodes, because an upgrade cannot name single ones. The
@@ -157,15 +158,15 @@ record StartVerdict(List<String> losses, String remedy, Optional<PreflightFindin
             UpgradeSurvey.Builder survey, UpgradeRequest request, Map<Integer, NextStart> nextStarts) {
         Map<Integer, Observed<NextStart>> observedStarts = new TreeMap<>();
         nextStarts.forEach((node, nextStart) -> observedStarts.put(node, Observed.present(nextStart)));
-        List<String> lossesOfRequest = findingOf(runPreflight(survey, request), PreflightCheck.DATA_LOSS)
-                .map(PreflightFinding::saw)
+        List<Observation> lossesOfRequest = findingOf(runPreflight(survey, request), PreflightCheck.DATA_LOSS)
+                .map(PreflightFinding::observations)
                 .orElse(List.of());
         PreflightReport report = runPreflight(survey.nextStarts(observedStarts), request);
         Optional<PreflightFinding> loss = findingOf(report, PreflightCheck.DATA_LOSS);
         return new StartVerdict(
                 loss.stream()
-                        .flatMap(found -> found.saw().stream())
-                        .filter(line -> !lossesOfRequest.contains(line))
+                        .flatMap(found -> found.observations().stream())
+                        .filter(observation -> !lossesOfRequest.contains(observation))
                         .toList(),
                 loss.map(PreflightFinding::remedy).orElse(""),
                 findingOf(report, PreflightCheck.NEXT_START));

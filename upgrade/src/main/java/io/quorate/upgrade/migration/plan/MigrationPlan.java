@@ -7,6 +7,7 @@ import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.text.ReadableTimes;
 import io.quorate.problem.Finding;
+import io.quorate.problem.Reason;
 import io.quorate.result.AbstractPlan;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.migration.state.MigrationPhase;
@@ -118,6 +119,18 @@ public final class MigrationPlan extends AbstractPlan {
                 .filter(found -> found.level() != Finding.Level.INFO)
                 .map(Finding.class::cast)
                 .toList();
+    }
+
+    /** {@return the findings that block this plan} A migration that can no longer be rolled back has nothing to start, but no problem. */
+    @Override
+    public List<PreflightFinding> problems() {
+        return preflight.blocking();
+    }
+
+    /** {@return what the checks could not read, as far as that does not block this plan} */
+    @Override
+    public List<Reason> unverified() {
+        return preflight.unverified();
     }
 
     @Override

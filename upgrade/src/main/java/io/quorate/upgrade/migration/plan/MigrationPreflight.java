@@ -12,6 +12,7 @@ import io.quorate.upgrade.migration.plan.internal.AnonymousAccessCheck;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.migration.state.ZooKeeperTexts;
+import io.quorate.upgrade.plan.Observation;
 import io.quorate.upgrade.plan.Preflight;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
@@ -197,9 +198,9 @@ final class MigrationPreflight {
     }
 
     private void addMigrationStateFindings() {
-        List<String> impossible = new ArrayList<>();
-        survey.obstacle().ifPresent(impossible::add);
-        survey.signs().doubts().forEach(impossible::add);
+        List<Observation> impossible = new ArrayList<>();
+        survey.obstacle().ifPresent(text -> impossible.add(Observation.plain(text)));
+        survey.signs().doubts().forEach(text -> impossible.add(Observation.plain(text)));
         boolean isBeforeBrokerRestarts = survey.signs()
                 .phase()
                 .filter(phase -> phase == MigrationPhase.ZOOKEEPER || phase == MigrationPhase.CONTROLLERS_UP)
@@ -207,12 +208,13 @@ final class MigrationPreflight {
         String remedy = "Fix that and plan again.";
         // No copy can have happened yet, so an offset in the /migration znode (the note) is an earlier attempt's.
         if (isBeforeBrokerRestarts) {
-            survey.note().gaps().forEach(gap -> impossible.add("could not read " + gap.describe()));
+            survey.note().gaps().forEach(gap -> impossible.add(Observation.unread(gap)));
             OptionalLong copied = ZooKeeperTexts.copiedUpTo(
                     survey.note().orElse(Optional.empty()).orElse(""));
             if (copied.isPresent()) {
-                impossible.add("/migration in ZooKeeper shows that an earlier attempt copied the metadata up to offset "
-                        + copied.getAsLong());
+                impossible.add(Observation.plain(
+                        "/migration in ZooKeeper shows that an earlier attempt copied the metadata up to offset "
+                                + copied.getAsLong()));
                 remedy = "A new quorum would skip the copy and delete every topic from"
                         + " ZooKeeper. Call rollBack to remove that attempt. If it used other"
                         + " controllers, stop them and wipe their storage, then delete /migration.";
@@ -225,7 +227,8 @@ final class MigrationPreflight {
                     List.of(survey.signs().describe()),
                     "");
         } else {
-            add(PreflightCheck.MIGRATION, Severity.IMPOSSIBLE, impossible, remedy);
+            findings.add(new PreflightFinding(
+                    PreflightCheck.MIGRATION, Severity.IMPOSSIBLE, impossible, remedy, Optional.empty()));
         }
     }
 
@@ -381,6 +384,6 @@ final class MigrationPreflight {
         Optional<String> override = severity == Severity.FAILED
                 ? Optional.ofNullable(request.overrides().get(check))
                 : Optional.empty();
-        findings.add(new PreflightFinding(check, severity, saw, remedy, override));
+        findings.add(new PreflightFinding(check, severity, Observation.plain(saw), remedy, override));
     }
 }

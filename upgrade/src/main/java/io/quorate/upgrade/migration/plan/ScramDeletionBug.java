@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.plan;
 
+import io.quorate.upgrade.plan.Observation;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
 import java.util.List;
@@ -35,8 +36,9 @@ final class ScramDeletionBug {
         return Optional.of(new PreflightFinding(
                 PreflightCheck.MIGRATION,
                 PreflightFinding.Severity.WARNING,
-                List.of("the brokers accept SCRAM logins, and a KRaft node that starts after the deletion of one user"
-                        + " can lose all users if they are not in its metadata snapshot yet"),
+                List.of(Observation.plain(
+                        "the brokers acceptSCRAM logins, and a KRaft node that starts after the deletion of one user"
+                                + " can lose all users if they are not in its metadata snapshotyet")),
                 "Delete SCRAM users before the migration, or once every broker has run in KRaft mode for more than "
                         + SNAPSHOT_INTERVAL + " (1 h by default) without a restart. In between, give the user a"
                         + " random password instead.",

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.migration.plan;
 
 import io.quorate.upgrade.migration.plan.internal.InterBrokerAccess;
+import io.quorate.upgrade.plan.Observation;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.internal.BrokerListeners;
@@ -88,7 +89,11 @@ final class SecurityChecks {
         return Optional.of(all)
                 .filter(missing -> !missing.isEmpty())
                 .map(missing -> new PreflightFinding(
-                        PreflightCheck.CONFIGS, PreflightFinding.Severity.WARNING, missing, REMEDY, Optional.empty()));
+                        PreflightCheck.CONFIGS,
+                        PreflightFinding.Severity.WARNING,
+                        Observation.plain(missing),
+                        REMEDY,
+                        Optional.empty()));
     }
 
     private Optional<String> missingRules(String key) {

@@ -5,6 +5,7 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.internal.bugs.ThreadCounts;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.plan.Observation;
 import io.quorate.upgrade.plan.Preflight;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
@@ -93,7 +94,7 @@ public final class KraftStart {
                 threadCountProblems,
                 "Otherwise the run stops after that broker's first start with KRaft. Use MigrationRequest.Builder.brokerSetting,"
                         + " or UpgradeRequest.restart().change(nodeId, ...) for one broker." + MANUAL_RESTART_ADVICE));
-        found.removeIf(finding -> finding.saw().isEmpty());
+        found.removeIf(finding -> finding.observations().isEmpty());
         if (!threadCountProblems.isEmpty()) {
             found.addAll(findDataLoss(cluster.get()));
         }
@@ -104,7 +105,11 @@ public final class KraftStart {
         Optional<String> override = Optional.ofNullable(overrides.get(PreflightCheck.CONFIGS))
                 .filter(reason -> severity == Severity.FAILED);
         return new PreflightFinding(
-                PreflightCheck.CONFIGS, severity, lines.stream().distinct().toList(), remedy, override);
+                PreflightCheck.CONFIGS,
+                severity,
+                lines.stream().distinct().map(Observation::plain).toList(),
+                remedy,
+                override);
     }
 
     /** Finds the records that would be deleted, by running the preflight for a restart of these brokers as if they used KRaft already. */

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.plan.internal;
 
 import io.quorate.internal.text.Text;
+import io.quorate.upgrade.plan.Observation;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightReport;
 import java.util.ArrayList;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Handles the text of findings that name topics which may lose records or availability. An approver must see each different line of them,
+ * Handles the findings that name topics which may lose records or availability. An approver must see each different line of them,
  * so a plan's text and report merge similar lines instead of cutting the list short. Tickets and runs use the causes of losses to tell
  * whether a loss is one that the plan showed.
  */
@@ -29,14 +30,17 @@ public final class TopicRiskFindings {
     }
 
     /** Merges lines of the form "TOPIC has ..." that differ only in the topic. */
-    public static List<String> mergeSimilarLines(List<String> lines) {
+    public static List<String> mergeSimilarLines(List<Observation> observations) {
         Map<String, List<String>> topicsByText = new LinkedHashMap<>();
-        for (String line : lines.stream().distinct().toList()) {
-            // A line of another form gets an empty topic, and so stays as it is.
-            int topicEnd = line.startsWith(" has ", line.indexOf(' ')) ? line.indexOf(' ') : 0;
-            topicsByText
-                    .computeIfAbsent(line.substring(topicEnd), _ -> new ArrayList<>())
-                    .add(line.substring(0, topicEnd));
+        for (Observation observation : observations.stream().distinct().toList()) {
+            // A line of another type gets an empty topic, and so stays as it is.
+            if (observation.type() == Observation.Type.OF_TOPIC) {
+                topicsByText
+                        .computeIfAbsent(" " + observation.text(), _ -> new ArrayList<>())
+                        .addAll(observation.topics());
+            } else {
+                topicsByText.putIfAbsent(observation.line(), List.of(""));
+            }
         }
         List<String> merged = new ArrayList<>();
         topicsByText.forEach((text, names) ->
@@ -44,12 +48,7 @@ public final class TopicRiskFindings {
         return merged;
     }
 
-    /** Returns what a line of {@code DATA_LOSS} says will happen, without its explanation and its topics. Tickets store these words. */
-    public static String lossCause(String line) {
-        return line.split(": |\\. Topics: ", 2)[0];
-    }
-
-    /** Returns the {@link #lossCause} of a broker whose storage does not survive its restart. */
+    /** Returns the {@linkplain Observation#lossCause() cause of the loss} on a broker whose storage does not survive its restart. */
     public static String onlyCopyLossCause(int broker) {
         return "the restart of broker " + broker + " discards the only copy of its records";
     }
@@ -58,8 +57,8 @@ public final class TopicRiskFindings {
     public static List<String> lossCauses(PreflightReport report) {
         return report.findings().stream()
                 .filter(finding -> finding.check() == PreflightCheck.DATA_LOSS)
-                .flatMap(finding -> finding.saw().stream())
-                .map(TopicRiskFindings::lossCause)
+                .flatMap(finding -> finding.observations().stream())
+                .flatMap(observation -> observation.lossCause().stream())
                 .toList();
     }
 }

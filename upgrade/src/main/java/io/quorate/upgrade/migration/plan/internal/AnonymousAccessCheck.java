@@ -14,6 +14,7 @@ import io.quorate.upgrade.migration.plan.MigrationRequest;
 import io.quorate.upgrade.migration.plan.MigrationSettings;
 import io.quorate.upgrade.migration.plan.NodeSettings;
 import io.quorate.upgrade.migration.state.MigrationPhase;
+import io.quorate.upgrade.plan.Observation;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.PreflightFinding.Severity;
@@ -92,7 +93,7 @@ public final class AnonymousAccessCheck {
                         ? new PreflightFinding(
                                 PreflightCheck.ANONYMOUS_ACCESS,
                                 Severity.FAILED,
-                                saw,
+                                Observation.plain(saw),
                                 REMEDY_BEFORE_START,
                                 Optional.ofNullable(request.overrides().get(PreflightCheck.ANONYMOUS_ACCESS)))
                         : warning(saw, REMEDY_BEFORE_START));
@@ -163,6 +164,7 @@ public final class AnonymousAccessCheck {
     }
 
     private static PreflightFinding warning(List<String> saw, String remedy) {
-        return new PreflightFinding(PreflightCheck.ANONYMOUS_ACCESS, Severity.WARNING, saw, remedy, Optional.empty());
+        return new PreflightFinding(
+                PreflightCheck.ANONYMOUS_ACCESS, Severity.WARNING, Observation.plain(saw), remedy, Optional.empty());
     }
 }

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.upgrade.json;
+
+import io.quorate.cluster.Gap;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.StoredSubjects;
+import io.quorate.problem.Subject;
+import io.quorate.upgrade.plan.Observation;
+import io.quorate.upgrade.plan.Observation.Type;
+import io.quorate.upgrade.plan.PreflightCheck;
+import io.quorate.upgrade.plan.internal.TopicRiskFindings;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+
+/**
+ * Reads the lines of a stored finding, which has only their words. Every line comes back word for word, whatever is recognized in it. The
+ * kind of a failed read follows from the name of Kafka's exception, or else from the category of the gap.
+ */
+final class StoredObservations {
+    private static final Pattern GAP = Pattern.compile(
+            "could not read (.+?): (?:(DENIED|UNREACHABLE|UNSUPPORTED|VANISHED|FAILED|NOT_ASKED) \\(|not found)");
+
+    private static final Pattern KAFKA_ERROR = Pattern.compile("\\b([A-Z]\\w+Exception): ");
+    private static final Pattern OF_TOPIC = Pattern.compile("([^ ]+) (has .*)", Pattern.DOTALL);
+    private static final Pattern UNKNOWN_STATUS = Pattern.compile("the (status of node \\d+) is unknown");
+
+    private StoredObservations() {}
+
+    static Observation parse(PreflightCheck check, String line) {
+        Observation observation = parseWords(check, line);
+        return findReadFailure(check, line).map(observation::causedBy).orElse(observation);
+    }
+
+    private static Observation parseWords(PreflightCheck check, String line) {
+        // Only earlier releases have written findings of CLIENT_BREAK.
+        if (check == PreflightCheck.DATA_LOSS || check == PreflightCheck.CLIENT_BREAK) {
+            int end = line.lastIndexOf(Observation.TOPICS_LABEL);
+            return end < 0
+                    ? Observation.loss(line, "")
+                    : Observation.loss(line.substring(0, end), "")
+                            .affecting(List.of(line.substring(end + Observation.TOPICS_LABEL.length())
+                                    .split(", ", -1)));
+        }
+        List<Type> labeledTypes = check == PreflightCheck.CONFIGS
+                ? List.of(Type.MUST_CHANGE, Type.SHOULD_CHECK, Type.AFTER_RUN, Type.UNREAD)
+                : List.of(Type.UNREAD);
+        for (Type type : labeledTypes) {
+            if (line.startsWith(type.label())) {
+                return Observation.of(type, line.substring(type.label().length()));
+            }
+        }
+        Matcher ofTopic = OF_TOPIC.matcher(line);
+        return TopicRiskFindings.namesTopicsAtRisk(check) && ofTopic.matches()
+                ? Observation.ofTopic(ofTopic.group(1), ofTopic.group(2))
+                : Observation.plain(line);
+    }
+
+    private static Optional<Problem> findReadFailure(PreflightCheck check, String line) {
+        Matcher gap = GAP.matcher(line);
+        if (gap.find()) {
+            Gap.Category category = gap.group(2) == null ? Gap.Category.VANISHED : Gap.Category.valueOf(gap.group(2));
+            return Optional.of(readFailure(StoredSubjects.parse(gap.group(1)), category, line));
+        }
+        Matcher status = UNKNOWN_STATUS.matcher(line);
+        if (check == PreflightCheck.HOSTS && status.lookingAt()) {
+            return Optional.of(Reason.of(Problem.Kind.UNREACHABLE, new Subject.Other(status.group(1)), line));
+        }
+        if (check == PreflightCheck.AVAILABILITY && line.startsWith("the topic list is partial")) {
+            return Optional.of(Reason.of(TopicAuthorizationException.class, new Subject.Cluster(), line));
+        }
+        if (check == PreflightCheck.AVAILABILITY && line.startsWith("cannot verify that the topic list is complete")) {
+            return Optional.of(readFailure(new Subject.Cluster(), Gap.Category.FAILED, line));
+        }
+        return check == PreflightCheck.NEXT_START && line.contains(" not checked for pending edits")
+                ? Optional.of(readFailure(new Subject.Cluster(), Gap.Category.UNSUPPORTED, line))
+                : Optional.empty();
+    }
+
+    private static Problem readFailure(Subject subject, Gap.Category category, String line) {
+        return KAFKA_ERROR
+                .matcher(line)
+                .results()
+                .flatMap(name -> findKafkaError(name.group(1)).stream())
+                .findFirst()
+                .<Problem>map(type -> Reason.of(type, subject, line))
+                .orElseGet(() -> new Gap(subject, category, line));
+    }
+
+    /** Looks only among Kafka's API errors, and does not initialize the class. */
+    private static Optional<Class<? extends Throwable>> findKafkaError(String simpleName) {
+        try {
+            Class<?> type = Class.forName(
+                    ApiException.class.getPackageName() + "." + simpleName, false, ApiException.class.getClassLoader());
+            return ApiException.class.isAssignableFrom(type)
+                    ? Optional.of(type.asSubclass(ApiException.class))
+                    : Optional.empty();
+        } catch (ClassNotFoundException _) {
+            return Optional.empty();
+        }
+    }
+}
