@@ -29,6 +29,8 @@ final class StoredObservations {
     private static final Pattern OF_TOPIC = Pattern.compile("([^ ]+) (has .*)", Pattern.DOTALL);
     private static final Pattern UNKNOWN_STATUS = Pattern.compile("the (status of node \\d+) is unknown");
 
+    private static final Subject HIDDEN_TOPICS = new Subject.Other("topics that this principal may not describe");
+
     private StoredObservations() {}
 
     static Observation parse(PreflightCheck check, String line) {
@@ -71,10 +73,10 @@ final class StoredObservations {
             return Optional.of(Reason.of(Problem.Kind.UNREACHABLE, new Subject.Other(status.group(1)), line));
         }
         if (check == PreflightCheck.AVAILABILITY && line.startsWith("the topic list is partial")) {
-            return Optional.of(Reason.of(TopicAuthorizationException.class, new Subject.Cluster(), line));
+            return Optional.of(Reason.of(TopicAuthorizationException.class, HIDDEN_TOPICS, line));
         }
         if (check == PreflightCheck.AVAILABILITY && line.startsWith("cannot verify that the topic list is complete")) {
-            return Optional.of(readFailure(new Subject.Cluster(), Gap.Category.FAILED, line));
+            return Optional.of(readFailure(HIDDEN_TOPICS, Gap.Category.FAILED, line));
         }
         return check == PreflightCheck.NEXT_START && line.contains(" not checked for pending edits")
                 ? Optional.of(readFailure(new Subject.Cluster(), Gap.Category.UNSUPPORTED, line))

@@ -4,6 +4,7 @@ package io.quorate.upgrade.lifecycle;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.util.List;
@@ -434,6 +435,7 @@ public interface BrokerLifecycle {
     private LifecycleException notOffered(int nodeId, String what) {
         return new LifecycleException(
                 nodeId,
+                Problem.Kind.UNSUPPORTED,
                 "Could not " + what + " node " + nodeId + ": " + getClass().getSimpleName()
                         + " does not support it. Override the method, or use CommandLifecycle.",
                 new UnsupportedOperationException());

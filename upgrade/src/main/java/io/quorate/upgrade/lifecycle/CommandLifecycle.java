@@ -6,6 +6,8 @@ import io.quorate.cluster.Observed;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.time.Time;
 import io.quorate.upgrade.lifecycle.CommandRunner.Finished;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -242,7 +244,10 @@ public final class CommandLifecycle implements BrokerLifecycle {
         if (change.set().keySet().stream().anyMatch(key -> key.isEmpty() || key.contains("="))) {
             // The key is not named: it is probably a whole "key=value", and the value may be a secret.
             throw new LifecycleException(
-                    nodeId, "Could not configure node " + nodeId + ": a key is empty or contains '='.", null);
+                    nodeId,
+                    Problem.Kind.INVALID,
+                    "Could not configure node " + nodeId + ": a key is empty or contains '='.",
+                    null);
         }
         StringBuilder input = new StringBuilder();
         change.set().forEach((key, value) -> input.append(inputLine(nodeId, "set " + key + "=" + value)));
@@ -260,6 +265,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
         if (text.indexOf('\n') >= 0 || text.indexOf('\r') >= 0) {
             throw new LifecycleException(
                     nodeId,
+                    Problem.Kind.INVALID,
                     "Could not configure node " + nodeId + ": line breaks are not allowed: "
                             + text.substring(0, Math.max(0, text.indexOf('='))).strip() + ".",
                     null);
@@ -277,6 +283,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
         if (!before.isStopped()) {
             throw new LifecycleException(
                     nodeId,
+                    Problem.Kind.CONFLICT,
                     "Refused to start node " + nodeId + " because it may already be running: " + before.describe()
                             + ". A second process would corrupt its log directories. Fix the status command first.",
                     new ConnectException("the host reported no state"));
@@ -329,7 +336,10 @@ public final class CommandLifecycle implements BrokerLifecycle {
             }
             // Without a cause, a run would take the failure for a lifecycle that keeps no copies.
             throw new LifecycleException(
-                    nodeId, String.valueOf(e.getMessage()), new IOException("the command failed or timed out"));
+                    nodeId,
+                    e.problems().getFirst().kind(),
+                    String.valueOf(e.getMessage()),
+                    new IOException("the command failed or timed out"));
         }
     }
 
@@ -454,7 +464,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
         Observed<NodeAnswer> answer =
                 commands.read(nodeId, CommandKind.STATUS, printed -> new NodeAnswer(printed.lines()));
         Gap gap = answer.gaps().stream()
-                .map(failure -> new Gap(subject, failure.category(), failure.cause()))
+                .map(failure -> failure.about(new Subject.Other(subject)))
                 .findFirst()
                 .orElseGet(() -> new Gap(subject, Gap.Category.UNSUPPORTED, "not reported by the status command"));
         return answer.value().flatMap(part).map(Observed::present).orElseGet(() -> Observed.unavailable(gap));
@@ -469,7 +479,7 @@ public final class CommandLifecycle implements BrokerLifecycle {
             return next;
         }
         Gap gap = next.gaps().getFirst();
-        return Observed.unavailable(new Gap(gap.subject(), gap.category(), gap.cause() + nextStartRemedy(gap)));
+        return Observed.unavailable(gap.reworded(cause -> cause + nextStartRemedy(gap)));
     }
 
     private String nextStartRemedy(Gap gap) {

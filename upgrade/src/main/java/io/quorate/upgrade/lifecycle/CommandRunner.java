@@ -4,6 +4,7 @@ package io.quorate.upgrade.lifecycle;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -102,6 +103,7 @@ final class CommandRunner {
             if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new LifecycleException(
                         nodeId,
+                        Problem.Kind.OUTCOME_UNKNOWN,
                         command + forNodeSuffix(nodeId) + " timed out after " + Text.duration(timeout)
                                 + " and was killed; its effect is unknown. Output: " + tail(output),
                         null);

@@ -2,6 +2,10 @@
 package io.quorate.upgrade.lifecycle;
 
 import io.quorate.error.KafkaOperationException;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown when a node cannot be stopped, changed or started as requested. Call {@link BrokerLifecycle#status} to get the node's state. */
@@ -20,6 +24,19 @@ public class LifecycleException extends KafkaOperationException {
      */
     public LifecycleException(int nodeId, String message, @Nullable Throwable cause) {
         super(message, cause);
+        this.nodeId = nodeId;
+    }
+
+    /**
+     * Creates an exception whose problem has a kind that does not follow from its cause.
+     *
+     * @param nodeId the node id
+     * @param kind what went wrong
+     * @param message the operation that failed, what was observed, and the remedy
+     * @param cause the cause, or {@code null}
+     */
+    public LifecycleException(int nodeId, Problem.Kind kind, String message, @Nullable Throwable cause) {
+        super(message, List.of(Reason.of(kind, new Subject.Other("node " + nodeId), message)), cause);
         this.nodeId = nodeId;
     }
 

@@ -3,6 +3,7 @@ package io.quorate.upgrade.lifecycle;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.CommandRunner.Finished;
 import io.quorate.upgrade.lifecycle.internal.WriteRefusedException;
@@ -109,7 +110,8 @@ final class NodeCommands {
             throw e;
         } catch (LifecycleException e) {
             String message = Secrets.redactWholeValues(String.valueOf(e.getMessage()), values);
-            LifecycleException redacted = new LifecycleException(nodeId, message, e.getCause());
+            LifecycleException redacted =
+                    new LifecycleException(nodeId, e.problems().getFirst().kind(), message, e.getCause());
             if (hasEnded) {
                 WriteRefusedException.mark(redacted);
             }
@@ -191,6 +193,7 @@ final class NodeCommands {
         CommandTemplate command = settings.command(step)
                 .orElseThrow(() -> new LifecycleException(
                         nodeId,
+                        Problem.Kind.UNSUPPORTED,
                         "Could not " + step.describe() + " node " + nodeId
                                 + ": no command is configured for it. Set one on the builder.",
                         new UnsupportedOperationException()));
@@ -214,7 +217,8 @@ final class NodeCommands {
                 .value()
                 .flatMap(versionCheck::findRefusal)
                 .ifPresent(why -> {
-                    throw new LifecycleException(nodeId, "Node " + nodeId + " cannot be used: " + why + ".", null);
+                    throw new LifecycleException(
+                            nodeId, Problem.Kind.UNSUPPORTED, "Node " + nodeId + " cannot be used: " + why + ".", null);
                 });
     }
 

@@ -4,6 +4,7 @@ package io.quorate.upgrade.observe;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.observe.KafkaVersionProbe;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,8 @@ final class MigrationReader {
             Optional<Boolean> migrates = reported.value().or(() -> isMigratingByMetric(node));
             if (migrates.isEmpty()) {
                 Gap gap = reported.gaps().getFirst();
-                gaps.add(new Gap("migration of controller " + node, Gap.Category.UNREACHABLE, gap.cause()));
+                gaps.add(new Gap(
+                        Gap.Category.UNREACHABLE, gap.about(new Subject.Other("migration of controller " + node))));
             } else if (migrates.get()) {
                 migrating.add(node);
             }

@@ -5,6 +5,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.plan.Traffic;
 import java.time.Duration;
 import java.time.Instant;
@@ -113,6 +114,6 @@ final class TrafficReader {
     private Observed<Map<TopicPartition, Long>> listOffsets(
             String subject, List<TopicPartition> partitions, OffsetSpec when) {
         OffsetQuery query = OffsetQuery.of(subject, partition -> when);
-        return leaders.listOffsets(query, partitions).observed(partition -> subject);
+        return leaders.listOffsets(query, partitions).observed(_ -> new Subject.Other(subject));
     }
 }

@@ -5,6 +5,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.TransactionCalls;
+import io.quorate.problem.Subject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -59,7 +60,7 @@ final class TransactionReader {
         }
         var described = calls.transactions()
                 .describe(old.stream().map(TransactionListing::transactionalId).toList())
-                .observed(id -> "transaction " + id)
+                .observed(id -> new Subject.Other("transaction " + id))
                 .orElse(Map.of());
         return old.stream().filter(open -> {
             var description = described.get(open.transactionalId());

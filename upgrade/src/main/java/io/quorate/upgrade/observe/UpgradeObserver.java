@@ -29,6 +29,7 @@ import io.quorate.internal.unit.Durations;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.KafkaVersionProbe;
 import io.quorate.observe.Section;
+import io.quorate.problem.Subject;
 import io.quorate.time.Time;
 import io.quorate.upgrade.internal.FormerControllers;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
@@ -236,7 +237,7 @@ public final class UpgradeObserver {
         calls.configs()
                 .describeBrokersWithSynonyms(
                         survey.state().brokerConfigs().orElse(Map.of()).keySet())
-                .observed(String::valueOf)
+                .observed(Subject.Broker::new)
                 .orElse(Map.of())
                 .forEach((node, config) -> settings.put(node, ConfigCalls.valuesByPrecedence(config)));
         UpgradeSurvey.Builder more = survey.toBuilder().brokerSettings(settings);

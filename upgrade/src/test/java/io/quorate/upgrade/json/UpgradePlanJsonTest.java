@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.architecture.JsonEdits;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.Parallelism;
 import io.quorate.upgrade.plan.PlanSamples;
@@ -58,6 +59,18 @@ class UpgradePlanJsonTest {
         assertThat(read).usingRecursiveComparison().isEqualTo(plan);
         assertThat(read.describe()).isEqualTo(plan.describe());
         assertThat(write(read)).isEqualTo(text);
+    }
+
+    @Test
+    void aPlanThatWasReadHasTheProblemsOfItsChecks() throws IOException {
+        UpgradePlan read = read(write(PlanSamples.blocked()));
+
+        assertThat(read.problems()).extracting(Problem::kind).containsExactly(Problem.Kind.UNSAFE);
+        assertThat(read.findings()).containsAll(read.problems());
+        assertThat(PlanSamples.racked().problems()).isEmpty();
+        assertThat(with(new UpgradePath.Forbidden("ZooKeeper is gone")).problems())
+                .extracting(Problem::kind)
+                .containsExactly(Problem.Kind.UNSUPPORTED);
     }
 
     @ParameterizedTest

@@ -10,6 +10,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
 import io.quorate.time.Time;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -258,6 +259,7 @@ public final class KubernetesLifecycle implements BrokerLifecycle {
         if (!await(nodeId, settings.startTimeout, () -> sets.hasObservedLatestGeneration(set, nodeId))) {
             throw StatefulSets.refusal(
                     nodeId,
+                    Problem.Kind.UNREACHABLE,
                     "Kubernetes did not observe the change to " + set.describe() + " within "
                             + Text.duration(settings.startTimeout)
                             + ", so the pod would be recreated without it. Check the kube-controller-manager.");

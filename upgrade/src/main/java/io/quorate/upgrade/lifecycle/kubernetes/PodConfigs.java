@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.quorate.internal.config.SecretKeys;
 import io.quorate.internal.file.DataFile;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.Fence;
 import io.quorate.upgrade.lifecycle.LifecycleException;
@@ -268,6 +269,7 @@ final class PodConfigs {
         if (template.command().mayWriteFiles()) {
             throw new LifecycleException(
                     nodeId,
+                    Problem.Kind.UNSUPPORTED,
                     "Could not configure node " + nodeId + ": " + key
                             + " may also be set in a file that the command of its container writes. Move the other"
                             + " statements of that command to an init container, or change the settings manually.",
@@ -322,6 +324,9 @@ final class PodConfigs {
 
     private static LifecycleException noEffect(int nodeId, String why) {
         return new LifecycleException(
-                nodeId, "Could not configure node " + nodeId + ": " + why + ". Change the settings manually.", null);
+                nodeId,
+                Problem.Kind.UNSUPPORTED,
+                "Could not configure node " + nodeId + ": " + why + ". Change the settings manually.",
+                null);
     }
 }

@@ -4,6 +4,7 @@ package io.quorate.upgrade.lifecycle.kubernetes;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.internal.StopPostponedException;
 import java.util.Optional;
@@ -32,7 +33,7 @@ record PodOrder(KubernetesClient client, NodeSet set, int nodeId, String contain
         Optional<String> obstacle =
                 await.test(() -> obstacleToDeletion(uid).isEmpty()) ? Optional.empty() : obstacleToDeletion(uid);
         if (obstacle.isPresent()) {
-            throw StatefulSets.refusal(nodeId, "its pod was left running. " + obstacle.get());
+            throw StatefulSets.refusal(nodeId, Problem.Kind.UNSAFE, "its pod was left running. " + obstacle.get());
         }
         throw new LifecycleException(
                 nodeId,

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.lifecycle.Fence;
 import io.quorate.upgrade.lifecycle.FencedException;
 import io.quorate.upgrade.lifecycle.LifecycleException;
@@ -79,6 +80,7 @@ final class StatefulSets {
             pod(set, nodeId).ifPresent(pod -> requireNoOwner(pod, "pod " + set.pod(nodeId), nodeId));
             throw refusal(
                     nodeId,
+                    Problem.Kind.NOT_FOUND,
                     set.describe() + " does not exist. Check its name. If an operator such as"
                             + " Strimzi manages the pods, upgrade through its resource.");
         }
@@ -187,8 +189,13 @@ final class StatefulSets {
         }
     }
 
+    /** Refuses a change that this lifecycle cannot make in such a set-up. */
     static LifecycleException refusal(int nodeId, String why) {
-        return new LifecycleException(nodeId, "Refused to change node " + nodeId + ": " + why, null);
+        return refusal(nodeId, Problem.Kind.UNSUPPORTED, why);
+    }
+
+    static LifecycleException refusal(int nodeId, Problem.Kind kind, String why) {
+        return new LifecycleException(nodeId, kind, "Refused to change node " + nodeId + ": " + why, null);
     }
 
     private static void requireNoOwner(HasMetadata object, String name, int nodeId) {

@@ -6,6 +6,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.Reply;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.ControllerConfigs;
 import io.quorate.upgrade.migration.plan.NodeSettings;
 import java.time.Duration;
@@ -41,7 +42,7 @@ final class SettingsReader {
         Map<Integer, T> found = new TreeMap<>();
         List<Gap> gaps = new ArrayList<>();
         replies.forEach((node, reply) -> {
-            Observed<Config> config = reply.observed("configs of broker " + node);
+            Observed<Config> config = reply.observed(() -> new Subject.Part("configs", new Subject.Broker(node)));
             config.value().ifPresent(value -> found.put(node, convert.apply(value)));
             gaps.addAll(config.gaps());
         });
