@@ -101,7 +101,8 @@ class UpgradePlanJsonTest {
 
         assertThat(JsonEdits.unnoticed(write(plan), json -> read(json).requireSameAs(plan.toJson())))
                 .containsOnly("checksums");
-        assertThat(JsonEdits.unnoticed(plan.toJson(), plan::requireSameAs)).containsOnly("text", "checksums");
+        assertThat(JsonEdits.unnoticed(plan.toJson(), plan::requireSameAs))
+                .containsOnly("text", "checksums", "typedProblems");
     }
 
     @Test
