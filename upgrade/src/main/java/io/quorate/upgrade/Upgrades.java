@@ -230,7 +230,7 @@ public final class Upgrades {
      *
      * @param plan the plan to run
      * @return the run, which continues in a background thread
-     * @throws io.quorate.upgrade.execute.UpgradeRefusedException if the plan is not executable, or another run is unfinished; nothing was
+     * @throws io.quorate.error.RefusedException if the plan is not executable, or another run is unfinished; nothing was
      *     changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another process is upgrading this cluster
      */
@@ -243,7 +243,7 @@ public final class Upgrades {
      *
      * @param plan the plan that was started
      * @return the run, which continues in a background thread
-     * @throws io.quorate.upgrade.execute.UpgradeRefusedException if {@link #start} has not finished, or if the plan is a restart. It is
+     * @throws io.quorate.error.RefusedException if {@link #start} has not finished, or if the plan is a restart. It is
      *     also thrown for a plan that is not executable and was never started. In each case, nothing was changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another process is upgrading this cluster
      */
@@ -307,7 +307,7 @@ public final class Upgrades {
      *
      * @param plan the plan to roll back
      * @return the run, which continues in a background thread
-     * @throws io.quorate.upgrade.execute.UpgradeRefusedException if no rollback is possible; nothing was changed
+     * @throws io.quorate.error.RefusedException if no rollback is possible; nothing was changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another process is upgrading this cluster
      */
     public UpgradeExecution rollBack(UpgradePlan plan) {
@@ -331,12 +331,12 @@ public final class Upgrades {
      *
      * <p>The journal does not store the values of secret configs, so you must pass them again. If one that the rolling phase needs is
      * missing, this method starts the nodes that the run left stopped, so that they are not down while you look for it, and then throws
-     * {@code UpgradeRefusedException}. A node stays down if its update was interrupted or has failed.
+     * {@code RefusedException}. A node stays down if its update was interrupted or has failed.
      *
      * @param secrets the values of the secret configs that the plan sets, by config key; the journal does not store them. If a config is
      *     set for only one node or role, prefix its key, as in {@code 2/ssl.key.password} or {@code broker/ssl.key.password}
      * @return the run, with the same id; empty if there is none
-     * @throws io.quorate.upgrade.execute.UpgradeRefusedException if the rolling phase needs a secret that is missing, or if the run was
+     * @throws io.quorate.error.RefusedException if the rolling phase needs a secret that is missing, or if the run was
      *     begun by an earlier Quorate release that did not store the plan
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if the process that owns the run is still alive
      */

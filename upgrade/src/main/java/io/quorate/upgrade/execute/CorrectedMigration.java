@@ -15,6 +15,7 @@ import io.quorate.upgrade.migration.plan.internal.AnonymousAccessCheck;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.PreflightReport;
+import io.quorate.upgrade.progress.RunProblem;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,20 +59,21 @@ final class CorrectedMigration {
         if (!isChanged) {
             return;
         }
-        List<String> reasons = new ArrayList<>();
+        List<RunProblem> problems = new ArrayList<>();
         plan.preflight().blocking().stream()
                 .filter(finding -> RunOpening.SETTINGS_CHECKS.contains(finding.check()))
-                .forEach(finding -> reasons.add(finding.describe()));
+                .forEach(finding -> problems.add(RunRefusals.problem(finding)));
         for (PreflightFinding finding : checkAnonymousAccess().blocking()) {
-            reasons.add(finding.describe());
+            List<String> reasons = new ArrayList<>(List.of(finding.describe()));
             if (!isBeforeControllers()) {
                 reasons.add(
                         "To change the controllers' listener, call rollBack first. If they already give these rights,"
                                 + " continue with override(PreflightCheck.ANONYMOUS_ACCESS, reason).");
             }
+            problems.add(RunProblem.of(RunRefusals.problem(finding), reasons));
         }
-        if (!reasons.isEmpty()) {
-            throw new UpgradeRefusedException(MigrationOpening.describe(Mode.ROLL), reasons);
+        if (!problems.isEmpty()) {
+            throw RunRefusals.of(MigrationOpening.describe(Mode.ROLL), problems);
         }
     }
 

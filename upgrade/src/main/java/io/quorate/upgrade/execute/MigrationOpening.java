@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.migration.MigrationJournal;
 import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunJournal;
@@ -11,6 +12,7 @@ import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.migration.state.MigrationSigns;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,32 +76,39 @@ final class MigrationOpening {
 
     private void requireCanBegin(Mode mode) {
         boolean isFinalized = plan.survey().signs().phase().equals(Optional.of(MigrationPhase.FINALIZED));
-        List<String> reasons = new ArrayList<>();
+        List<RunProblem> problems = new ArrayList<>();
         if (mode == Mode.ROLL) {
-            plan.preflight().blocking().forEach(finding -> reasons.add(finding.describe()));
+            plan.preflight().blocking().forEach(finding -> problems.add(RunRefusals.problem(finding)));
         }
-        if (reasons.isEmpty()) {
-            plan.survey().obstacle().ifPresent(reasons::add);
+        if (problems.isEmpty()) {
+            plan.survey()
+                    .obstacle()
+                    .ifPresent(
+                            obstacle -> problems.add(RunRefusals.problem(Problem.Kind.UNSUPPORTED, List.of(obstacle))));
         }
         if (isFinalized && mode != Mode.FINALIZE) {
-            reasons.add("The migration is finalized and cannot be rolled back.");
+            problems.add(RunRefusals.problem(
+                    Problem.Kind.UNSAFE, List.of("The migration is finalized and cannot be rolled back.")));
         }
         if (mode == Mode.ROLL_BACK
                 && isSamePlan()
                 && migration.isFinalizationCommitted()
                 && plan.survey().signs().phase().isEmpty()) {
-            reasons.add("Run " + journal.runId() + " began the finalization, and the current phase is"
-                    + " unknown. Start the nodes that are down and plan again.");
+            problems.add(RunRefusals.problem(
+                    Problem.Kind.UNREACHABLE,
+                    List.of("Run " + journal.runId() + " began the finalization, and the current phase is"
+                            + " unknown. Start the nodes that are down and plan again.")));
         }
-        if (!reasons.isEmpty()) {
-            throw new UpgradeRefusedException(describe(mode), reasons);
+        if (!problems.isEmpty()) {
+            throw RunRefusals.of(describe(mode), problems);
         }
     }
 
     private void requireSamePlan(Mode mode) {
         if (!isSamePlan()) {
-            throw new UpgradeRefusedException(
+            throw RunRefusals.of(
                     describe(mode),
+                    Problem.Kind.CONFLICT,
                     List.of("Run " + journal.runId() + " of another plan is unfinished: "
                             + PlanKeys.describe(journal.runValue("plan"))
                             + ". Finish it, roll it back or abandon it first. This plan: "
@@ -114,14 +123,16 @@ final class MigrationOpening {
      */
     private void requireDirectionAllowed(Mode mode) {
         if (mode != Mode.ROLL_BACK && migration.isRollbackCommitted()) {
-            throw new UpgradeRefusedException(
+            throw RunRefusals.of(
                     describe(mode),
+                    Problem.Kind.CONFLICT,
                     List.of("Run " + journal.runId()
                             + " has begun to remove the controllers. Call rollBack to complete it."));
         }
         if (mode != Mode.FINALIZE && migration.isFinalizationCommitted()) {
-            throw new UpgradeRefusedException(
+            throw RunRefusals.of(
                     describe(mode),
+                    Problem.Kind.CONFLICT,
                     List.of(
                             "Run " + journal.runId()
                                     + " has begun to restart the controllers without ZooKeeper. Call finalizeMigration to complete it."));

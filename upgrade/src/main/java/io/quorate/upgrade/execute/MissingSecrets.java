@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.error.RefusedException;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.roll.StartCheck;
 import io.quorate.upgrade.internal.run.RunClaims;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.lifecycle.FencedException;
 import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.progress.RunProblem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -16,7 +19,7 @@ import java.util.Set;
  * them, so this class first starts the nodes that the unfinished run has left down, where that is safe. {@link RunOpening} uses it.
  */
 record MissingSecrets(RunContext context) {
-    UpgradeRefusedException startStoppedNodesAndBuildRefusal(Set<Integer> interrupted) {
+    RefusedException startStoppedNodesAndBuildRefusal(Set<Integer> interrupted) {
         List<String> reasons = new ArrayList<>();
         reasons.add("The plan needs values for the secrets "
                 + Changes.secrets(context.plan().request()).keysWithMissingValue()
@@ -26,9 +29,10 @@ record MissingSecrets(RunContext context) {
                 .forEach(node -> reasons.add(tryStartAndDescribe(node)));
         // More than one reason means that a node was down and may have been started. The refusal then says that "no
         // setting" was changed, instead of "nothing".
+        List<RunProblem> problems = List.of(RunRefusals.problem(Problem.Kind.INVALID, reasons));
         return reasons.size() == 1
-                ? new UpgradeRefusedException("start the plan", reasons)
-                : new UpgradeRefusedException("resume the run", "no setting", reasons);
+                ? RunRefusals.of("start the plan", problems)
+                : RunRefusals.afterChange("resume the run", "no setting", problems);
     }
 
     /**

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.error.RefusedException;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.phase.PreviousSettings;
 import io.quorate.upgrade.internal.run.FoundReleases;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -88,11 +90,11 @@ record RollbackRefusals(RunContext context, boolean isSamePlan) {
                         new PreviousSettings(context, node).restoreObstacle().ifPresent(reasons::add));
         if (!reasons.isEmpty()) {
             reasons.add(remedy);
-            throw new UpgradeRefusedException(RunOpening.ROLL_BACK, reasons);
+            throw RunRefusals.of(RunOpening.ROLL_BACK, Problem.Kind.UNSAFE, reasons);
         }
     }
 
-    private static UpgradeRefusedException refusal(String reason) {
-        return new UpgradeRefusedException(RunOpening.ROLL_BACK, List.of(reason));
+    private static RefusedException refusal(String reason) {
+        return RunRefusals.of(RunOpening.ROLL_BACK, Problem.Kind.UNSAFE, List.of(reason));
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.upgrade.execute;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.Quorate;
+import io.quorate.error.RefusedException;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.unit.Durations;
 import io.quorate.time.Time;
@@ -98,7 +99,7 @@ public final class RollingUpgradeCoordinator {
      *
      * @param plan the plan to run. After a crash, pass the same plan or a new plan for the same request
      * @return the run, which continues in a background thread
-     * @throws UpgradeRefusedException if the plan failed its preflight checks, or another run is unfinished; nothing was changed
+     * @throws RefusedException if the plan failed its preflight checks, or another run is unfinished; nothing was changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator owns the journal
      */
     public UpgradeExecution start(UpgradePlan plan) {
@@ -112,7 +113,7 @@ public final class RollingUpgradeCoordinator {
      *
      * @param plan the plan that was started
      * @return the run, which continues in a background thread
-     * @throws UpgradeRefusedException if there is nothing to finalize or the restarts are not finished; nothing was changed
+     * @throws RefusedException if there is nothing to finalize or the restarts are not finished; nothing was changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator owns the journal
      */
     public UpgradeExecution finalizeUpgrade(UpgradePlan plan) {
@@ -124,7 +125,7 @@ public final class RollingUpgradeCoordinator {
      *
      * @param plan the plan to roll back
      * @return the run, which continues in a background thread
-     * @throws UpgradeRefusedException if no rollback is possible; nothing was changed
+     * @throws RefusedException if no rollback is possible; nothing was changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator owns the journal
      */
     public UpgradeExecution rollBack(UpgradePlan plan) {

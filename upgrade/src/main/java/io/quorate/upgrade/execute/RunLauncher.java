@@ -3,6 +3,9 @@ package io.quorate.upgrade.execute;
 
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.ClusterPin;
+import io.quorate.internal.run.RunHandle;
+import io.quorate.problem.Problem;
+import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
 import io.quorate.upgrade.internal.phase.ReleaseUpdate;
 import io.quorate.upgrade.internal.phase.UpgradeRun;
@@ -25,13 +28,13 @@ import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.HostLimits;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeListener;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.RunPhase;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -88,8 +91,8 @@ record RunLauncher(
             ProgressTracker tracker = new ProgressTracker(time, listener, secrets);
             RunContext context = new RunContext(
                     plan,
-                    RunLogins.withLoginWait(gateway, signals),
-                    lifecycle,
+                    RunLogins.withLoginWait(tracker.effects().watch(gateway), signals),
+                    tracker.effects().watch(lifecycle),
                     new ReleaseUpdate(),
                     run,
                     settings,
@@ -102,17 +105,23 @@ record RunLauncher(
                 session.close();
                 tracker.enterPhase(RunPhase.ENDED, known.get() + ": this part was already complete");
                 UpgradeResult result = new UpgradeResult(
-                        known.get(), run.runId(), time.now(), time.now(), List.of(), List.of(), List.of());
-                return new UpgradeExecution(run.runId(), signals, tracker, CompletableFuture.completedFuture(result));
+                        known.get(),
+                        run.runId(),
+                        time.now(),
+                        time.now(),
+                        List.of(),
+                        OperationResult.Changed.NOTHING,
+                        UpgradeResult.Caveats.NONE,
+                        List.of());
+                return new UpgradeExecution(run.runId(), signals, tracker, RunHandle.completed(result));
             }
             UpgradeRun upgrade = new UpgradeRun(context, canary.get(), opening.apply(context));
-            CompletableFuture<UpgradeResult> completion = new CompletableFuture<>();
-            Thread thread = new Thread(
-                    () -> upgrade.runAndComplete(session, completion), ParallelRunner.THREAD_PREFIX + run.runId());
-            thread.setDaemon(true);
-            thread.start();
-            return new UpgradeExecution(
-                    run.runId(), signals, tracker, completion.whenComplete((result, error) -> pin.close()));
+            RunHandle<UpgradeResult> handle = RunHandle.start(ParallelRunner.THREAD_PREFIX + run.runId(), () -> {
+                try (pin) {
+                    return upgrade.runAndClose(session);
+                }
+            });
+            return new UpgradeExecution(run.runId(), signals, tracker, handle);
         } catch (RuntimeException | Error e) {
             pin.close();
             session.close();
@@ -130,7 +139,7 @@ record RunLauncher(
         requireUsableHosts(plan);
         ClusterGateway gateway = gateways.apply(Optional.of(plan));
         ClusterIdCheck.findMismatch(plan, gateway, lifecycle).ifPresent(reason -> {
-            throw new UpgradeRefusedException("run the plan", List.of(reason));
+            throw RunRefusals.of("run the plan", List.of(RunProblem.of(reason, List.of(reason.message()))));
         });
         return gateway;
     }
@@ -145,7 +154,7 @@ record RunLauncher(
                         .stream())
                 .toList();
         if (!refusals.isEmpty()) {
-            throw new UpgradeRefusedException("run the plan", refusals);
+            throw RunRefusals.of("run the plan", Problem.Kind.UNSUPPORTED, refusals);
         }
     }
 
@@ -168,7 +177,8 @@ record RunLauncher(
     /** Between reading the journal and owning it, another process may have ended the run. */
     static void requireUnfinished(RunJournal now, Optional<String> runId) {
         if (runId.isPresent() && (now.isSettled() || !now.runId().equals(runId.get()))) {
-            throw new UpgradeRefusedException("resume the run", List.of("Another process has ended it meanwhile."));
+            throw RunRefusals.of(
+                    "resume the run", Problem.Kind.CONFLICT, List.of("Another process has ended it meanwhile."));
         }
     }
 
@@ -197,8 +207,9 @@ record RunLauncher(
     private static RunJournal requireCluster(RunJournal run, String clusterId) {
         String recorded = run.runValue("clusterId");
         if (!run.isSettled() && !recorded.isEmpty() && !recorded.equals(clusterId)) {
-            throw new UpgradeRefusedException(
+            throw RunRefusals.of(
                     "use the journal",
+                    Problem.Kind.CONFLICT,
                     List.of("It holds an unfinished run of cluster " + recorded + ", but this is cluster " + clusterId
                             + ". Use one journal for each cluster."));
         }

@@ -3,6 +3,7 @@ package io.quorate.upgrade.execute;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
+import io.quorate.error.RefusedException;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.phase.FeatureFinalizer;
@@ -15,16 +16,17 @@ import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.secret.PlanDigestCache;
 import io.quorate.upgrade.internal.secret.PlanKeys;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.json.UpgradePlanJson;
 import io.quorate.upgrade.plan.PreflightCheck;
-import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.Rollback;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.io.ByteArrayInputStream;
@@ -178,6 +180,7 @@ final class RunOpening {
         if (hasBegunFinalization()) {
             throw refusal(
                     START,
+                    Problem.Kind.CONFLICT,
                     "Run " + journal.runId() + " has begun its finalization, but the lifecycle does not report the"
                             + " target release for " + Text.named("node", nodesWithoutTarget())
                             + ". Check the hosts and"
@@ -186,6 +189,7 @@ final class RunOpening {
         if (!isRolling) {
             throw refusal(
                     START,
+                    Problem.Kind.CONFLICT,
                     "Run " + journal.runId() + " of the same plan has begun its rollback. State: " + state() + ". "
                             + remedy(journal));
         }
@@ -202,7 +206,7 @@ final class RunOpening {
                     START,
                     plan.preflight().blocking().stream()
                             .filter(finding -> SETTINGS_CHECKS.contains(finding.check()))
-                            .map(PreflightFinding::describe)
+                            .map(RunRefusals::problem)
                             .toList());
             journal.recordIntent(
                     JournalKey.CORRECTED_PLAN,
@@ -219,7 +223,7 @@ final class RunOpening {
     private void openFinalization() {
         if (journal.isSettled() || (!isSamePlan && changedNothing())) {
             if (!UpgradeRun.needsFinalization(plan)) {
-                throw refusal(FINALIZE, "The plan has nothing to finalize.");
+                throw refusal(FINALIZE, Problem.Kind.INVALID, "The plan has nothing to finalize.");
             }
             requireExecutable(FINALIZE);
             // The journal is lost, or the nodes were upgraded by hand. Every node's release is checked first.
@@ -232,11 +236,12 @@ final class RunOpening {
         if (mode() != Mode.FINALIZE && !journal.outcome().equals(Optional.of(Outcome.ROLLED))) {
             throw refusal(
                     FINALIZE,
+                    Problem.Kind.CONFLICT,
                     "The restarts are not finished. State of run " + journal.runId() + ": " + state() + ". "
                             + remedy(journal));
         }
         if (plan.rolls().isEmpty()) {
-            throw refusal(FINALIZE, plan.path().describe());
+            throw refusal(FINALIZE, Problem.Kind.INVALID, plan.path().describe());
         }
     }
 
@@ -261,12 +266,14 @@ final class RunOpening {
             rollback = earlier.get().refuseIfFinalizationIsIgnored(rollback, plan, isSamePlan);
         }
         if (rollback instanceof Rollback.Refused refused) {
-            List<String> reasons = new ArrayList<>(
-                    refused.problems().stream().map(Problem::message).toList());
-            if (isRunUnfinished) {
-                reasons.add("Complete the run, or call abandon(reason).");
-            }
-            throw new UpgradeRefusedException(ROLL_BACK, reasons);
+            List<RunProblem> problems = refused.problems().stream()
+                    .map(problem -> RunProblem.of(problem, List.of(problem.message())))
+                    .toList();
+            throw RunRefusals.of(
+                    ROLL_BACK,
+                    RunProblems.followedBy(
+                            problems,
+                            isRunUnfinished ? List.of("Complete the run, or call abandon(reason).") : List.of()));
         }
         Optional<KafkaVersion> previous = UpgradeRollback.undoRollOf(rollback).flatMap(Roll::version);
         RollbackRefusals refusals = new RollbackRefusals(context, isSamePlan);
@@ -279,6 +286,7 @@ final class RunOpening {
                 .ifPresent(obstacle -> {
                     throw refusal(
                             ROLL_BACK,
+                            Problem.Kind.UNSAFE,
                             obstacle + (isRunUnfinished ? " Complete the run, or call abandon(reason)." : ""));
                 });
         // If the release stays the same, the rollback consists only of restoring settings, so they must be known for
@@ -361,20 +369,21 @@ final class RunOpening {
     }
 
     private void requireExecutable(String operation) {
-        List<String> reasons = new ArrayList<>();
-        plan.preflight().blocking().forEach(finding -> reasons.add(finding.describe()));
+        List<RunProblem> problems = new ArrayList<>();
+        plan.preflight().blocking().forEach(finding -> problems.add(RunRefusals.problem(finding)));
         if (!plan.path().isOpen()) {
-            reasons.add(plan.path().describe());
+            problems.add(RunRefusals.problem(
+                    Problem.Kind.UNSUPPORTED, List.of(plan.path().describe())));
         }
         if (plan.rolls().isEmpty()) {
-            reasons.add("The plan has nothing to do.");
+            problems.add(RunRefusals.problem(Problem.Kind.INVALID, List.of("The plan has nothing to do.")));
         }
-        refuseIfAny(operation, reasons);
+        refuseIfAny(operation, problems);
     }
 
-    private static void refuseIfAny(String operation, List<String> reasons) {
-        if (!reasons.isEmpty()) {
-            throw new UpgradeRefusedException(operation, reasons);
+    private static void refuseIfAny(String operation, List<RunProblem> problems) {
+        if (!problems.isEmpty()) {
+            throw RunRefusals.of(operation, problems);
         }
     }
 
@@ -441,6 +450,7 @@ final class RunOpening {
         if (saved.isEmpty()) {
             throw refusal(
                     "resume the run",
+                    Problem.Kind.NOT_FOUND,
                     "The journal does not have the plan of run " + run.runId() + ": "
                             + PlanKeys.describe(run.runValue(PlanKeys.PLAN_KEY))
                             + ". For a migration, call resume() on it. If an earlier release began the run, plan again, and repeat the call.");
@@ -458,12 +468,13 @@ final class RunOpening {
         }
     }
 
-    private UpgradeRefusedException otherPlanRefusal(String operation) {
+    private RefusedException otherPlanRefusal(String operation) {
         String other = journal.runValue(PlanKeys.PLAN_KEY);
         Set<String> omitted = PlanKeys.changedSettingNames(other);
         omitted.removeAll(PlanKeys.changedSettingNames(key));
         return refusal(
                 operation,
+                Problem.Kind.CONFLICT,
                 "Run " + journal.runId() + " of another plan is unfinished: " + PlanKeys.describe(other) + ". State: "
                         + state() + ". "
                         + remedy(journal) + " This plan: " + PlanKeys.describe(key)
@@ -497,7 +508,7 @@ final class RunOpening {
         return UpgradeStatus.state(journal);
     }
 
-    private static UpgradeRefusedException refusal(String operation, String reason) {
-        return new UpgradeRefusedException(operation, List.of(reason));
+    private static RefusedException refusal(String operation, Problem.Kind kind, String reason) {
+        return RunRefusals.of(operation, kind, List.of(reason));
     }
 }

@@ -2,40 +2,37 @@
 package io.quorate.upgrade.execute;
 
 import io.quorate.error.OperationInterruptedException;
-import io.quorate.upgrade.internal.run.ParallelRunner;
+import io.quorate.error.StillRunningException;
+import io.quorate.internal.run.RunHandle;
+import io.quorate.internal.text.Text;
+import io.quorate.result.Execution;
 import io.quorate.upgrade.internal.run.ProgressTracker;
 import io.quorate.upgrade.internal.run.RunSignals;
 import io.quorate.upgrade.progress.UpgradeProgress;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.state.RunControl;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A handle to a run: one execution of an upgrade, restart, rollback or migration. Use it to wait, pause, approve or abort. Thread-safe. */
-public final class UpgradeExecution implements AutoCloseable {
+public final class UpgradeExecution implements Execution<UpgradeResult> {
     private static final Logger LOGGER = LoggerFactory.getLogger(UpgradeExecution.class);
-    private static final Duration DETACH_LIMIT = Duration.ofMinutes(2);
-
     private final String runId;
     private final RunSignals control;
     private final ProgressTracker tracker;
-    private final CompletableFuture<UpgradeResult> completion;
+    private final RunHandle<UpgradeResult> handle;
 
-    UpgradeExecution(
-            String runId, RunSignals control, ProgressTracker tracker, CompletableFuture<UpgradeResult> completion) {
+    UpgradeExecution(String runId, RunSignals control, ProgressTracker tracker, RunHandle<UpgradeResult> handle) {
         this.runId = runId;
         this.control = control;
         this.tracker = tracker;
-        this.completion = completion;
+        this.handle = handle;
     }
 
     /** {@return the id of the run, which stays the same when another process resumes it} */
+    @Override
     public String runId() {
         return runId;
     }
@@ -51,7 +48,7 @@ public final class UpgradeExecution implements AutoCloseable {
      */
     public void pause() {
         control.pause();
-        if (!completion.isDone()) {
+        if (!handle.isDone()) {
             tracker.setControl(RunControl.PAUSING, "the restarts in progress to finish");
         }
     }
@@ -89,23 +86,23 @@ public final class UpgradeExecution implements AutoCloseable {
      *     {@link #approve()}
      * @throws OperationInterruptedException if the calling thread is interrupted; the run continues
      */
+    @Override
     public UpgradeResult await(Duration timeout) {
-        try {
-            return completion.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException _) {
-            throw new StillRunningException(
-                    timeout, control.awaitedApproval(), progress().describe());
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new OperationInterruptedException("an upgrade");
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("The upgrade failed with an unexpected error", e.getCause());
-        }
+        return handle.await(
+                timeout,
+                "an upgrade",
+                () -> "The run did not finish within " + Text.duration(timeout) + " and is still in progress. "
+                        + control.awaitedApproval()
+                                .map(subject -> "It is waiting for your approval of " + subject
+                                        + ". Call approve() and then await again, or abort it.")
+                                .orElse("Call await again, or pause or abort it.")
+                        + " Progress: " + progress().describe());
     }
 
     /** {@return a stage that completes with the result, whether or not the run succeeded} */
+    @Override
     public CompletionStage<UpgradeResult> completion() {
-        return completion.minimalCompletionStage();
+        return handle.completion();
     }
 
     /**
@@ -120,28 +117,17 @@ public final class UpgradeExecution implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (!completion.isDone()) {
+        if (!handle.isDone()) {
             LOGGER.warn(
                     "Detaching from an unfinished upgrade. Nodes may be down: start the"
                             + " same plan again as soon as possible (runId: {}, progress: {})",
                     runId,
                     progress().describe());
             control.detach();
-            // The run cannot end before its own threads return, or while a listener holds the tracker.
-            if (!Thread.currentThread().getName().startsWith(ParallelRunner.THREAD_PREFIX)
-                    && !Thread.holdsLock(tracker)) {
-                awaitDetached();
+            // The run cannot end while a listener holds the tracker, as it may on a thread that has called pause().
+            if (!Thread.holdsLock(tracker)) {
+                handle.awaitDetached();
             }
-        }
-    }
-
-    private void awaitDetached() {
-        try {
-            completion.get(DETACH_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            LOGGER.warn("The closed run may still hold the journal; await it before you start another", e);
         }
     }
 }

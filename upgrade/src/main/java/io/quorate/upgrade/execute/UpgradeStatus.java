@@ -80,7 +80,7 @@ public final class UpgradeStatus {
 
     /**
      * {@return the outcome of the {@linkplain #phase() latest phase}} The result is empty if that phase is still running, or if the process
-     * that ran it died. The outcome of an abandoned run is {@code ABORTED}.
+     * that ran it died. The outcome of an abandoned run is {@code ABANDONED}.
      */
     public Optional<Outcome> outcome() {
         return outcome;

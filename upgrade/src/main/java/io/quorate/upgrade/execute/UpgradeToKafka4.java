@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.migration.MigrationJournal;
 import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunJournal;
@@ -67,8 +68,9 @@ final class UpgradeToKafka4 {
                 break;
             }
             if (previous.equals(Optional.of(next.way().part()))) {
-                throw new UpgradeRefusedException(
+                throw RunRefusals.of(
                         "continue to " + target,
+                        Problem.Kind.FAILED,
                         List.of("The previous part completed, but the cluster's state does not reflect that: "
                                 + next.way().describe()));
             }

@@ -2,7 +2,10 @@
 package io.quorate.upgrade.execute;
 
 import io.quorate.cluster.Observed;
+import io.quorate.error.RefusedException;
+import io.quorate.error.StillRunningException;
 import io.quorate.internal.context.FeatureContext;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.QuorumClient;
 import io.quorate.upgrade.internal.migration.MigrationAccess;
 import io.quorate.upgrade.internal.migration.MigrationJournal;
@@ -116,7 +119,7 @@ public final class ZooKeeperMigration {
      *
      * @param plan the plan to run. After a crash, pass the same plan or a new plan
      * @return the run, which continues in a background thread
-     * @throws UpgradeRefusedException if the plan failed its preflight checks, or another run is unfinished; nothing was changed
+     * @throws RefusedException if the plan failed its preflight checks, or another run is unfinished; nothing was changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator owns the journal
      */
     public UpgradeExecution start(MigrationPlan plan) {
@@ -135,7 +138,7 @@ public final class ZooKeeperMigration {
      *
      * @param plan the plan that was started, or a new one
      * @return the run, which continues in a background thread
-     * @throws UpgradeRefusedException if another run is unfinished; nothing was changed
+     * @throws RefusedException if another run is unfinished; nothing was changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator owns the journal
      */
     public UpgradeExecution finalizeMigration(MigrationPlan plan) {
@@ -176,7 +179,7 @@ public final class ZooKeeperMigration {
      *
      * @param plan the plan that was started, or a new one
      * @return the run, which continues in a background thread
-     * @throws UpgradeRefusedException if the migration is finalized, or another run is unfinished; nothing was changed
+     * @throws RefusedException if the migration is finalized, or another run is unfinished; nothing was changed
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator owns the journal
      */
     public UpgradeExecution rollBack(MigrationPlan plan) {
@@ -188,7 +191,7 @@ public final class ZooKeeperMigration {
      * The run uses a new plan from {@link #plan}. This method never begins a new finalization.
      *
      * @return the resumed run, which keeps its id; empty if there is no run to resume
-     * @throws UpgradeRefusedException if the unfinished run does not belong to this migration, or if the request changes the settings of an
+     * @throws RefusedException if the unfinished run does not belong to this migration, or if the request changes the settings of an
      *     unfinished {@link #start}, and they fail the checks described there
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if the process that owns the run is still alive
      */
@@ -218,7 +221,7 @@ public final class ZooKeeperMigration {
      * @return how each run ended, in order. The last outcome is normally {@link Outcome#FINISHED}. If a run does not succeed, for example
      *     because it is blocked, no further run starts. The list is empty if an earlier call has already completed all three parts
      * @throws IllegalArgumentException if the target is older than Kafka 4.0
-     * @throws UpgradeRefusedException if the next part cannot start; that part changed nothing
+     * @throws RefusedException if the next part cannot start; that part changed nothing
      * @throws io.quorate.upgrade.journal.JournalOwnershipException if another coordinator owns the journal
      * @throws StillRunningException if a run exceeds the timeout; the run continues
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted; any run in progress continues
@@ -236,8 +239,9 @@ public final class ZooKeeperMigration {
         if (!plan.request().voters().equals(observer.request().voters())) {
             // Another cluster has other controllers too, and then the cluster is the cause to name.
             coordinator.launcher().requireClusterAndHostsOf(asUpgradePlan(plan));
-            throw new UpgradeRefusedException(
+            throw RunRefusals.of(
                     MigrationOpening.describe(mode),
+                    Problem.Kind.INVALID,
                     List.of("The plan is for controllers " + plan.request().voters() + ", but the observer is for "
                             + observer.request().voters() + ". Use the same request for both."));
         }

@@ -8,6 +8,8 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.Quorums;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.secret.Secrets;
 import java.time.Duration;
 import java.util.Map;
@@ -120,7 +122,7 @@ public final class QuorumClient implements AutoCloseable {
             return call(client -> new AdminCalls(client, callTimeout)
                     .configs()
                     .describe(resources, key -> key, QuorumClient::dynamicValues)
-                    .observed(ConfigResource::name));
+                    .observed(resource -> new Subject.Other(resource.name())));
         } catch (KafkaException e) {
             return Observed.unavailable(AdminErrors.gap("configs at the controllers", e));
         }
@@ -155,7 +157,10 @@ public final class QuorumClient implements AutoCloseable {
             return Observed.unavailable(
                     AdminErrors.classify(e) == AdminErrors.Kind.DENIED
                             ? AdminErrors.gap("quorum", e)
-                            : new Gap("quorum", Gap.Category.UNREACHABLE, AdminErrors.reason(e)));
+                            : new Gap(
+                                    Gap.Category.UNREACHABLE,
+                                    AdminErrors.problem(new Subject.Other("quorum"), e)
+                                            .withKind(Problem.Kind.UNREACHABLE)));
         }
     }
 

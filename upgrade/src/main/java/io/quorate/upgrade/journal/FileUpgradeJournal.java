@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.journal;
 
+import io.quorate.error.JournalException;
 import io.quorate.internal.file.FileLease;
 import io.quorate.internal.file.JournalFile;
 import java.io.IOException;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.journal;
 
+import io.quorate.error.JournalException;
 import java.util.List;
 
 /**

@@ -41,16 +41,35 @@ public sealed interface UpgradeEvent {
         }
     }
 
+    /** The run is waiting. Emitted when the reasons change, not on every poll. */
+    sealed interface Holding extends UpgradeEvent {
+        /** {@return the reasons} */
+        String why();
+
+        @Override
+        default String describe() {
+            return "waiting for: " + why();
+        }
+    }
+
     /**
-     * The run is waiting because it is unsafe to continue. Emitted when the reasons change, not on every poll.
+     * The run is waiting because it is unsafe to continue, or because it is paused.
      *
      * @param at the time of the event
      * @param why the reasons
      */
-    record Holding(Instant at, String why) implements UpgradeEvent {
+    record Waiting(Instant at, String why) implements Holding {}
+
+    /**
+     * The run has begun to wait for {@code approve()} or {@code abort()}, which the listener may call itself.
+     *
+     * @param at the time of the event
+     * @param what what is to be approved, such as {@code the first broker restart (node 1)}
+     */
+    record AwaitingApproval(Instant at, String what) implements Holding {
         @Override
-        public String describe() {
-            return "waiting for: " + why;
+        public String why() {
+            return "approval of " + what;
         }
     }
 

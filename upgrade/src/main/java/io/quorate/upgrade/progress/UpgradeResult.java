@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.progress;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.result.ResultJson;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
 import io.quorate.result.OperationResult;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,8 +21,11 @@ import java.util.List;
  * @param runId the id of the run, unchanged after a resume
  * @param began when the call that produced this result began
  * @param ended when that call ended
- * @param reasons why the run stopped, and what to do; empty on success
- * @param warnings problems that did not stop the run
+ * @param problems why the run stopped, and what to do; empty on success
+ * @param changed what this call has changed, whatever earlier calls of the run did. It is {@code NOTHING} if the call has stopped, updated
+ *     and started no node, and written nothing to the cluster; its claims, probes and canary topic do not count. It is {@code UNKNOWN} if
+ *     the call detached or was fenced during a restart, or if its last change was not confirmed
+ * @param caveats what did not stop the run, but needs attention
  * @param timings the duration of each node restart that the call completed, in order
  */
 public record UpgradeResult(
@@ -31,8 +33,9 @@ public record UpgradeResult(
         String runId,
         Instant began,
         Instant ended,
-        List<String> reasons,
-        List<String> warnings,
+        List<RunProblem> problems,
+        OperationResult.Changed changed,
+        Caveats caveats,
         List<NodeTiming> timings)
         implements OperationResult {
     /** How a run can end. */
@@ -56,13 +59,34 @@ public record UpgradeResult(
          */
         DETACHED,
         /** Another process has taken over the execution of the run. */
-        FENCED
+        FENCED,
+        /**
+         * The run was given up with {@code abandon(reason)}, and cannot be resumed. Only the status of a run has this outcome, and never
+         * the result of a call.
+         */
+        ABANDONED
+    }
+
+    /**
+     * What did not stop a run, but needs attention.
+     *
+     * @param warnings the sentences for the operator
+     * @param unverified the checks that could not be made; most of them are among the warnings too
+     */
+    public record Caveats(List<String> warnings, List<Problem> unverified) {
+        /** No warning, and nothing unverified. */
+        public static final Caveats NONE = new Caveats(List.of(), List.of());
+
+        /** Copies the lists. */
+        public Caveats {
+            warnings = List.copyOf(warnings);
+            unverified = List.copyOf(unverified);
+        }
     }
 
     /** Copies the lists. */
     public UpgradeResult {
-        reasons = List.copyOf(reasons);
-        warnings = List.copyOf(warnings);
+        problems = List.copyOf(problems);
         timings = List.copyOf(timings);
     }
 
@@ -77,20 +101,25 @@ public record UpgradeResult(
         return outcome == Outcome.ROLLED || outcome == Outcome.FINISHED || outcome == Outcome.ROLLED_BACK;
     }
 
+    /** {@return sentences about troubles that did not stop the run} */
+    public List<String> warnings() {
+        return caveats.warnings();
+    }
+
+    /** {@return what the call could not check, such as the certificate of a controller or the pending edits of a node} */
     @Override
-    @CanIgnoreReturnValue
-    public UpgradeResult throwIfFailed() {
-        OperationResult.super.throwIfFailed();
-        return this;
+    public List<Problem> unverified() {
+        return caveats.unverified();
     }
 
     @Override
     public String describe() {
         StringBuilder text = new StringBuilder("Run " + runId + ": " + outcome + " after " + Text.elapsed(duration()));
-        Repeats.similar(reasons).forEach(reason -> text.append("\n- ").append(reason));
-        warnings.forEach(warning -> text.append("\nwarning: ").append(warning));
+        Repeats.similar(RunProblem.sentencesOf(problems))
+                .forEach(reason -> text.append("\n- ").append(reason));
+        warnings().forEach(warning -> text.append("\nwarning: ").append(warning));
         timings.forEach(timing -> text.append("\n").append(timing.describe()));
-        return Reasons.from(text.toString(), reasons.stream());
+        return text.toString();
     }
 
     /**
@@ -104,8 +133,8 @@ public record UpgradeResult(
                 .put("runId", runId)
                 .put("began", began)
                 .put("ended", ended)
-                .put("reasons", reasons)
-                .put("warnings", warnings)
+                .put("reasons", RunProblem.sentencesOf(problems))
+                .put("warnings", warnings())
                 .put(
                         "timings",
                         JsonParts.array(

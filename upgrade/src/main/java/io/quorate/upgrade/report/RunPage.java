@@ -24,6 +24,7 @@ import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.DisplayNames;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.NodeTiming;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult;
 import j2html.tags.DomContent;
 import java.util.ArrayList;
@@ -65,8 +66,8 @@ final class RunPage {
         List<DomContent> parts = new ArrayList<>();
         parts.add(h2(result.began() + ", " + Text.elapsedTenths(result.duration())));
         parts.add(badge(result));
-        if (!result.reasons().isEmpty()) {
-            parts.add(ul(each(result.reasons(), reason -> li(reason))));
+        if (!result.problems().isEmpty()) {
+            parts.add(ul(each(RunProblem.sentencesOf(result.problems()), reason -> li(reason))));
         }
         if (!result.warnings().isEmpty()) {
             parts.add(p("Warnings"));

@@ -20,6 +20,7 @@ import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.Parallelism;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeEvent;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.testcluster.TestClusterLifecycle;
@@ -146,7 +147,7 @@ public final class UpgradeBenchmark {
                 .build();
         return () -> {
             UpgradeResult result = coordinator.start(plan).await(Duration.ofMinutes(15));
-            if (!result.reasons().isEmpty()) {
+            if (!RunProblem.sentencesOf(result.problems()).isEmpty()) {
                 throw new IllegalStateException(result.describe());
             }
         };

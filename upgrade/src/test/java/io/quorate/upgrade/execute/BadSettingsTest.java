@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import static io.quorate.upgrade.progress.SuccessfulRuns.successful;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +10,7 @@ import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
@@ -81,7 +83,7 @@ class BadSettingsTest {
         UpgradePlan plan = simulation.restart(KEY, "new");
         simulation.start(plan).throwIfFailed();
 
-        assertThat(simulation.rollBack(plan).throwIfFailed().describe()).contains(warning);
+        assertThat(successful(simulation.rollBack(plan)).describe()).contains(warning);
 
         assertThat(cluster.node(1).files).containsEntry(KEY, keepsSettings ? "${file:/site:selector}" : "resolved");
     }
@@ -99,7 +101,7 @@ class BadSettingsTest {
         };
         assertThat(simulation.start(plan).outcome()).isEqualTo(Outcome.BLOCKED);
 
-        assertThat(simulation.rollBack(plan).throwIfFailed().describe()).contains("topics t6 and t7 may stall");
+        assertThat(successful(simulation.rollBack(plan)).describe()).contains("topics t6 and t7 may stall");
 
         assertThat(cluster.nodes.values()).allMatch(node -> node.running && node.loaded.isEmpty());
     }
@@ -112,7 +114,7 @@ class BadSettingsTest {
 
         UpgradeResult result = simulation.start(bad);
 
-        assertThat(String.join(" ", result.reasons()))
+        assertThat(String.join(" ", RunProblem.sentencesOf(result.problems())))
                 .contains("cannot be restored", "is down", "Invalid value [hidden]")
                 .doesNotContain(SimulatedLifecycle.FATAL);
         assertThatThrownBy(() -> simulation.rollBack(bad))

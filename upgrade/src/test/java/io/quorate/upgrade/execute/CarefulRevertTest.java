@@ -9,7 +9,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
-import io.quorate.upgrade.journal.JournalException;
+import io.quorate.error.JournalException;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.LifecycleException;
@@ -20,6 +20,7 @@ import io.quorate.upgrade.plan.SafetyLevel;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.lang.reflect.Proxy;
@@ -371,7 +372,7 @@ class CarefulRevertTest {
         UpgradeResult result = simulation.start(simulation.restart("ssl.client.auth", SimulatedLifecycle.LOCKED));
 
         assertThat(cluster.nodes.values()).allMatch(node -> node.running && !node.refusesLogins());
-        assertThat(result.reasons())
+        assertThat(RunProblem.sentencesOf(result.problems()))
                 .anyMatch(
                         reason -> reason.contains(wereIgnoredBefore ? "previous settings again" : "log.retention.ms"));
     }

@@ -5,15 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.Endpoint;
+import io.quorate.error.JournalException;
+import io.quorate.error.RefusedException;
 import io.quorate.upgrade.internal.migration.MigrationJournal;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
-import io.quorate.upgrade.journal.JournalException;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.MigrationRequest;
 import io.quorate.upgrade.migration.plan.MigrationSettings;
 import io.quorate.upgrade.migration.state.BrokerMode;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeEvent;
 import io.quorate.upgrade.progress.UpgradeResult;
 import java.time.Duration;
@@ -173,9 +175,10 @@ final class CheckedMigration {
         String said;
         try {
             said = call.get().stream()
-                    .map(result -> result.outcome() + " " + result.reasons() + result.warnings())
+                    .map(result ->
+                            result.outcome() + " " + RunProblem.sentencesOf(result.problems()) + result.warnings())
                     .reduce("FINISHED", (earlier, later) -> later);
-        } catch (UpgradeRefusedException | JournalException refused) {
+        } catch (RefusedException | JournalException refused) {
             said = "refused: " + refused.getMessage();
             assertThat(name.equals("TO_KAFKA_4") || operator.calls.isEmpty())
                     .as(said)

@@ -4,6 +4,7 @@ package io.quorate.upgrade.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.error.RefusedException;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
@@ -163,7 +164,7 @@ class ControlledRunTest {
                 .plan(simulation.survey());
 
         assertThatThrownBy(() -> simulation.coordinator().build().start(unchecked))
-                .isInstanceOf(UpgradeRefusedException.class)
+                .isInstanceOf(RefusedException.class)
                 .hasMessageContaining("availability FAILED");
         assertThat(simulation.cluster().rounds).isEmpty();
     }
@@ -181,11 +182,11 @@ class ControlledRunTest {
                 .plan(simulation.survey());
 
         assertThatThrownBy(() -> simulation.coordinator().build().start(other))
-                .isInstanceOf(UpgradeRefusedException.class)
+                .isInstanceOf(RefusedException.class)
                 .hasMessageContaining("to 4.3.1")
                 .hasMessageContaining("to 4.2.1");
         assertThatThrownBy(() -> simulation.coordinator().build().finalizeUpgrade(plan))
-                .isInstanceOf(UpgradeRefusedException.class)
+                .isInstanceOf(RefusedException.class)
                 .hasMessageContaining("ABORTED");
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
+import io.quorate.error.RefusedException;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
@@ -76,7 +77,7 @@ class CorrectedMigrationTest {
         crashFirstStart(request());
 
         assertThatThrownBy(() -> operator.resume(plan(withAnonymous())))
-                .isInstanceOf(UpgradeRefusedException.class)
+                .isInstanceOf(RefusedException.class)
                 .hasMessageContaining("User:ANONYMOUS is a super user");
 
         MigrationPlan accepted = plan(withAnonymous().override(PreflightCheck.ANONYMOUS_ACCESS, "firewall"));
@@ -225,7 +226,7 @@ class CorrectedMigrationTest {
     private void assertRefused(MigrationRequest.Builder request, String reason) {
         operator.calls.clear();
         assertThatThrownBy(() -> operator.run(plan(request), Mode.ROLL))
-                .isInstanceOf(UpgradeRefusedException.class)
+                .isInstanceOf(RefusedException.class)
                 .hasMessageContaining(reason);
         assertThat(operator.calls).isEmpty();
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import static io.quorate.upgrade.progress.SuccessfulRuns.successful;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -303,7 +304,7 @@ class DynamicDefaultsTest {
         UpgradePlan corrected = plan(hours(correctedHours));
         simulation.start(corrected).throwIfFailed();
 
-        assertThat(simulation.rollBack(corrected).throwIfFailed().warnings()).isEmpty();
+        assertThat(successful(simulation.rollBack(corrected)).warnings()).isEmpty();
         assertThat(cluster.dynamic.values()).containsOnly(millis(720));
     }
 

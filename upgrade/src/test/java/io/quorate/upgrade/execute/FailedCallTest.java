@@ -11,6 +11,7 @@ import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -79,7 +80,8 @@ class FailedCallTest {
 
                 UpgradeResult result = trial.run(scenario.mode);
 
-                String when = "call " + index + ", " + calls.get(index) + ", " + part + ": " + result.reasons();
+                String when = "call " + index + ", " + calls.get(index) + ", " + part + ": "
+                        + RunProblem.sentencesOf(result.problems());
                 assertThat(trial.faults.failedAt).as(when).isNotNegative();
                 assertThat(result.outcome()).as(when).isEqualTo(ENDS.get(scenario.mode));
                 assertThat(trial.state()).as(when).isEqualTo(clean.state());

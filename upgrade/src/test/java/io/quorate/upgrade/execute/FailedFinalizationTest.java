@@ -4,6 +4,7 @@ package io.quorate.upgrade.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.error.RefusedException;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
@@ -18,6 +19,7 @@ import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.internal.ChangeObstacles;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -76,7 +78,7 @@ class FailedFinalizationTest {
         assertThat(finalizeWith(plan, failing(simulation, Fault.REFUSED)).outcome())
                 .isEqualTo(Outcome.BLOCKED);
 
-        assertThatThrownBy(() -> simulation.rollBack(plan)).isInstanceOf(UpgradeRefusedException.class);
+        assertThatThrownBy(() -> simulation.rollBack(plan)).isInstanceOf(RefusedException.class);
 
         finalizeWith(plan, simulation.lifecycle()).requireSuccess();
         assertThat(simulation.cluster().nodes.values()).noneMatch(node -> node.loaded.containsKey(PROTOCOL));
@@ -97,7 +99,7 @@ class FailedFinalizationTest {
         assertThat(finalizeWith(plan, failing(simulation, Fault.REFUSED)).outcome())
                 .isEqualTo(Outcome.BLOCKED);
 
-        assertThatThrownBy(() -> current.rollBack(plan)).isInstanceOf(UpgradeRefusedException.class);
+        assertThatThrownBy(() -> current.rollBack(plan)).isInstanceOf(RefusedException.class);
     }
 
     @Test
@@ -114,7 +116,8 @@ class FailedFinalizationTest {
 
         assertThat(new ChangeObstacles(refusing, plan, plan.nodeIds()).ofAllRolls())
                 .containsExactly(obstacle);
-        assertThat(finalizeWith(plan, refusing).reasons()).contains(obstacle);
+        assertThat(RunProblem.sentencesOf(finalizeWith(plan, refusing).problems()))
+                .contains(obstacle);
 
         assertThat(simulation.cluster().rounds).isEmpty();
         simulation.rollBack(plan).requireSuccess();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import static io.quorate.upgrade.progress.SuccessfulRuns.successful;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.ConfigSet;
@@ -82,11 +83,10 @@ class FollowerCheckTest {
     }
 
     private long seconds(UnaryOperator<RollingUpgradeCoordinator.Builder> settings) {
-        UpgradeResult result = settings.apply(simulation.coordinator())
+        UpgradeResult result = successful(settings.apply(simulation.coordinator())
                 .build()
                 .start(plainRestart())
-                .await(Duration.ofMinutes(1))
-                .throwIfFailed();
+                .await(Duration.ofMinutes(1)));
         assertThat(result.warnings()).isEmpty();
         return result.duration().toSeconds();
     }
@@ -492,7 +492,7 @@ class FollowerCheckTest {
         assertThat(cluster.rounds).containsExactly(Set.of(2));
 
         if (rollsBack) {
-            assertThat(simulation.rollBack(plan).throwIfFailed().describe())
+            assertThat(successful(simulation.rollBack(plan)).describe())
                     .contains("Could not verify that broker 2 works");
         } else {
             cluster.highWatermark = () -> committed;

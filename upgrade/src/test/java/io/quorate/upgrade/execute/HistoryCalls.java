@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.error.RefusedException;
 import io.quorate.upgrade.execute.HistoryJudge.Invariant;
 import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult;
 import java.time.Duration;
 import java.util.Optional;
@@ -34,10 +36,11 @@ record HistoryCalls(Simulation simulation, HistoryTroubles troubles, HistoryJudg
                 .polling(Duration.ofSeconds(1), 2);
         try {
             UpgradeResult result = launch.apply(coordinator).await(Duration.ofMinutes(1));
-            log.accept("-> " + result.outcome() + " " + result.reasons() + ", warnings " + result.warnings());
+            log.accept("-> " + result.outcome() + " " + RunProblem.sentencesOf(result.problems()) + ", warnings "
+                    + result.warnings());
             judge.judgeResult(result);
             return Optional.of(result);
-        } catch (UpgradeRefusedException refused) {
+        } catch (RefusedException refused) {
             log.accept("-> refused: " + refused.getMessage());
         } catch (KillingJournal.Killed | RuntimeException e) {
             if (e instanceof KillingJournal.Killed || e.getCause() instanceof KillingJournal.Killed) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import static io.quorate.upgrade.progress.SuccessfulRuns.successful;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Observed;
@@ -9,6 +10,7 @@ import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -55,7 +57,9 @@ class HostOutageTest {
     void firstSaysWhichNodeItLeftStopped(String call, boolean arrives) {
         UpgradeResult result = withOutage(call, arrives, Duration.ofHours(1));
 
-        assertThat(result.reasons().getFirst()).startsWith("Node 2 ").contains("left stopped");
+        assertThat(RunProblem.sentencesOf(result.problems()).getFirst())
+                .startsWith("Node 2 ")
+                .contains("left stopped");
         assertThat(result.duration()).isLessThan(Duration.ofMinutes(15));
         simulation.start(plan).throwIfFailed();
     }
@@ -80,8 +84,7 @@ class HostOutageTest {
 
     @Test
     void warnsOfAUnitThatStaysDown() {
-        assertThat(answering("loggedErrors", "quorate-node: unit connect is down")
-                        .throwIfFailed()
+        assertThat(successful(answering("loggedErrors", "quorate-node: unit connect is down"))
                         .warnings())
                 .contains("On the host of node 2, unit connect is down.");
     }

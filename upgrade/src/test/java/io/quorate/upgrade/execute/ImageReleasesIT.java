@@ -10,10 +10,12 @@ import io.fabric8.kubernetes.client.server.mock.KubernetesCrudDispatcher;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 import io.fabric8.mockwebserver.Context;
 import io.fabric8.mockwebserver.MockWebServer;
+import io.quorate.error.RefusedException;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.net.InetAddress;
@@ -132,7 +134,8 @@ class ImageReleasesIT {
         sets.contents.put(wrong, KafkaVersion.of("4.2.2"));
         UpgradePlan plan = plan(tag.image.apply("4.3.1"), "4.3.1");
         sets.newImage = wrong;
-        assertThat(await(coordinator().start(plan)).reasons()).anyMatch(reason -> reason.contains("expected 4.3.1"));
+        assertThat(RunProblem.sentencesOf(await(coordinator().start(plan)).problems()))
+                .anyMatch(reason -> reason.contains("expected 4.3.1"));
 
         sets.newImage = tag.image.apply("4.3.1");
         startUntil(plan, NEVER);
@@ -167,7 +170,7 @@ class ImageReleasesIT {
         UpgradePlan plan = plan(tag.image.apply("4.2.2"), "4.2.2");
 
         assertThatThrownBy(() -> await(coordinator().rollBack(plan)).requireSuccess())
-                .isInstanceOf(UpgradeRefusedException.class)
+                .isInstanceOf(RefusedException.class)
                 .hasMessageContaining("source(");
 
         assertThat(sets.imagesOfPods.values()).containsOnly(tag.image.apply("4.2.1"));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import static io.quorate.upgrade.progress.SuccessfulRuns.successful;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.ConfigSet;
@@ -81,7 +82,7 @@ class KeptRetentionTest {
         UpgradePlan plan = finishRestart(Map.of(HOURS, "720"));
         ageRecords(6);
 
-        assertThat(simulation.rollBack(plan).throwIfFailed().warnings()).isEmpty();
+        assertThat(successful(simulation.rollBack(plan)).warnings()).isEmpty();
         assertEveryNodeHas(Map.of());
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import static io.quorate.upgrade.progress.SuccessfulRuns.successful;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.ConfigValue;
@@ -135,7 +136,7 @@ class ListenerValuesTest {
 
     /** Omits the warning that every roll gets here, because the simulated quorum reports no endpoints. {@link LostQuorumTest} covers it. */
     private List<String> warnings(String key, String value) {
-        return simulation.start(simulation.restart(key, value)).throwIfFailed().warnings().stream()
+        return successful(simulation.start(simulation.restart(key, value))).warnings().stream()
                 .filter(text -> !text.contains("the quorum does not report its endpoints"))
                 .toList();
     }

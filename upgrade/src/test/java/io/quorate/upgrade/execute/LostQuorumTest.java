@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import static io.quorate.upgrade.progress.SuccessfulRuns.successful;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -546,7 +547,7 @@ class LostQuorumTest {
         scene.set("listener.security.protocol.map", "CONTROLLER:" + protocol);
         scene.reportsEndpoints = false;
 
-        assertThat(scene.start("renewed").throwIfFailed().warnings())
+        assertThat(successful(scene.start("renewed")).warnings())
                 .filteredOn(warning -> warning.contains("were not checked"))
                 .hasSize(count);
     }

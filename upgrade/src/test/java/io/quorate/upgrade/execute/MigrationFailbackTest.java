@@ -12,6 +12,7 @@ import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.migration.state.MigrationSigns;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -179,7 +180,8 @@ class MigrationFailbackTest {
         operator.run(Mode.ROLL, Outcome.ROLLED);
         hosts.storageVersion = node -> Optional.of(node == 2 ? 1 : 0);
 
-        assertThat(operator.run(Mode.ROLL_BACK, Outcome.BLOCKED).reasons())
+        assertThat(RunProblem.sentencesOf(
+                        operator.run(Mode.ROLL_BACK, Outcome.BLOCKED).problems()))
                 .singleElement()
                 .asString()
                 .contains("broker 2 has a log directory that was formatted for KRaft", "broker.id=2");

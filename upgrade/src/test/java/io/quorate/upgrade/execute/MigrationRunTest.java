@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.architecture.Sweeps;
+import io.quorate.error.RefusedException;
 import io.quorate.upgrade.internal.migration.MigrationAccess;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.journal.UpgradeJournal;
@@ -139,7 +140,7 @@ class MigrationRunTest {
         SimulatedMigration migration = new SimulatedMigration();
         run(migration, Mode.ROLL);
 
-        assertThatExceptionOfType(UpgradeRefusedException.class)
+        assertThatExceptionOfType(RefusedException.class)
                 .isThrownBy(() -> migration.simulation.coordinator().build().start(migration.simulation.plan()))
                 .withMessageContaining("from ZooKeeper to KRaft");
     }

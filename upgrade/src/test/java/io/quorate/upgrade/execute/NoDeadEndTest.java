@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import static io.quorate.upgrade.progress.SuccessfulRuns.successful;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -70,8 +71,7 @@ class NoDeadEndTest {
         cluster.nodes.remove(retired.nodeId);
         simulation.addBroker(Simulation.NEW);
 
-        assertThat(simulation.rollBack(four).throwIfFailed().describe())
-                .contains("Broker 4 is no longer in the cluster");
+        assertThat(successful(simulation.rollBack(four)).describe()).contains("Broker 4 is no longer in the cluster");
 
         assertThat(cluster.nodes.values()).hasSize(4).allMatch(node -> node.runs.equals(Simulation.OLD));
     }
@@ -115,7 +115,7 @@ class NoDeadEndTest {
     void aChangedTopicConfigIsAWarning() {
         simulation.lifecycle().misfortune = node -> cluster.minIsr = 1;
 
-        assertThat(simulation.start(plan).throwIfFailed().warnings())
+        assertThat(successful(simulation.start(plan)).warnings())
                 .anyMatch(warning -> warning.contains("changed from 2 to 1"));
     }
 
@@ -125,7 +125,7 @@ class NoDeadEndTest {
         simulation.lifecycle().misfortune = node -> cluster.minIsr = 1;
 
         assertThat(simulation.start(plan).describe()).contains("BLOCKED", "changed from 2 to 1", "repeat the call");
-        assertThat(simulation.start(plan).throwIfFailed().warnings())
+        assertThat(successful(simulation.start(plan)).warnings())
                 .anyMatch(warning -> warning.contains("changed from 2 to 1"));
     }
 

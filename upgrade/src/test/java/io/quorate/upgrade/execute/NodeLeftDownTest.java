@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import static io.quorate.upgrade.progress.SuccessfulRuns.successful;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.upgrade.plan.UpgradePlan;
@@ -25,7 +26,7 @@ class NodeLeftDownTest {
     void waitsForASlowShutdown() {
         simulation.lifecycle().shutdown = Duration.ofMinutes(8);
 
-        assertThat(simulation.start(plan).throwIfFailed().warnings())
+        assertThat(successful(simulation.start(plan)).warnings())
                 .hasSize(3)
                 .allMatch(warning -> warning.contains("not confirmed in time"));
         assertThat(cluster.violations).isEmpty();
@@ -92,7 +93,7 @@ class NodeLeftDownTest {
                 node -> cluster.partitions.getFirst().lagging.put(node, end);
         cluster.bytesBehind = () -> end - cluster.nanos();
 
-        assertThat(simulation.start(plan).throwIfFailed().duration()).isGreaterThan(Duration.ofMinutes(40));
+        assertThat(successful(simulation.start(plan)).duration()).isGreaterThan(Duration.ofMinutes(40));
     }
 
     @Test
@@ -100,7 +101,7 @@ class NodeLeftDownTest {
         bootsFor(Duration.ofMinutes(40));
         simulation.lifecycle().brokerState = node -> Optional.of(2.0);
 
-        assertThat(simulation.start(plan).throwIfFailed().duration()).isGreaterThan(Duration.ofMinutes(40));
+        assertThat(successful(simulation.start(plan)).duration()).isGreaterThan(Duration.ofMinutes(40));
     }
 
     @Test
@@ -108,7 +109,7 @@ class NodeLeftDownTest {
         bootsFor(Duration.ofMinutes(40));
         simulation.lifecycle().log = node -> loaded(cluster.logEnd);
 
-        assertThat(simulation.start(plan).throwIfFailed().duration()).isGreaterThan(Duration.ofMinutes(40));
+        assertThat(successful(simulation.start(plan)).duration()).isGreaterThan(Duration.ofMinutes(40));
     }
 
     @Test
@@ -146,7 +147,7 @@ class NodeLeftDownTest {
         cluster.node(2).recovery = Duration.ofMinutes(90);
         recoversInANewProcessEvery(Duration.ofMinutes(minutesPerProcess), crashes);
 
-        assertThat(simulation.start(plan).throwIfFailed().duration()).isGreaterThan(Duration.ofMinutes(90));
+        assertThat(successful(simulation.start(plan)).duration()).isGreaterThan(Duration.ofMinutes(90));
     }
 
     private void recoversInANewProcessEvery(Duration lifetime, int crashes) {

@@ -4,9 +4,11 @@ package io.quorate.upgrade.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.quorate.upgrade.journal.JournalException;
+import io.quorate.error.JournalException;
+import io.quorate.error.RefusedException;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.UpgradePlan;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -151,11 +153,11 @@ class OperatorProperties {
                     current = plan;
                     return run;
                 });
-                history.add(name + result.outcome() + result.reasons() + snapshot());
+                history.add(name + result.outcome() + RunProblem.sentencesOf(result.problems()) + snapshot());
                 assertThat(cluster.clusterId).isEqualTo(plan.clusterId());
                 check(call, plan, result, before);
                 return result.isSuccess();
-            } catch (UpgradeRefusedException | JournalException refused) {
+            } catch (RefusedException | JournalException refused) {
                 history.add(name + refused.getMessage());
                 assertThat(snapshot()).as("a refusal changes nothing").isEqualTo(before);
             } catch (KillingJournal.Killed _) {

@@ -11,6 +11,7 @@ import io.quorate.upgrade.plan.SafetyLevel;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +44,8 @@ class OtherBrokersTest {
         UpgradeResult result = simulation.start(plan);
 
         assertThat(stops).as(result.describe()).doesNotHaveDuplicates();
-        assertThat(result.reasons().getFirst()).contains("no leader", "broker " + dead.getFirst().nodeId);
+        assertThat(RunProblem.sentencesOf(result.problems()).getFirst())
+                .contains("no leader", "broker " + dead.getFirst().nodeId);
         assertThat(result.describe()).contains("BLOCKED").doesNotContain("to rejoin");
 
         dead.getFirst().start(cluster.nanos());
@@ -65,7 +67,7 @@ class OtherBrokersTest {
 
         UpgradeResult result = simulation.start(plan);
 
-        assertThat(result.reasons().getFirst()).contains("to rejoin");
+        assertThat(RunProblem.sentencesOf(result.problems()).getFirst()).contains("to rejoin");
         assertThat(List.of(1, 2)).noneMatch(node -> cluster.node(node).loaded.containsKey(KEY));
     }
 

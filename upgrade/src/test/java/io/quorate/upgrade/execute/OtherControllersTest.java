@@ -13,6 +13,7 @@ import io.quorate.upgrade.plan.RestartPolicy.QuorumRule;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,7 +51,8 @@ class OtherControllersTest {
         UpgradeResult result = simulation.start(plan);
 
         assertThat(stops).hasSize(1);
-        assertThat(result.reasons().getFirst()).contains(cause, String.valueOf(dead.getFirst().nodeId));
+        assertThat(RunProblem.sentencesOf(result.problems()).getFirst())
+                .contains(cause, String.valueOf(dead.getFirst().nodeId));
         assertThat(result.describe()).contains("BLOCKED").doesNotContain("to rejoin");
 
         dead.forEach(node -> node.start(cluster.nanos()));

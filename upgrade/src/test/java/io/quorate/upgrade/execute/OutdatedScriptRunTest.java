@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.quorate.architecture.ReleasedFile;
+import io.quorate.error.RefusedException;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
@@ -91,7 +92,7 @@ class OutdatedScriptRunTest {
     }
 
     private static void assertRefused(ThrowingCallable call) {
-        assertThatExceptionOfType(UpgradeRefusedException.class)
+        assertThatExceptionOfType(RefusedException.class)
                 .isThrownBy(call)
                 .withMessageContainingAll("found script=4", "install -m 755 quorate-node");
     }

@@ -10,6 +10,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
+import io.quorate.error.RefusedException;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.HostFacts;
 import io.quorate.upgrade.plan.NodeRole;
@@ -150,7 +151,7 @@ class OverridesTest {
 
         if (one.verdict() == Verdict.REFUSED) {
             assertThat(blocking(plan)).as(plan.describe()).contains(one.check());
-            assertThatExceptionOfType(UpgradeRefusedException.class).isThrownBy(() -> simulation.start(plan));
+            assertThatExceptionOfType(RefusedException.class).isThrownBy(() -> simulation.start(plan));
             assertThat(cluster.rounds).isEmpty();
             return;
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import static io.quorate.upgrade.progress.SuccessfulRuns.successful;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -188,7 +189,7 @@ class PendingEditsTest {
                 .contains("set " + key + "=" + value, "A rollback does not undo")
                 .doesNotContain("no config changes");
         plan.requireSameAs(ticket);
-        assertThat(simulation.start(plan).throwIfFailed().warnings()).isEmpty();
+        assertThat(successful(simulation.start(plan)).warnings()).isEmpty();
     }
 
     @ParameterizedTest
@@ -313,12 +314,12 @@ class PendingEditsTest {
     void anUnreadableEditOnlyWarnsIfItIsHarmlessOrAccepted() {
         simulation.lifecycle().readsFiles = false;
         edit(HOURS, "300");
-        assertThat(simulation.start(plan()).throwIfFailed().describe()).contains(HOURS + "=300");
+        assertThat(successful(simulation.start(plan())).describe()).contains(HOURS + "=300");
         cluster.losses.areExpected = true;
         edit(HOURS, "24");
         assertThat(simulation.start(consenting()).describe()).contains("BLOCKED", "a new reason");
         UpgradePlan accepting = plan(UpgradeRequest.restart().override(PreflightCheck.DATA_LOSS, "seen, and spared"));
-        assertThat(simulation.start(accepting).throwIfFailed().describe()).contains(HOURS + "=24");
+        assertThat(successful(simulation.start(accepting)).describe()).contains(HOURS + "=24");
     }
 
     @Test
@@ -338,9 +339,9 @@ class PendingEditsTest {
         UpgradePlan again = plan(setting(HOURS, "1000"));
 
         assertThat(again.describe()).doesNotContain("next-start");
-        assertThat(simulation.start(again).throwIfFailed().warnings()).isEmpty();
+        assertThat(successful(simulation.start(again)).warnings()).isEmpty();
         cluster.oldestRecords.put("t0", cluster.now().minus(Duration.ofDays(35)));
-        assertThat(simulation.rollBack(again).throwIfFailed().warnings())
+        assertThat(successful(simulation.rollBack(again)).warnings())
                 .singleElement()
                 .asString()
                 .startsWith("The rollback keeps");

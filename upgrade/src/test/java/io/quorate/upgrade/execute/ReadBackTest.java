@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import static io.quorate.upgrade.progress.SuccessfulRuns.successful;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -39,7 +40,7 @@ class ReadBackTest {
         assertThat(cluster.rounds).hasSize(1);
 
         cluster.nodes.values().forEach(node -> node.overrides.clear());
-        assertThat(simulation.start(plan).throwIfFailed().warnings()).isEmpty();
+        assertThat(successful(simulation.start(plan)).warnings()).isEmpty();
         assertAllRunWith(Map.of(KEY, "2"));
     }
 
@@ -100,7 +101,7 @@ class ReadBackTest {
 
         UpgradeResult result = simulation.start(simulation.plan(request -> request.change(change)));
 
-        assertThat(result.throwIfFailed().warnings())
+        assertThat(successful(result).warnings())
                 .filteredOn(warning -> warning.startsWith("Not verified"))
                 .hasSize(2)
                 .allMatch(warning -> warning.contains("ssl.key.password and ssl.keystore.password"));
@@ -113,9 +114,7 @@ class ReadBackTest {
 
         UpgradeResult result = simulation.start(simulation.restart("ssl.key.password", "new-secret"));
 
-        assertThat(result.throwIfFailed().warnings())
-                .hasSize(2)
-                .allMatch(warning -> warning.startsWith("Not verified"));
+        assertThat(successful(result).warnings()).hasSize(2).allMatch(warning -> warning.startsWith("Not verified"));
         assertThat(result.describe())
                 .contains("set but not disclosed", "dedicated controller")
                 .doesNotContain("new-secret");

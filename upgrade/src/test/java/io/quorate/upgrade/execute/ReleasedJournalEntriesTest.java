@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.error.RefusedException;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
@@ -180,7 +181,7 @@ class ReleasedJournalEntriesTest {
         simulation = Simulation.withZooKeeper(SimulatedCluster.Weather.CALM);
         ReleasedRun run = load("protocol-removed");
 
-        assertThatThrownBy(run::rollBack).isInstanceOf(UpgradeRefusedException.class);
+        assertThatThrownBy(run::rollBack).isInstanceOf(RefusedException.class);
         assertThat(simulation.cluster().rounds).isEmpty();
     }
 

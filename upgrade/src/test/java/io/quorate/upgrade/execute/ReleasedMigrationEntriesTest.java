@@ -4,6 +4,7 @@ package io.quorate.upgrade.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.error.RefusedException;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.MigrationRequest;
@@ -78,7 +79,7 @@ class ReleasedMigrationEntriesTest {
         load(name);
 
         assertThatThrownBy(() -> operator.resume(planWithSuperUsers(ACCEPTED_SUPER_USERS + ";User:other")))
-                .isInstanceOf(UpgradeRefusedException.class)
+                .isInstanceOf(RefusedException.class)
                 .hasMessageContaining("User:ANONYMOUS is a super user");
         assertThat(operator.calls).isEmpty();
 

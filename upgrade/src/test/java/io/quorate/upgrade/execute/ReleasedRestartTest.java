@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import static io.quorate.upgrade.progress.SuccessfulRuns.successful;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -70,7 +71,7 @@ class ReleasedRestartTest {
         UpgradePlan plan = simulation.restart(KEY, SECRET);
         runUntilStopped(3, begun, plan);
 
-        UpgradeResult resumed = simulation.with(released).start(plan).throwIfFailed();
+        UpgradeResult resumed = successful(simulation.with(released).start(plan));
 
         assertThat(new Secrets(Map.of(KEY, SECRET)).digest(begun.value("runId")))
                 .isEqualTo(begun.value("secrets"));
@@ -168,7 +169,7 @@ class ReleasedRestartTest {
         UpgradeResult resumed =
                 released.run(coordinator -> coordinator.resume(PLUGINS).orElseThrow());
 
-        assertThat(resumed.throwIfFailed().runId()).isEqualTo(begun.value("runId"));
+        assertThat(successful(resumed).runId()).isEqualTo(begun.value("runId"));
         assertThat(simulation.cluster().nodes.values()).allMatch(node -> node.loaded.equals(PLUGINS));
     }
 

@@ -4,6 +4,7 @@ package io.quorate.upgrade.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.quorate.error.RefusedException;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
@@ -58,7 +59,7 @@ class RerunTest {
         UpgradePlan plan = plan(simulation);
         assertThat(plan.finalization()).isNotEmpty();
 
-        assertThatExceptionOfType(UpgradeRefusedException.class)
+        assertThatExceptionOfType(RefusedException.class)
                 .isThrownBy(() -> simulation.run(coordinator -> coordinator.finalizeUpgrade(plan)))
                 .withMessageContaining("redundancy");
         assertThat(simulation.cluster().features).isEqualTo(Map.of("metadata.version", 21));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import static io.quorate.upgrade.progress.SuccessfulRuns.successful;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -86,7 +87,7 @@ class RestoredFileTest {
     void judgedEditsAreKeptAndNamed(boolean readsFiles) {
         simulation.lifecycle().readsFiles = readsFiles;
 
-        assertThat(simulation.rollBack(plan).throwIfFailed().describe())
+        assertThat(successful(simulation.rollBack(plan)).describe())
                 .contains(HOURS + "=720", "other later edits are lost");
         assertRolledBack("720");
     }

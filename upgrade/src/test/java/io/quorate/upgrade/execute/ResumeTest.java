@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.architecture.Golden;
+import io.quorate.error.RefusedException;
 import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.json.UpgradePlanJson;
@@ -87,7 +88,7 @@ class ResumeTest {
         killAfter(simulation.restart("ssl.key.password", "tiger-lily"), kind, action);
 
         assertThatThrownBy(() -> resume(Map.of("another.password", "rose")))
-                .isInstanceOf(UpgradeRefusedException.class)
+                .isInstanceOf(RefusedException.class)
                 .hasMessageContainingAll("ssl.key.password", "Node 2, which the run had stopped, was started");
 
         assertThat(simulation.cluster().node(2).running).isTrue();

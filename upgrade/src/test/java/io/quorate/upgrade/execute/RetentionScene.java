@@ -3,8 +3,10 @@ package io.quorate.upgrade.execute;
 
 import static io.quorate.upgrade.execute.RetentionState.BROKERS;
 import static io.quorate.upgrade.execute.RetentionState.HOUR;
+import static io.quorate.upgrade.progress.SuccessfulRuns.successful;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.error.RefusedException;
 import io.quorate.upgrade.execute.RetentionOperation.Ending;
 import io.quorate.upgrade.execute.RetentionOperation.Means;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -12,6 +14,7 @@ import io.quorate.upgrade.plan.RestartPolicy;
 import io.quorate.upgrade.plan.SafetyLevel;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeEvent;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
@@ -81,12 +84,12 @@ abstract class RetentionScene {
         checkEffect(operation, before, edits, plan.describe(), result.describe());
         if (!result.isSuccess()) {
             // A plan that corrects an unfinished raise does not succeed behind that run's pin.
-            assertThat(result.reasons()).allMatch(reason -> reason.contains("has no effect. Call quorate.configs()"));
+            assertThat(RunProblem.sentencesOf(result.problems()))
+                    .allMatch(reason -> reason.contains("has no effect. Call quorate.configs()"));
             checkWhatIsLeft(before, result);
         }
         if (operation.ending() == Ending.ROLL_BACK) {
-            UpgradeResult back =
-                    coordinator().build().rollBack(plan).await(LIMIT).throwIfFailed();
+            UpgradeResult back = successful(coordinator().build().rollBack(plan).await(LIMIT));
             checkDynamicTimes(operation, before);
             RetentionState after = state();
             before.dynamic()
@@ -116,7 +119,7 @@ abstract class RetentionScene {
                 .build();
         try {
             run.complete(coordinator.start(plan));
-        } catch (UpgradeRefusedException e) {
+        } catch (RefusedException e) {
             assertThat(e).hasMessageContaining("is unfinished");
             assertThat(coordinator.abandon("another change follows")).isPresent();
             run.complete(coordinator.start(plan));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.error.RefusedException;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
@@ -150,7 +151,7 @@ class RollbackAfterLaterRunsTest {
         UpgradePlan second = plan(Simulation.NEW, THREADS);
         simulation.start(second).requireSuccess();
 
-        assertThatThrownBy(() -> simulation.rollBack(second)).isInstanceOf(UpgradeRefusedException.class);
+        assertThatThrownBy(() -> simulation.rollBack(second)).isInstanceOf(RefusedException.class);
         assertThat(cluster.nodes.values()).allMatch(node -> node.running && node.runs.equals(Simulation.NEW));
     }
 

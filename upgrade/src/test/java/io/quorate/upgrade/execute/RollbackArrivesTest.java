@@ -10,6 +10,7 @@ import io.quorate.upgrade.plan.SafetyLevel;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
@@ -75,7 +76,7 @@ class RollbackArrivesTest {
         UpgradeResult result = simulation.rollBack(plan);
 
         assertThat(result.outcome()).isEqualTo(Outcome.BLOCKED);
-        assertThat(result.reasons().getFirst()).contains("Node 4 was not restarted");
+        assertThat(RunProblem.sentencesOf(result.problems()).getFirst()).contains("Node 4 was not restarted");
         assertThat(node(4).running).isFalse();
         assertThat(node(6).running).isTrue();
         assertThat(node(6).runs).isEqualTo(Simulation.OLD);
@@ -98,7 +99,8 @@ class RollbackArrivesTest {
     void aFullyReplicatedPolicyLetsABrokerThatNeverJoinsBeReverted() {
         UpgradePlan plan = restart(SafetyLevel.FULLY_REPLICATED, SimulatedLifecycle.UNREACHABLE);
 
-        assertThat(simulation.start(plan).reasons()).anyMatch(reason -> reason.endsWith("again and is in sync."));
+        assertThat(RunProblem.sentencesOf(simulation.start(plan).problems()))
+                .anyMatch(reason -> reason.endsWith("again and is in sync."));
         assertRolledBack(simulation.rollBack(plan));
     }
 
@@ -184,7 +186,7 @@ class RollbackArrivesTest {
         UpgradeResult result = withCanary(() -> true, false).rollBack(plan).await(PATIENCE);
 
         assertThat(result.outcome()).isEqualTo(Outcome.BLOCKED);
-        assertThat(result.reasons()).contains("A record was lost.");
+        assertThat(RunProblem.sentencesOf(result.problems())).contains("A record was lost.");
         assertRolledBack(withCanary(() -> false, false).rollBack(plan).await(PATIENCE));
     }
 

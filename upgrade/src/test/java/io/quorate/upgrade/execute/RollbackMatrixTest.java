@@ -17,6 +17,7 @@ import io.quorate.upgrade.plan.SafetyLevel;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult;
 import java.time.Duration;
 import java.util.HashMap;
@@ -128,7 +129,8 @@ class RollbackMatrixTest {
                             "BLOCKED",
                             "PreflightCheck." + check.name(),
                             kind == Kind.MIGRATION ? "both saved" : "abandon");
-            assertThat(call.apply(Mode.ROLL_BACK).reasons()).isEqualTo(result.reasons());
+            assertThat(RunProblem.sentencesOf(call.apply(Mode.ROLL_BACK).problems()))
+                    .isEqualTo(RunProblem.sentencesOf(result.problems()));
             assertThat(brokers().map(SimulatedNode::startId)).containsExactlyElementsOf(processes);
             simulation.cluster().losses.areExpected = overrides;
             result = overrides ? plan(kind, Map.of(check, "agreed")).apply(Mode.ROLL_BACK) : keep(edits, kind, check);

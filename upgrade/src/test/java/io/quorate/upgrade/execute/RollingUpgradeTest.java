@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.error.RefusedException;
 import io.quorate.upgrade.journal.JournalOwnershipException;
 import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.plan.NodeRole;
@@ -67,7 +68,7 @@ class RollingUpgradeTest {
         simulation.run(coordinator -> coordinator.start(again));
         simulation.run(coordinator -> coordinator.finalizeUpgrade(again));
         assertThatThrownBy(() -> simulation.coordinator().build().rollBack(again))
-                .isInstanceOf(UpgradeRefusedException.class)
+                .isInstanceOf(RefusedException.class)
                 .hasMessageContaining("metadata.version");
         assertThat(simulation.cluster().violations).isEmpty();
     }

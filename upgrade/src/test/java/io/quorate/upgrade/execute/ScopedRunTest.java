@@ -3,6 +3,7 @@ package io.quorate.upgrade.execute;
 
 import static io.quorate.upgrade.lifecycle.ConfigChange.setting;
 import static io.quorate.upgrade.plan.UpgradeRequest.restart;
+import static io.quorate.upgrade.progress.SuccessfulRuns.successful;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -152,7 +153,7 @@ class ScopedRunTest {
 
         simulation.start(plan).throwIfFailed();
         assertThat(loaded(KEY)).containsExactly("unset", "own", "unset");
-        assertThat(simulation.rollBack(plan).throwIfFailed().warnings()).isEmpty();
+        assertThat(successful(simulation.rollBack(plan)).warnings()).isEmpty();
 
         assertThat(loaded(KEY)).containsOnly("unset");
         assertThat(cluster.nodes.values()).allMatch(node -> node.runs.equals(Simulation.OLD));

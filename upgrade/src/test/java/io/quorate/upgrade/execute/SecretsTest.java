@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import static io.quorate.upgrade.progress.SuccessfulRuns.successful;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.error.RefusedException;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.upgrade.internal.secret.PlanDigestCache;
@@ -64,7 +66,7 @@ class SecretsTest {
                 .start(plan)
                 .await(Duration.ofMinutes(1));
 
-        texts.add(result.throwIfFailed().toString());
+        texts.add(successful(result).toString());
         texts.add(onDisk.coordinator().build().status().orElseThrow().describe());
         texts.add(Files.readString(file()));
         texts.addAll(List.of(plan.toJson(), result.toJson()));
@@ -86,7 +88,7 @@ class SecretsTest {
                 .as("an earlier release must not configure the placeholder")
                 .contains("\"format\" : 2");
         assertThatThrownBy(() -> simulation.start(UpgradePlanJson.read(new ByteArrayInputStream(saved))))
-                .isInstanceOf(UpgradeRefusedException.class)
+                .isInstanceOf(RefusedException.class)
                 .hasMessageContaining(KEY);
         assertThatThrownBy(() -> UpgradePlanJson.read(new ByteArrayInputStream(saved), Map.of("other", VALUE)))
                 .hasMessageContaining(KEY);
@@ -256,7 +258,7 @@ class SecretsTest {
 
         both.requireSameAs(ticket);
 
-        assertThat(simulation.start(both).throwIfFailed().runId()).isEqualTo("earlier");
+        assertThat(successful(simulation.start(both)).runId()).isEqualTo("earlier");
         assertThatThrownBy(() -> simulation.restart(plugin, "silver").requireSameAs(ticket))
                 .hasMessageContaining(plugin)
                 .hasMessageNotContaining("silver");

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.run.Canary;
+import io.quorate.upgrade.internal.run.RunProblems;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.function.Supplier;
@@ -23,7 +25,7 @@ record SimulatedCanary(Runnable onOpen, Supplier<List<String>> problems) impleme
     }
 
     @Override
-    public List<String> tryCreateTopic() {
+    public List<Problem> tryCreateTopic() {
         return List.of();
     }
 
@@ -33,8 +35,8 @@ record SimulatedCanary(Runnable onOpen, Supplier<List<String>> problems) impleme
     }
 
     @Override
-    public List<String> writeAndReadBack() {
-        return problems.get();
+    public List<Problem> writeAndReadBack() {
+        return RunProblems.unmet(problems.get());
     }
 
     @Override

@@ -4,6 +4,7 @@ package io.quorate.upgrade.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.error.RefusedException;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult;
 import org.junit.jupiter.api.BeforeEach;
@@ -52,7 +53,7 @@ class SupportedLevelsTest {
         cluster.features.put("metadata.version", 21);
         cluster.features.put("group.version", 1);
 
-        assertThatThrownBy(() -> simulation.rollBack(plan)).isInstanceOf(UpgradeRefusedException.class);
+        assertThatThrownBy(() -> simulation.rollBack(plan)).isInstanceOf(RefusedException.class);
 
         assertThat(cluster.nodes.values()).allMatch(node -> node.runs.equals(Simulation.NEW));
     }

@@ -2,9 +2,11 @@
 package io.quorate.upgrade.execute;
 
 import static io.quorate.upgrade.plan.PlanSamples.assertOutput;
+import static io.quorate.upgrade.progress.SuccessfulRuns.successful;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.quorate.error.RefusedException;
 import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.journal.UpgradeRecord.Kind;
@@ -109,7 +111,7 @@ class UpgradeOutputTest {
 
         coordinator.start(plan).await(Duration.ofMinutes(1)).throwIfFailed();
         UpgradeExecution rollback = coordinator.rollBack(plan);
-        String runId = rollback.await(Duration.ofMinutes(1)).throwIfFailed().runId();
+        String runId = successful(rollback.await(Duration.ofMinutes(1))).runId();
 
         lines.removeIf(line -> line.matches("(?s)(node [23]|waiting for|warning).*"));
         lines.add(rollback.progress().describe());
@@ -143,7 +145,7 @@ class UpgradeOutputTest {
 
     private static String refusal(Runnable call) {
         return String.valueOf(
-                catchThrowableOfType(UpgradeRefusedException.class, call::run).getMessage());
+                catchThrowableOfType(RefusedException.class, call::run).getMessage());
     }
 
     private void assertRun(String name, UpgradeResult result, String refusals) {

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.error.RefusedException;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.internal.UpgradePlanBuilder;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -37,7 +39,7 @@ class WayBackTest {
         simulation.start(simulation.restart("num.io.threads", "9")).requireSuccess();
 
         assertThatThrownBy(() -> simulation.rollBack(plan))
-                .isInstanceOf(UpgradeRefusedException.class)
+                .isInstanceOf(RefusedException.class)
                 .hasMessageContaining(PROTOCOL);
         assertEveryNodeRuns(Simulation.OLD);
     }
@@ -75,7 +77,7 @@ class WayBackTest {
 
         assertThat(simulation.cluster().rounds).isEmpty();
         assertThat(simulation.cluster().nodes.values()).noneMatch(node -> node.files.containsKey(PROTOCOL));
-        assertThatThrownBy(() -> simulation.rollBack(plan)).isInstanceOf(UpgradeRefusedException.class);
+        assertThatThrownBy(() -> simulation.rollBack(plan)).isInstanceOf(RefusedException.class);
         finalizeUpgrade(plan);
     }
 
@@ -85,7 +87,8 @@ class WayBackTest {
         simulation.cluster().nodes.values().forEach(node -> node.loaded.put(PROTOCOL, "3.6"));
         UpgradePlan plan = planFor(Simulation.OLD);
 
-        assertThat(simulation.start(plan).reasons()).anyMatch(reason -> reason.contains("would lower " + PROTOCOL));
+        assertThat(RunProblem.sentencesOf(simulation.start(plan).problems()))
+                .anyMatch(reason -> reason.contains("would lower " + PROTOCOL));
         assertThat(simulation.cluster().rounds).isEmpty();
     }
 
@@ -97,7 +100,7 @@ class WayBackTest {
         finalizeUpgrade(upgrade);
         simulation.cluster().rounds.clear();
 
-        assertThat(simulation.start(downgrade).reasons())
+        assertThat(RunProblem.sentencesOf(simulation.start(downgrade).problems()))
                 .anyMatch(reason -> reason.contains("does not support") && reason.contains("metadata.version"));
         assertThat(simulation.cluster().rounds).isEmpty();
     }
@@ -119,7 +122,7 @@ class WayBackTest {
         simulation.cluster().features.put("future.version", 1);
 
         assertThatThrownBy(() -> simulation.rollBack(plan))
-                .isInstanceOf(UpgradeRefusedException.class)
+                .isInstanceOf(RefusedException.class)
                 .hasMessageContaining("future.version");
         simulation.cluster().features.put("future.version", 0);
         simulation.rollBack(plan).requireSuccess();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.error.OutdatedPlanException;
+import io.quorate.error.RefusedException;
 import io.quorate.internal.planning.ClusterMismatch;
 import io.quorate.upgrade.internal.run.RunJournal;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
@@ -35,7 +36,7 @@ class WrongClusterTest {
                 () -> ZooKeeperMigration.begin(
                         coordinator, migration.plan(), RunJournal.Mode.ROLL, migration.access()))) {
             assertThatThrownBy(call::run)
-                    .isInstanceOf(UpgradeRefusedException.class)
+                    .isInstanceOf(RefusedException.class)
                     .hasMessageContaining(
                             ClusterMismatch.find("simulated", "production").orElseThrow())
                     .hasCauseInstanceOf(OutdatedPlanException.class);
@@ -65,7 +66,7 @@ class WrongClusterTest {
         simulation.lifecycle().storageOf = Optional.of("staging");
 
         assertThatThrownBy(() -> simulation.start(plan))
-                .isInstanceOf(UpgradeRefusedException.class)
+                .isInstanceOf(RefusedException.class)
                 .hasMessageContaining("1=staging");
     }
 
@@ -79,7 +80,7 @@ class WrongClusterTest {
 
         assertThatThrownBy(() ->
                         ZooKeeperMigration.begin(coordinator, rollback, RunJournal.Mode.ROLL_BACK, migration.access()))
-                .isInstanceOf(UpgradeRefusedException.class)
+                .isInstanceOf(RefusedException.class)
                 .hasMessageContainingAll(rollback.request().controllers().keySet().stream()
                         .map(node -> node + "=staging")
                         .toArray(String[]::new));

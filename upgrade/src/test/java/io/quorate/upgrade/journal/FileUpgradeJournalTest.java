@@ -4,6 +4,7 @@ package io.quorate.upgrade.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.error.JournalException;
 import io.quorate.upgrade.journal.UpgradeRecord.Kind;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,10 +4,10 @@ package io.quorate.upgrade.proof;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.quorate.error.RefusedException;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.upgrade.execute.RollingUpgradeCoordinator;
 import io.quorate.upgrade.execute.UpgradeExecution;
-import io.quorate.upgrade.execute.UpgradeRefusedException;
 import io.quorate.upgrade.journal.JournalOwnershipException;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
@@ -48,7 +48,7 @@ class CombinedUpgradeIT {
                     .doesNotContainKey("eligible.leader.replicas.version");
             assertThat(levels(cluster).get("kraft.version")).isEqualTo(before.get("kraft.version"));
 
-            assertThatExceptionOfType(UpgradeRefusedException.class)
+            assertThatExceptionOfType(RefusedException.class)
                     .isThrownBy(() -> coordinator.rollBack(plan))
                     .withMessageContaining("metadata.version");
             proof.assertUpgraded("4.3.1");

@@ -18,6 +18,7 @@ import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.RestartPolicy;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradeRequest;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.testcluster.TestClusterLifecycle;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -54,7 +55,8 @@ class FinalizationIT {
             assertThat(plan.describe()).contains("former controller 7 is still registered", "temporary controller");
             upgrades.start(plan).await(PATIENCE).throwIfFailed();
             UpgradeResult refused = upgrades.finalizeUpgrade(plan).await(PATIENCE);
-            assertThat(refused.reasons().toString()).contains("Controller 7", "temporary controller");
+            assertThat(RunProblem.sentencesOf(refused.problems()).toString())
+                    .contains("Controller 7", "temporary controller");
 
             new TestClusterLifecycle(cluster).wipeStorage(new Fence("by-hand", 1), 7);
             cluster.install(7, KafkaDistribution.of("4.3.1"));

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.Quorate;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.MetadataQuorum;
+import io.quorate.error.RefusedException;
 import io.quorate.observe.ClusterCondition;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.ClusterWatch;
@@ -17,7 +18,6 @@ import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.upgrade.Upgrades;
 import io.quorate.upgrade.execute.RollingUpgradeCoordinator;
 import io.quorate.upgrade.execute.UpgradeExecution;
-import io.quorate.upgrade.execute.UpgradeRefusedException;
 import io.quorate.upgrade.journal.FileUpgradeJournal;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
 import io.quorate.upgrade.observe.UpgradeObserver;
@@ -97,7 +97,7 @@ class HandsBehindTheBackIT {
             Upgrades upgrades = Upgrades.of(Quorate.using(cluster.admin()), lifecycle, new MemoryUpgradeJournal());
             assertThatThrownBy(() -> upgrades.start(
                             upgrades.plan(UpgradeRequest.restart().build())))
-                    .isInstanceOf(UpgradeRefusedException.class)
+                    .isInstanceOf(RefusedException.class)
                     .hasMessageContaining("2");
 
             cluster.admin().unregisterBroker(2).all().get(1, TimeUnit.MINUTES);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
+import io.quorate.error.RefusedException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.Quorum;
@@ -13,7 +14,6 @@ import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.time.Time;
 import io.quorate.upgrade.execute.RollingUpgradeCoordinator;
 import io.quorate.upgrade.execute.UpgradeExecution;
-import io.quorate.upgrade.execute.UpgradeRefusedException;
 import io.quorate.upgrade.journal.FileUpgradeJournal;
 import io.quorate.upgrade.observe.UpgradeObserver;
 import io.quorate.upgrade.plan.PreflightCheck;
@@ -90,7 +90,7 @@ class MetadataLevelsIT {
                             path -> assertThat(path.describe())
                                     .contains("metadata.version 4")
                                     .contains("snapshot"));
-            assertThatExceptionOfType(UpgradeRefusedException.class)
+            assertThatExceptionOfType(RefusedException.class)
                     .isThrownBy(() -> hands.coordinator().start(tooEarly));
 
             UpgradePlan bridge = hands.plan("3.9.2");

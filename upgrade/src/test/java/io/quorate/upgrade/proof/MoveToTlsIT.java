@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
+import io.quorate.error.RefusedException;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.Quorum;
 import io.quorate.testkit.cluster.TestCluster;
@@ -17,7 +18,6 @@ import io.quorate.testkit.load.Workload;
 import io.quorate.testkit.load.WorkloadReport;
 import io.quorate.topology.QuorumKind;
 import io.quorate.upgrade.Upgrades;
-import io.quorate.upgrade.execute.UpgradeRefusedException;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
 import io.quorate.upgrade.journal.UpgradeJournal;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
@@ -106,7 +106,7 @@ class MoveToTlsIT {
                         Workload moved = load(client("both-cas", 2, 3, 4), "tls")) {
                     assertNothingFailed(old);
                     assertThatThrownBy(() -> run(plaintext, tls.removePlaintext()))
-                            .isInstanceOf(UpgradeRefusedException.class)
+                            .isInstanceOf(RefusedException.class)
                             .hasMessageContaining(name + ", which this Admin uses");
                     Upgrades upgrades = Upgrades.of(Quorate.using(admin), nodes, journal);
                     run(upgrades, tls.switchBrokers());

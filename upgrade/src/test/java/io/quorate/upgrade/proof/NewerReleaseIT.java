@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.quorate.Quorate;
+import io.quorate.error.RefusedException;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.upgrade.Upgrades;
-import io.quorate.upgrade.execute.UpgradeRefusedException;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -61,7 +61,7 @@ class NewerReleaseIT {
             assertThat(Proof.metadataVersion(cluster)).containsExactly((short) 34);
 
             for (UpgradePlan first : new UpgradePlan[] {fromKnown, fromUnknown}) {
-                assertThatExceptionOfType(UpgradeRefusedException.class)
+                assertThatExceptionOfType(RefusedException.class)
                         .isThrownBy(() -> upgrades.rollBack(first))
                         .withMessageContaining("raised to 34 outside this plan");
             }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.proof;
 
+import static io.quorate.upgrade.progress.SuccessfulRuns.successful;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
@@ -217,7 +218,7 @@ class NodeEvidenceIT {
         try (Admin admin = Admin.create(config)) {
             UpgradeResult result = upgrades(admin, lifecycle).rollBack(plan).await(LIMIT);
 
-            assertThat(result.throwIfFailed().warnings())
+            assertThat(successful(result).warnings())
                     .anyMatch(warning -> warning.contains("without a check of the ISRs"));
         }
         assertNoBrokerHas(clientAuth, "required");
@@ -276,7 +277,7 @@ class NodeEvidenceIT {
 
         try (UpgradeExecution run = upgrades.rollBack(plan)) {
             run.approve();
-            assertThat(run.await(LIMIT).throwIfFailed().timings()).hasSize(2);
+            assertThat(successful(run.await(LIMIT)).timings()).hasSize(2);
         }
         assertNoBrokerHas(KEY, "10000");
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.proof;
 
+import static io.quorate.upgrade.progress.SuccessfulRuns.successful;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
@@ -87,7 +88,7 @@ class OperatorMistakesIT {
                     .start(corrected)
                     .await(LIMIT);
 
-            assertThat(slow.throwIfFailed().warnings()).anyMatch(warning -> warning.contains("not confirmed in time"));
+            assertThat(successful(slow).warnings()).anyMatch(warning -> warning.contains("not confirmed in time"));
             assertThat(slow.warnings())
                     .filteredOn(warning -> warning.startsWith("Not verified"))
                     .singleElement()

@@ -3,10 +3,10 @@ package io.quorate.upgrade.proof;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.error.StillRunningException;
 import io.quorate.testkit.load.PhaseReport;
 import io.quorate.testkit.load.WorkloadReport;
 import io.quorate.time.Time;
-import io.quorate.upgrade.execute.StillRunningException;
 import io.quorate.upgrade.execute.UpgradeExecution;
 import io.quorate.upgrade.execute.ZooKeeperMigration;
 import io.quorate.upgrade.migration.state.MigrationPhase;

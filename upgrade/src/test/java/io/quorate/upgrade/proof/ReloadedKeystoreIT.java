@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.proof;
 
+import static io.quorate.upgrade.progress.SuccessfulRuns.successful;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.Configs;
+import io.quorate.error.RefusedException;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.internal.PortLease;
 import io.quorate.topic.Risk;
 import io.quorate.upgrade.Upgrades;
-import io.quorate.upgrade.execute.UpgradeRefusedException;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.RestartPolicy;
@@ -80,12 +81,12 @@ class ReloadedKeystoreIT {
                 ConfigUpdate broker = ConfigUpdate.of(Configs.broker(1));
                 apply(quorate, broker.set(RETENTION, MONTH).set(INNER, old).set(OUTER, old));
                 assertThatThrownBy(() -> restart(upgrades, Map.of(KEYSTORE, renewed)))
-                        .isInstanceOf(UpgradeRefusedException.class)
+                        .isInstanceOf(RefusedException.class)
                         .hasMessageContainingAll(INNER, OUTER);
 
                 apply(quorate, broker.set(INNER, renewed));
                 assertThatThrownBy(() -> restart(upgrades, Map.of(TRUSTSTORE, pems.trusting("old"))))
-                        .isInstanceOf(UpgradeRefusedException.class)
+                        .isInstanceOf(RefusedException.class)
                         .hasMessageContaining(INNER);
 
                 apply(quorate, broker.remove(INNER));
@@ -113,10 +114,7 @@ class ReloadedKeystoreIT {
                 .change(ConfigChange.of(settings, Set.of()))
                 .policy(new RestartPolicy(SafetyLevel.NONE, 0, RestartPolicy.QuorumRule.MAY_BE_LOST, Set.of()))
                 .build();
-        return upgrades.start(upgrades.plan(request))
-                .await(LIMIT)
-                .throwIfFailed()
-                .warnings();
+        return successful(upgrades.start(upgrades.plan(request)).await(LIMIT)).warnings();
     }
 
     private static String retention(PortLease listener, String trusted) throws Exception {

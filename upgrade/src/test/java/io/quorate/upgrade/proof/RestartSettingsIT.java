@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.quorate.Quorate;
 import io.quorate.architecture.Await;
+import io.quorate.error.RefusedException;
+import io.quorate.error.StillRunningException;
 import io.quorate.testkit.cluster.Layout;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.TestClusterBuilder;
 import io.quorate.upgrade.Upgrades;
-import io.quorate.upgrade.execute.StillRunningException;
 import io.quorate.upgrade.execute.UpgradeExecution;
-import io.quorate.upgrade.execute.UpgradeRefusedException;
 import io.quorate.upgrade.journal.MemoryUpgradeJournal;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -110,7 +110,7 @@ class RestartSettingsIT {
             UpgradeRequest restart = UpgradeRequest.restart().policy(OUTAGE).build();
 
             alterThrottleList(cluster, OpType.SET);
-            assertThatExceptionOfType(UpgradeRefusedException.class)
+            assertThatExceptionOfType(RefusedException.class)
                     .isThrownBy(() -> upgrades.start(upgrades.plan(restart)))
                     .withMessageContaining("topic orders has a malformed");
             alterThrottleList(cluster, OpType.DELETE);
@@ -145,7 +145,7 @@ class RestartSettingsIT {
             assertThat(upgrades.plan(setting("log.retention.hours", "96").build())
                             .isExecutable())
                     .isTrue();
-            assertThatExceptionOfType(UpgradeRefusedException.class)
+            assertThatExceptionOfType(RefusedException.class)
                     .isThrownBy(() -> upgrades.start(upgrades.plan(shorter.build())))
                     .withMessageContainingAll("data-loss FAILED", "Topics: orders");
             // A survey that was read without the request has no ages, so the run reads them.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.proof;
 
+import static io.quorate.upgrade.progress.SuccessfulRuns.successful;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
@@ -112,7 +113,7 @@ class UnreachableBrokerIT {
                         assertStopsAt(1, cluster, upgrades, brokers(Map.of()), "Fix the cause and repeat the call");
                 Files.write(inPlace, Files.readAllBytes(Path.of(valid)));
                 System.out.println(
-                        upgrades.start(plain).await(LIMIT).throwIfFailed().describe());
+                        successful(upgrades.start(plain).await(LIMIT)).describe());
 
                 // With client certificates, the brokers are no longer anonymous.
                 assertStopsAt(
@@ -152,15 +153,14 @@ class UnreachableBrokerIT {
                 UpgradePlan requested = upgrades.plan(
                         brokers(Map.of(JAAS, setPassword(cluster, "second"))).build());
                 System.out.println(
-                        upgrades.start(requested).await(LIMIT).throwIfFailed().describe());
+                        successful(upgrades.start(requested).await(LIMIT)).describe());
 
                 String login = setPassword(cluster, "third");
                 BROKERS.forEach(node -> cluster.configure(node, Map.of(JAAS, login), Set.of()));
-                System.out.println(
-                        upgrades.start(upgrades.plan(brokers(Map.of()).build()))
-                                .await(LIMIT)
-                                .throwIfFailed()
-                                .describe());
+                System.out.println(successful(
+                                upgrades.start(upgrades.plan(brokers(Map.of()).build()))
+                                        .await(LIMIT))
+                        .describe());
                 assertNothingLost(cluster, load);
             }
         }

@@ -4,11 +4,11 @@ package io.quorate.upgrade.proof;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.quorate.error.RefusedException;
 import io.quorate.testkit.cluster.Layout;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.Timeouts;
 import io.quorate.upgrade.execute.RollingUpgradeCoordinator;
-import io.quorate.upgrade.execute.UpgradeRefusedException;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.Fence;
@@ -53,7 +53,7 @@ class ZooKeeperUpgradeIT {
 
             proof.end(coordinator.finalizeUpgrade(plan), Outcome.FINISHED);
             assertThat(protocol(cluster)).startsWith("3.9");
-            assertThatExceptionOfType(UpgradeRefusedException.class)
+            assertThatExceptionOfType(RefusedException.class)
                     .isThrownBy(() -> coordinator.rollBack(plan))
                     .withMessageContaining("without inter.broker.protocol.version");
             proof.assertUpgraded("3.9.2");

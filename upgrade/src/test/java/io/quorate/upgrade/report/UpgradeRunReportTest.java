@@ -4,6 +4,10 @@ package io.quorate.upgrade.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
+import io.quorate.result.OperationResult;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.plan.PlanSamples;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.NodeTiming;
@@ -23,8 +27,10 @@ class UpgradeRunReportTest {
             "run-1",
             BEGAN,
             BEGAN.plusSeconds(90),
-            List.of("orders-7 has ISR [1, 2] <and more>"),
-            List.of("node 1 logged something"),
+            List.of(RunProblems.of(
+                    Problem.Kind.UNSAFE, new Subject.Cluster(), List.of("orders-7 has ISR [1, 2] <and more>"))),
+            OperationResult.Changed.PART,
+            new UpgradeResult.Caveats(List.of("node 1 logged something"), List.of()),
             List.of(new NodeTiming(
                     1,
                     "BINARIES",

@@ -22,6 +22,7 @@ import io.quorate.upgrade.migration.plan.MigrationStep;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.migration.state.ZooKeeperTexts;
 import io.quorate.upgrade.plan.PreflightCheck;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.io.File;
@@ -288,7 +289,7 @@ class DualWriteRollbackIT {
         assertThat(blocked.describe()).contains("BLOCKED").contains(differences);
         StateZnodes.run(
                 cluster,
-                blocked.reasons().stream()
+                RunProblem.sentencesOf(blocked.problems()).stream()
                         .filter(reason -> reason.matches("(create|deleteall) /.*"))
                         .toList());
     }

@@ -3,16 +3,18 @@ package io.quorate.upgrade.internal.migration;
 
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.ControllerProbe;
 import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.run.VisibilityGuard;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
 import io.quorate.upgrade.migration.state.ZooKeeperTexts;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -144,8 +146,11 @@ final class ControllerFailback {
      */
     private void prepareWithoutQuorum() {
         context.tracker()
-                .warn("The quorum is down, so changes that it had not yet written to ZooKeeper are lost."
-                        + " Check the topics, configs and ACLs that were changed last.");
+                .warnOfUnverified(
+                        Problem.Kind.UNREACHABLE,
+                        ZooKeeperSync.ZOOKEEPER_COPY,
+                        "The quorum is down, so changes that it had not yet written to ZooKeeper are lost."
+                                + " Check the topics, configs and ACLs that were changed last.");
         Matcher epoch = RECORDED_EPOCH.matcher(zooKeeper.read(Place.MIGRATION).orElse(""));
         recordQuorumEpoch(epoch.find() ? epoch.group(1) : "0");
     }
@@ -174,9 +179,8 @@ final class ControllerFailback {
             }
             awaitElection();
         } catch (RunStoppedException e) {
-            List<String> reasons = new ArrayList<>(e.reasons());
-            reasons.add("The cluster may have no controller. Do not stop any broker; call rollBack again immediately.");
-            throw new RunStoppedException(e.outcome(), reasons);
+            throw e.followedBy(
+                    "The cluster may have no controller. Do not stop any broker; call rollBack again immediately.");
         }
     }
 
@@ -245,24 +249,26 @@ final class ControllerFailback {
      */
     private void awaitBrokersFollowingController() {
         try {
-            context.await(
+            context.awaitResolved(
                     "every broker to follow the new controller",
                     context.settings().nodeTimeout(),
                     () -> {
                         try {
-                            return context.gateway().brokersNotFollowing(scope.brokers());
+                            return RunProblems.unmet(context.gateway().brokersNotFollowing(scope.brokers()));
                         } catch (KafkaException e) {
                             if (!AdminErrors.isTransient(e)) {
                                 throw e;
                             }
-                            return List.of(AdminErrors.reason(e));
+                            return List.of(AdminErrors.problem(new Subject.Cluster(), e));
                         }
                     });
 
         } catch (KafkaException e) {
             context.tracker()
-                    .warn("Could not check whether every broker follows the new controller; the first stop may take a"
-                            + " minute: " + AdminErrors.reason(e));
+                    .warnOfUnverified(
+                            AdminErrors.problem(new Subject.Cluster(), e),
+                            "Could not check whether every broker follows the new controller; the first stop may take a"
+                                    + " minute: " + AdminErrors.reason(e));
         }
     }
 

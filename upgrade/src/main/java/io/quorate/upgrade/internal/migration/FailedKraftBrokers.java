@@ -10,7 +10,6 @@ import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.migration.state.MigrationSigns;
 import io.quorate.upgrade.plan.Roll.Purpose;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -99,11 +98,10 @@ record FailedKraftBrokers(RunContext context, MigrationScope scope) {
             if (running.isEmpty()) {
                 throw e;
             }
-            List<String> reasons = new ArrayList<>(e.reasons());
-            reasons.add("If " + Text.named("broker", running) + " cannot work in KRaft mode, and the log dirs are on"
-                    + " persistent storage, stop the process yourself and call rollBack again: a stopped broker is"
-                    + " restored first.");
-            throw new RunStoppedException(e.outcome(), reasons);
+            throw e.followedBy(
+                    "If " + Text.named("broker", running) + " cannot work in KRaft mode, and the log dirs are on"
+                            + " persistent storage, stop the process yourself and call rollBack again: a stopped broker is"
+                            + " restored first.");
         }
     }
 

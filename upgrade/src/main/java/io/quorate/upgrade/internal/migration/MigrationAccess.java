@@ -5,13 +5,14 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.migration.plan.MigrationSurvey;
 import io.quorate.upgrade.migration.state.MigrationSigns;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -89,7 +90,7 @@ public record MigrationAccess(
     static MigrationSigns requireNotDenied(MigrationSigns found) {
         for (String gap : found.unseen()) {
             if (gap.contains(": " + Gap.Category.DENIED + " (")) {
-                throw deniedReadException(gap);
+                throw deniedReadException(Reasons.toProblem(new Subject.Cluster(), gap));
             }
         }
         return found;
@@ -98,16 +99,15 @@ public record MigrationAccess(
     /**
      * The exception that ends the run after a denied read. Unless a login failed, it adds the remedy for a controller that has no ACLs yet.
      */
-    static RunStoppedException deniedReadException(String gap) {
-        String superUsersAdvice = Reasons.isOfFailedLogin(gap)
+    static RunStoppedException deniedReadException(Problem gap) {
+        String superUsersAdvice = gap.kind() == Problem.Kind.LOGIN_FAILED
                 ? ""
                 : "If a controller refused before the copy, no ACL helps. Check its super.users, and that it has the"
                         + " brokers' sasl.kerberos.principal.to.local.rules or ssl.principal.mapping.rules. To change those, stop"
                         + " the controllers, and plan again with that controllerSetting. Do not add User:ANONYMOUS to"
                         + " super.users, because clients without a login would get all rights. If the controllers'"
                         + " listener has no login, require one with MigrationRequest.Builder.listener. ";
-        return new RunStoppedException(
-                Outcome.BLOCKED,
-                List.of(Reasons.concat(gap, "."), superUsersAdvice + RunStoppedException.remedyForDenial(gap)));
+        return RunStoppedException.blockedBy(
+                gap, List.of(gap.message() + ".", superUsersAdvice + RunStoppedException.remedyForDenial(gap)));
     }
 }

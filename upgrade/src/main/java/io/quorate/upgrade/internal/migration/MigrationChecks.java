@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.ControllerConfigs;
 import io.quorate.upgrade.internal.phase.Preconditions;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -15,7 +19,6 @@ import io.quorate.upgrade.migration.state.MigrationSigns;
 import io.quorate.upgrade.migration.state.ZooKeeperTexts;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -164,11 +167,13 @@ final class MigrationChecks {
             return;
         }
         List<String> problems = new ArrayList<>();
+        List<Gap> gaps = new ArrayList<>();
         for (int node : scope.controllers()) {
             Observed<Map<String, String>> config = access.details().controllerConfig(node);
             // Settings that cannot be read are accepted only if this run wrote them itself.
             if (!controllers.wasConfiguredByThisRun(node)) {
                 config.gaps().forEach(gap -> problems.add("could not read " + gap.describe()));
+                gaps.addAll(config.gaps());
             }
             problems.addAll(describeSettingDifferences(scope, node, config.orElse(Map.of())));
             problems.addAll(describeMissingInterBrokerSettings(scope.plan(), node, config.orElse(Map.of())));
@@ -179,7 +184,7 @@ final class MigrationChecks {
         if (!problems.isEmpty()) {
             problems.add("stop the controllers and repeat the call, which starts them with the settings of the plan");
         }
-        refuseIfAny(problems);
+        refuseIfAny(problems, gaps);
     }
 
     /**
@@ -247,9 +252,17 @@ final class MigrationChecks {
 
     /** Ends the run as {@code BLOCKED} if there are problems, and does nothing otherwise. */
     static void refuseIfAny(List<String> problems) {
+        refuseIfAny(problems, List.of());
+    }
+
+    /** The same, if failed reads may be among the problems. Then the first of these gaps decides the kind. */
+    private static void refuseIfAny(List<String> problems, List<Gap> gaps) {
         if (!problems.isEmpty()) {
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
+            Problem cause = gaps.isEmpty()
+                    ? Reason.of(Problem.Kind.UNSAFE, new Subject.Cluster(), problems.getFirst())
+                    : gaps.getFirst();
+            throw RunStoppedException.blockedBy(
+                    cause,
                     problems.stream()
                             .map(problem -> "Refused to continue: " + problem + (problem.endsWith(".") ? "" : "."))
                             .toList());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.roll.BaselineVerifier;
 import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -9,7 +10,6 @@ import io.quorate.upgrade.migration.plan.MigrationStep;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.migration.state.MigrationSigns;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,18 +82,17 @@ final class MigrationRollback {
             takeSteps();
         } catch (RunStoppedException e) {
             // A KRaft broker does not start without the quorum, so the run may end in a wait that names only the
-            // broker. If the quorum was down before and still is, add that cause, unless a reason names it already.
+            // broker. If the quorum was down before and still is, add that cause, unless a problem names it already.
             boolean isLostQuorumReported =
-                    e.reasons().stream().anyMatch(reason -> reason.contains(Controllers.LOST_CONTROLLERS_GUIDE));
+                    e.problems().stream().anyMatch(problem -> problem.subject().equals(Controllers.LOST_CONTROLLERS));
             if (e.outcome() != Outcome.BLOCKED
                     || isLostQuorumReported
                     || !wasQuorumDown
                     || !isQuorumDownUnexpectedly()) {
                 throw e;
             }
-            List<String> reasons = new ArrayList<>(e.reasons());
-            reasons.add("Fewer than a majority of the controllers are running. " + REPAIR_CONTROLLERS_ADVICE + ".");
-            throw new RunStoppedException(e.outcome(), reasons);
+            throw e.followedBy(
+                    "Fewer than a majority of the controllers are running. " + REPAIR_CONTROLLERS_ADVICE + ".");
         }
     }
 
@@ -324,10 +323,13 @@ final class MigrationRollback {
         boolean hasQuorum = tryStartQuorum(signs);
         if (!kraftBrokers.isEmpty()) {
             if (!hasQuorum) {
-                MigrationChecks.refuseIfAny(List.of("the phase is unknown, because a majority of the"
-                        + " controllers is not running and cannot be started. Brokers " + kraftBrokers
-                        + " are in KRaft mode and cannot be restarted safely" + " without a controller. "
-                        + REPAIR_CONTROLLERS_ADVICE));
+                throw RunStoppedException.blocked(
+                        Problem.Kind.UNREACHABLE,
+                        Controllers.LOST_CONTROLLERS,
+                        "Refused to continue: the phase is unknown, because a majority of the"
+                                + " controllers is not running and cannot be started. Brokers " + kraftBrokers
+                                + " are in KRaft mode and cannot be restarted safely" + " without a controller. "
+                                + REPAIR_CONTROLLERS_ADVICE + ".");
             }
             scope = checks.withZooKeeperConnect(scope);
             checks.requireReversibleBrokers(scope, signs);

@@ -2,9 +2,12 @@
 package io.quorate.upgrade.internal.migration;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.roll.BaselineVerifier;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.FencedException;
 import io.quorate.upgrade.lifecycle.LifecycleException;
@@ -85,8 +88,8 @@ public final class MigrationRun {
         } catch (FencedException e) {
             throw e;
         } catch (LifecycleException | ZooKeeperException e) {
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
+            throw RunStoppedException.blockedBy(
+                    RunProblems.causedBy(e, new Subject.Cluster()),
                     List.of(String.valueOf(e.getMessage()), "Fix that, then repeat the call to continue."));
         }
     }
@@ -107,7 +110,7 @@ public final class MigrationRun {
             MigrationSigns signs = awaitPhase();
             MigrationPhase phase = signs.phase().orElseThrow();
             if (phase == MigrationPhase.FINALIZED) {
-                throw new RunStoppedException(Outcome.BLOCKED, "Nothing was done: " + phase.describe() + ".");
+                throw RunStoppedException.blocked(Problem.Kind.UNSAFE, "Nothing was done: " + phase.describe() + ".");
             }
             Optional<MigrationStep> next = MigrationStep.forward(signs, phase);
             if (!signs.controllersWithoutFlag().isEmpty()) {
@@ -153,8 +156,8 @@ public final class MigrationRun {
         MigrationSigns signs = awaitPhase();
         MigrationPhase phase = signs.phase().orElseThrow();
         if (phase.compareTo(MigrationPhase.DUAL_WRITE) < 0) {
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
+            throw RunStoppedException.blocked(
+                    Problem.Kind.UNSAFE,
                     List.of(
                             "Nothing was finalized: the cluster is in " + phase.describe() + ".",
                             "Call start again, and finalize when every broker is in KRaft mode."));
@@ -175,8 +178,8 @@ public final class MigrationRun {
         steps().takeStep(MigrationStep.FINALIZE);
         MigrationSigns after = awaitPhase();
         if (!after.phase().equals(Optional.of(MigrationPhase.FINALIZED))) {
-            throw new RunStoppedException(
-                    Outcome.BLOCKED, "The migration is not finalized yet: " + after.describe() + ".");
+            throw RunStoppedException.blocked(
+                    Problem.Kind.FAILED, "The migration is not finalized yet: " + after.describe() + ".");
         }
     }
 

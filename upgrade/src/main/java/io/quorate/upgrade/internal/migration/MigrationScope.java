@@ -4,6 +4,7 @@ package io.quorate.upgrade.internal.migration;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.run.ClusterIdCheck;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -11,7 +12,6 @@ import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.MigrationSurvey;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -91,8 +91,8 @@ record MigrationScope(MigrationPlan plan, Set<Integer> brokers, String zooKeeper
                 .filter(node -> statusIfKnown(context, node).isEmpty())
                 .toList();
         if (!unknown.isEmpty()) {
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
+            throw RunStoppedException.blocked(
+                    Problem.Kind.NOT_FOUND,
                     "The lifecycle does not know nodes " + unknown + ". Add them to it, then repeat the call.");
         }
     }

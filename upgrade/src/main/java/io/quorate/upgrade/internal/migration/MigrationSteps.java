@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.roll.BaselineVerifier;
 import io.quorate.upgrade.internal.roll.NodeRoller;
 import io.quorate.upgrade.internal.roll.StartCheck;
@@ -334,8 +335,11 @@ final class MigrationSteps {
                     .filter(node -> isStopped(node) && !stranded.contains(node))
                     .forEach(node -> new StartCheck(contextFor(roll), roll, node).startOrWarn());
             context.tracker()
-                    .warn("ZooKeeper was not compared with KRaft, because the brokers have no current metadata. "
-                            + ZooKeeperSync.MANUAL_CHECK_ADVICE);
+                    .warnOfUnverified(
+                            Problem.Kind.UNREACHABLE,
+                            ZooKeeperSync.ZOOKEEPER_COPY,
+                            "ZooKeeper was not compared with KRaft, because the brokers have no current metadata. "
+                                    + ZooKeeperSync.MANUAL_CHECK_ADVICE);
             beginStep(MigrationStep.HAND_OVER);
             failback().electWithoutMetadata();
         } else if (failback().isMetadataCopied()) {

@@ -4,13 +4,14 @@ package io.quorate.upgrade.internal.migration;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.ControllerProbe;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.PartitionState;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -114,10 +115,13 @@ final class PartitionEpochs {
         Map<TopicPartition, PartitionState> states = zooKeeper.readPartitionStates(allPartitions);
         if (states.isEmpty() && !allPartitions.isEmpty()) {
             context.tracker()
-                    .warn("Partition epochs were not aligned, because no partition state could be read from ZooKeeper."
-                            + " Some partitions may be unavailable or under-replicated until all their brokers have"
-                            + " restarted. Implement readPartitionStates and writePartitionStates of ZooKeeperNodes,"
-                            + " or let the ZooKeeper shell read its standard input.");
+                    .warnOfUnverified(
+                            Problem.Kind.UNSUPPORTED,
+                            new Subject.Other("partition epochs"),
+                            "Partition epochs were not aligned, because no partition state could be read from ZooKeeper."
+                                    + " Some partitions may be unavailable or under-replicated until all their brokers have"
+                                    + " restarted. Implement readPartitionStates and writePartitionStates of ZooKeeperNodes,"
+                                    + " or let the ZooKeeper shell read its standard input.");
             return Set.of();
         }
         for (int attempt = 1; !states.isEmpty(); attempt++) {
@@ -133,8 +137,8 @@ final class PartitionEpochs {
                 return IsrProbe.findStuckLeaders(context);
             }
             if (attempt == MAX_ATTEMPTS) {
-                throw new RunStoppedException(
-                        Outcome.BLOCKED,
+                throw RunStoppedException.blocked(
+                        Problem.Kind.FAILED,
                         List.of(
                                 "No broker was restarted: the leaders of " + describe(behind)
                                         + " do not accept the state from the ZooKeeper controller.",
@@ -228,8 +232,8 @@ final class PartitionEpochs {
                     .removeIf(entry -> actual.getOrDefault(entry.getKey(), Integer.MAX_VALUE) >= entry.getValue());
         } catch (KafkaException e) {
             if (!AdminErrors.isTransient(e)) {
-                throw new RunStoppedException(
-                        Outcome.BLOCKED,
+                throw RunStoppedException.blockedBy(
+                        AdminErrors.problem(new Subject.Other("leader epochs"), e),
                         "Could not read the leader epochs: " + AdminErrors.reason(e)
                                 + ". Fix that, then repeat the call to continue.");
             }
@@ -247,8 +251,8 @@ final class PartitionEpochs {
     private static Matcher matchLeaderEpoch(String json) {
         Matcher epoch = LEADER_EPOCH.matcher(json);
         if (!epoch.find()) {
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
+            throw RunStoppedException.blocked(
+                    Problem.Kind.INVALID,
                     "A partition state in ZooKeeper has no leader_epoch: " + json
                             + ". Repair it, then repeat the call to continue.");
         }

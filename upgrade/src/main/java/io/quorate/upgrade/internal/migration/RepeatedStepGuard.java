@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.migration.plan.MigrationStep;
 import io.quorate.upgrade.migration.state.MigrationSigns;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.List;
 
 /**
@@ -22,8 +22,8 @@ final class RepeatedStepGuard {
     void recordOrRefuseRepeat(MigrationStep step, MigrationSigns signs) {
         List<Object> stepAndBrokers = List.of(step, signs.brokers().keySet());
         if (stepAndBrokers.equals(lastStepAndBrokers)) {
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
+            throw RunStoppedException.blocked(
+                    Problem.Kind.FAILED,
                     List.of(
                             "This step completed, but the cluster's state does not reflect that: " + step.describe()
                                     + ".",

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.lifecycle.ZooKeeperException;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
@@ -33,7 +36,7 @@ record RetryingZooKeeper(ZooKeeperNodes delegate, RunContext context) implements
 
     @Override
     public void writeControllerEpoch(long epoch) {
-        retryUntilAnswered(() -> {
+        writeUntilAnswered(() -> {
             delegate.writeControllerEpoch(epoch);
             return true;
         });
@@ -41,7 +44,7 @@ record RetryingZooKeeper(ZooKeeperNodes delegate, RunContext context) implements
 
     @Override
     public void delete(Place place) {
-        retryUntilAnswered(() -> {
+        writeUntilAnswered(() -> {
             delegate.delete(place);
             return true;
         });
@@ -58,7 +61,7 @@ record RetryingZooKeeper(ZooKeeperNodes delegate, RunContext context) implements
      */
     @Override
     public Set<TopicPartition> writePartitionStates(Map<TopicPartition, PartitionState> states) {
-        return retryUntilAnswered(() -> delegate.writePartitionStates(states));
+        return writeUntilAnswered(() -> delegate.writePartitionStates(states));
     }
 
     @Override
@@ -68,15 +71,20 @@ record RetryingZooKeeper(ZooKeeperNodes delegate, RunContext context) implements
 
     private <T> T retryUntilAnswered(Supplier<T> call) {
         List<T> answer = new ArrayList<>();
-        // await() polls until the lambda returns an empty list. Any other list says why the wait goes on.
-        context.await("ZooKeeper to respond", context.settings().nodeTimeout(), () -> {
+        // awaitResolved() polls until the lambda returns an empty list. Any other list says why the wait goes on.
+        context.awaitResolved("ZooKeeper to respond", context.settings().nodeTimeout(), () -> {
             try {
                 answer.add(call.get());
                 return List.of();
             } catch (ZooKeeperException e) {
-                return List.of(String.valueOf(e.getMessage()));
+                return List.of(Reason.of(
+                        Problem.Kind.UNREACHABLE, new Subject.Other("ZooKeeper"), String.valueOf(e.getMessage())));
             }
         });
         return answer.getFirst();
+    }
+
+    private <T> T writeUntilAnswered(Supplier<T> write) {
+        return retryUntilAnswered(() -> context.tracker().effects().change(write));
     }
 }

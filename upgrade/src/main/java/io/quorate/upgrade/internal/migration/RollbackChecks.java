@@ -124,9 +124,11 @@ final class RollbackChecks {
         unchecked.values().stream()
                 .findFirst()
                 .ifPresent(gap -> context.tracker()
-                        .warn("Could not check the storage of brokers " + unchecked.keySet() + " (" + gap.describe()
-                                + "). A broker does not start in ZooKeeper mode on a disk that was formatted during the"
-                                + " migration. " + describeStorageRemedy("ID")));
+                        .warnOfUnverified(
+                                gap,
+                                "Could not check the storage of brokers " + unchecked.keySet() + " (" + gap.describe()
+                                        + "). A broker does not start in ZooKeeper mode on a disk that was formatted during the"
+                                        + " migration. " + describeStorageRemedy("ID")));
         MigrationChecks.refuseIfAny(problems);
     }
 

@@ -4,12 +4,13 @@ package io.quorate.upgrade.internal.migration;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.EncodedUserNames;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.ZooKeeperException;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -108,7 +109,7 @@ final class ScramUserCheck {
             return Set.of();
         }
         if (findings.isEmpty()) {
-            warnOfUncomparedUsers(failures.getFirst());
+            warnOfUncomparedUsers(Problem.Kind.FAILED, failures.getFirst());
             return Set.of();
         }
         return findings.getLast();
@@ -141,6 +142,7 @@ final class ScramUserCheck {
         Map<String, Optional<String>> znodes = zooKeeper.readAll(paths);
         if (!znodes.keySet().containsAll(paths)) {
             warnOfUncomparedUsers(
+                    Problem.Kind.UNSUPPORTED,
                     "ZooKeeper's ACLs hide znodes below /config/users, or this ZooKeeperNodes does not implement readAll");
         }
         return expected.stream()
@@ -161,7 +163,9 @@ final class ScramUserCheck {
                             mechanisms.forEach(mechanism -> listed.add(new Credential(mechanism, user))));
             return Optional.of(listed);
         } catch (KafkaException e) {
-            warnOfUncomparedUsers("the brokers did not list them: " + AdminErrors.reason(e));
+            warnOfUncomparedUsers(
+                    AdminErrors.problem(new Subject.Cluster(), e).kind(),
+                    "the brokers did not list them: " + AdminErrors.reason(e));
             return Optional.empty();
         }
     }
@@ -211,9 +215,11 @@ final class ScramUserCheck {
         return users;
     }
 
-    private void warnOfUncomparedUsers(String cause) {
+    private void warnOfUncomparedUsers(Problem.Kind kind, String cause) {
         context.tracker()
-                .warn(
+                .warnOfUnverified(
+                        kind,
+                        new Subject.Other("SCRAM users in ZooKeeper"),
                         "SCRAM users were not compared with ZooKeeper, where Kafka can erase all of them if one was deleted"
                                 + " during the migration. Cause: " + Text.withoutPeriod(cause) + ".");
     }
@@ -230,6 +236,6 @@ final class ScramUserCheck {
                 + " keep it until the rollback has ended. Then set the password of each missing user again, and"
                 + " repeat the call. If you lack these names or passwords, see"
                 + " 'Deleting a SCRAM user' in docs/zookeeper-to-kraft.md.");
-        return new RunStoppedException(Outcome.BLOCKED, reasons);
+        return RunStoppedException.blocked(Problem.Kind.UNSAFE, reasons);
     }
 }

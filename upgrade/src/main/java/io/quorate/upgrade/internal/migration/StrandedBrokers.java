@@ -8,8 +8,6 @@ import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -36,12 +34,10 @@ record StrandedBrokers(RunContext context, MigrationScope scope) {
                 throw e;
             }
             if (!stoppedIds().containsAll(brokers)) {
-                List<String> reasons = new ArrayList<>(e.reasons());
-                reasons.add(
+                throw e.followedBy(
                         "If " + Text.named("broker", brokers) + " cannot work in migration mode, stop it yourself and"
                                 + " call rollBack again, which then hands over without it. Partitions for which it is the only"
                                 + " in-sync replica are offline until the rollback has restored it.");
-                throw new RunStoppedException(e.outcome(), reasons);
             }
             context.tracker().warn(e.reasons().getFirst());
         }

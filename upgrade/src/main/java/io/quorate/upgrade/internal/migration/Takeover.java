@@ -3,11 +3,11 @@ package io.quorate.upgrade.internal.migration;
 
 import io.quorate.cluster.Gap;
 import io.quorate.observe.ClusterObservationException;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.roll.ServerLog;
 import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,8 +48,8 @@ record Takeover(RunContext context, MigrationScope scope, ControllerFailback fai
         }
         recordPending();
         findLoggedError(FAILED_CALL).ifPresent(error -> {
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
+            throw RunStoppedException.blocked(
+                    Problem.Kind.FAILED,
                     List.of(
                             "The controllers have taken over, but cannot call the brokers. This is an outage: no leader can"
                                     + " change, and new producers may be unable to write.",

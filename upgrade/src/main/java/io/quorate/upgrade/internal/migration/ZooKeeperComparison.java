@@ -5,6 +5,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
@@ -136,7 +137,10 @@ record ZooKeeperComparison(RunContext context, ZooKeeperNodes zooKeeper, Migrati
         Map<String, Optional<String>> znodes = zooKeeper.readAll(Set.copyOf(paths));
         Set<String> unread = new TreeSet<>(paths);
         unread.removeAll(znodes.keySet());
-        warnOfUncomparedZnodes(unread, "ZooKeeper's ACLs hide them, or this ZooKeeperNodes does not implement readAll");
+        warnOfUncomparedZnodes(
+                unread,
+                Problem.Kind.UNSUPPORTED,
+                "ZooKeeper's ACLs hide them, or this ZooKeeperNodes does not implement readAll");
         return znodes;
     }
 
@@ -233,6 +237,7 @@ record ZooKeeperComparison(RunContext context, ZooKeeperNodes zooKeeper, Migrati
                 .findFirst()
                 .ifPresent(gap -> warnOfUncomparedZnodes(
                         new TreeSet<>(paths.values()),
+                        gap.kind(),
                         "the controllers did not describe them: " + Text.withoutPeriod(gap.cause())));
         return found;
     }
@@ -253,11 +258,14 @@ record ZooKeeperComparison(RunContext context, ZooKeeperNodes zooKeeper, Migrati
         return value.replaceAll("\\s|\\\\[nrt]|\\+", "").replaceFirst("^(-?)0+", "$1");
     }
 
-    private void warnOfUncomparedZnodes(Set<String> paths, String reason) {
+    private void warnOfUncomparedZnodes(Set<String> paths, Problem.Kind kind, String reason) {
         if (!paths.isEmpty()) {
             context.tracker()
-                    .warn("These znodes were not compared with KRaft: " + Text.list(paths) + ". Cause: " + reason
-                            + ".");
+                    .warnOfUnverified(
+                            kind,
+                            ZooKeeperSync.ZOOKEEPER_COPY,
+                            "These znodes were not compared with KRaft: " + Text.list(paths) + ". Cause: " + reason
+                                    + ".");
         }
     }
 }

@@ -4,6 +4,8 @@ package io.quorate.upgrade.internal.migration;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.migration.ZooKeeperComparison.Difference;
 import io.quorate.upgrade.internal.roll.LossConsent;
 import io.quorate.upgrade.internal.run.RequiredReads;
@@ -12,7 +14,6 @@ import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
 import io.quorate.upgrade.migration.state.ZooKeeperTexts;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,9 @@ record ZooKeeperSync(
     static final String IDLE_INTERVAL_CONFIG = "metadata.max.idle.interval.ms";
     static final String MANUAL_CHECK_ADVICE =
             "Check the topics, configs, ACLs, quotas and SCRAM users that were changed during the migration.";
+
+    /** What is unverified if a rollback could not make sure that ZooKeeper has all changes that were made in KRaft. */
+    static final Subject ZOOKEEPER_COPY = new Subject.Other("configs, ACLs, quotas and SCRAM users in ZooKeeper");
 
     /** If the offset in {@code /migration} does not advance for this long, the writes to ZooKeeper are taken to have stalled. */
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(20);
@@ -59,7 +63,9 @@ record ZooKeeperSync(
                 && awaitOffsetAbove(readWrittenOffset())
                 && comparison.lastingDifferences().isEmpty()) {
             context.tracker()
-                    .warn(
+                    .warnOfUnverified(
+                            Problem.Kind.UNSAFE,
+                            ZOOKEEPER_COPY,
                             "The quorum cannot spare a controller, so ZooKeeper is synced only before the handover. Until then,"
                                     + " brokers may use outdated configs, ACLs, quotas and SCRAM users: only topics and their retention were compared.");
         } else {
@@ -112,9 +118,12 @@ record ZooKeeperSync(
                             + IDLE_INTERVAL_CONFIG + "=0, then repeat the call.");
         }
         context.tracker()
-                .warn("With " + IDLE_INTERVAL_CONFIG
-                        + "=0, ZooKeeper is not synced, and only topics and their retention were compared. "
-                        + MANUAL_CHECK_ADVICE);
+                .warnOfUnverified(
+                        Problem.Kind.UNSUPPORTED,
+                        ZOOKEEPER_COPY,
+                        "With " + IDLE_INTERVAL_CONFIG
+                                + "=0, ZooKeeper is not synced, and only topics and their retention were compared. "
+                                + MANUAL_CHECK_ADVICE);
     }
 
     /**
@@ -131,11 +140,14 @@ record ZooKeeperSync(
             reasons.addAll(differences);
             reasons.add("The cluster has no controller. Start a majority of the controllers, then repeat the call.");
             reasons.add(consent.adviceOnAcceptingLoss());
-            throw new RunStoppedException(Outcome.BLOCKED, reasons);
+            throw RunStoppedException.blocked(Problem.Kind.NEEDS_CONSENT, reasons);
         }
         context.tracker()
-                .warn("ZooKeeper was compared only with the brokers' topics, because the quorum is down. "
-                        + MANUAL_CHECK_ADVICE);
+                .warnOfUnverified(
+                        Problem.Kind.UNREACHABLE,
+                        ZOOKEEPER_COPY,
+                        "ZooKeeper was compared only with the brokers' topics, because the quorum is down. "
+                                + MANUAL_CHECK_ADVICE);
         differences.forEach(context.tracker()::warn);
     }
 
@@ -164,7 +176,9 @@ record ZooKeeperSync(
                             + " Then repeat the call.");
         }
         context.tracker()
-                .warn(
+                .warnOfUnverified(
+                        Problem.Kind.UNREACHABLE,
+                        ZOOKEEPER_COPY,
                         "No broker was running, so only the retention of the cluster and of the plan's topics was compared"
                                 + " before the brokers started with ZooKeeper's configs. " + MANUAL_CHECK_ADVICE);
     }
@@ -180,8 +194,8 @@ record ZooKeeperSync(
         }
         Optional<String> failedRestart = controllers.describeFailedRestart();
         if (isRestarted && failedRestart.isPresent() && controllers.hasRunningMajority()) {
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
+            throw RunStoppedException.blocked(
+                    Problem.Kind.FAILED,
                     List.of(
                             failedRestart.get(),
                             "No other controller was stopped. Fix the cause, also on the other controllers, then repeat"
@@ -191,12 +205,15 @@ record ZooKeeperSync(
         if (!isRestarted) {
             failedRestart.ifPresent(context.tracker()::warn);
             context.tracker()
-                    .warn("The active controller could not be restarted to sync ZooKeeper, and only topics and their"
-                            + " retention were compared. " + MANUAL_CHECK_ADVICE);
+                    .warnOfUnverified(
+                            Problem.Kind.FAILED,
+                            ZOOKEEPER_COPY,
+                            "The active controller could not be restarted to sync ZooKeeper, and only topics and their"
+                                    + " retention were compared. " + MANUAL_CHECK_ADVICE);
         }
         if (!controllers.awaitLeaderWhileMajorityRuns()) {
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
+            throw RunStoppedException.blocked(
+                    Problem.Kind.UNREACHABLE,
                     "The quorum is down after the restart of its leader, so the cluster may have no controller."
                             + failedRestart.map(failure -> " " + failure).orElse("")
                             + " Bring the controllers back, then repeat the call.");
@@ -250,6 +267,6 @@ record ZooKeeperSync(
         differences.forEach(difference -> reasons.add(difference.text()));
         reasons.add(remedy);
         differences.forEach(difference -> reasons.addAll(difference.repairCommands()));
-        return new RunStoppedException(Outcome.BLOCKED, reasons);
+        return RunStoppedException.blocked(Problem.Kind.UNSAFE, reasons);
     }
 }

@@ -10,8 +10,9 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
-import io.quorate.internal.text.Reasons;
 import io.quorate.observe.ClusterConditions;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.FormerControllers;
 import io.quorate.upgrade.internal.roll.BaselineVerifier;
 import io.quorate.upgrade.internal.roll.NodeRoller;
@@ -21,6 +22,7 @@ import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunClaims;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.run.VisibilityGuard;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -29,7 +31,6 @@ import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.internal.ChangeObstacles;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.RunPhase;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.ReleaseTable;
@@ -93,7 +94,7 @@ public final class FeatureFinalizer {
                 .orElse(List.of()));
         if (!reasons.isEmpty()) {
             reasons.add("Nothing was finalized. Fix that and finalize again, or call rollBack(plan).");
-            throw new RunStoppedException(Outcome.BLOCKED, reasons);
+            throw RunStoppedException.blocked(Problem.Kind.UNSAFE, reasons);
         }
     }
 
@@ -161,24 +162,24 @@ public final class FeatureFinalizer {
             ClusterState state = context.gateway().observe();
             RunStoppedException.throwIfDenied(state.topics().gaps());
             RunStoppedException.throwIfDenied(state.quorum().gaps());
-            List<String> missing = new ArrayList<>(
-                    ClusterConditions.everyIsrFull(topic -> !acceptsLag).missing(state));
+            List<Problem> missing = new ArrayList<>(RunProblems.unmet(
+                    ClusterConditions.everyIsrFull(topic -> !acceptsLag).missing(state)));
             Set<Integer> unplannedBrokers = new TreeSet<>();
             for (Broker broker : state.brokers().orElse(List.of())) {
                 if (!context.plan().nodeIds().contains(broker.nodeId())) {
                     unplannedBrokers.add(broker.nodeId());
                 } else if (!broker.isOnline()) {
-                    missing.add("broker " + broker.nodeId() + " is fenced");
+                    missing.add(RunProblems.unmet("broker " + broker.nodeId() + " is fenced"));
                 }
             }
             if (!unplannedBrokers.isEmpty()) {
-                missing.add("brokers " + unplannedBrokers
-                        + " are registered but not in the plan; start or unregister them, then finalize again");
+                missing.add(RunProblems.unmet("brokers " + unplannedBrokers
+                        + " are registered but not in the plan; start or unregister them, then finalize again"));
             }
-            state.quorum().gaps().forEach(gap -> missing.add(gap.describe()));
+            state.quorum().gaps().forEach(gap -> missing.add(RunProblems.unread("", gap)));
             MetadataQuorum quorum = state.quorum().value().orElse(null);
             if (quorum != null) {
-                missing.addAll(quorum.notCaughtUp(QuorumImpact.TOLERANCE));
+                missing.addAll(RunProblems.unmet(quorum.notCaughtUp(QuorumImpact.TOLERANCE)));
             }
             return missing;
         });
@@ -206,13 +207,11 @@ public final class FeatureFinalizer {
             if (AdminErrors.isTransient(e)) {
                 throw e;
             }
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
+            throw RunStoppedException.blockedBy(
+                    AdminErrors.problem(new Subject.Other(step.feature()), e),
                     List.of(
-                            Reasons.causedBy(
-                                    step.feature() + " cannot be raised from " + level + " to " + step.toLevel() + ": "
-                                            + AdminErrors.reason(e),
-                                    e),
+                            step.feature() + " cannot be raised from " + level + " to " + step.toLevel() + ": "
+                                    + AdminErrors.reason(e),
                             "This feature level is unchanged. " + remedyForRefusal(AdminErrors.reason(e))
                                     + " Then finalize again."));
         }
@@ -261,7 +260,7 @@ public final class FeatureFinalizer {
 
     private void awaitLevelOnEveryBroker(FinalizationStep step) {
         await("every broker to report " + step.feature() + "=" + step.toLevel(), () -> {
-            List<String> missing = new ArrayList<>();
+            List<Problem> missing = new ArrayList<>();
             for (int node : context.plan().brokerIds()) {
                 Observed<Map<String, Integer>> reportedLevels =
                         context.gateway().finalizedFeatures(node);
@@ -273,16 +272,16 @@ public final class FeatureFinalizer {
                         : reportedLevels.orElse(Map.of()).getOrDefault(step.feature(), 0);
                 reportedLevels.gaps().stream()
                         .filter(gap -> !gap.needsNewerClient())
-                        .forEach(gap -> missing.add(gap.describe()));
+                        .forEach(gap -> missing.add(RunProblems.unread("", gap)));
                 if ((mustAskAnyBroker || reportedLevels.isComplete()) && level < step.toLevel()) {
-                    missing.add("broker " + node + " reports level " + level);
+                    missing.add(RunProblems.unmet("broker " + node + " reports level " + level));
                 }
             }
             return missing;
         });
     }
 
-    private void await(String what, Supplier<List<String>> poll) {
-        context.await(what, context.settings().nodeTimeout(), poll);
+    private void await(String what, Supplier<List<Problem>> poll) {
+        context.awaitResolved(what, context.settings().nodeTimeout(), poll);
     }
 }

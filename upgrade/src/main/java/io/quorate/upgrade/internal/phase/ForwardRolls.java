@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.phase;
 
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.roll.BaselineVerifier;
 import io.quorate.upgrade.internal.roll.NodeRoller;
 import io.quorate.upgrade.internal.run.FoundReleases;
@@ -10,7 +11,6 @@ import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.internal.Changes;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.RunPhase;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +66,7 @@ record ForwardRolls(RunContext context, BaselineVerifier verifier) {
         if (!reasons.isEmpty()) {
             reasons.add(
                     "Nothing was finalized. Start the plan again to restart these nodes with its settings, then finalize.");
-            throw new RunStoppedException(Outcome.BLOCKED, reasons);
+            throw RunStoppedException.blocked(Problem.Kind.UNSAFE, reasons);
         }
     }
 

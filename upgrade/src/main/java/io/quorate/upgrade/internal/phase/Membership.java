@@ -6,12 +6,13 @@ import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.run.ClusterIdCheck;
 import io.quorate.upgrade.internal.run.NodeHistory;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.NodeRole;
@@ -22,7 +23,6 @@ import io.quorate.upgrade.plan.RollbackStep;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.Wave;
 import io.quorate.upgrade.plan.internal.UpgradePlanBuilder;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.util.ArrayList;
@@ -84,7 +84,7 @@ record Membership(RunContext context) {
      */
     ClusterState awaitAllUp() {
         List<ClusterState> polled = new ArrayList<>();
-        context.await(
+        context.awaitResolved(
                 "every node to be up (start those that are down, restart those that hang, then repeat the call)",
                 context.settings().nodeTimeout(),
                 () -> {
@@ -99,23 +99,23 @@ record Membership(RunContext context) {
         return polled.getFirst();
     }
 
-    private List<String> describeMissingNodes(ClusterState state) {
+    private List<Problem> describeMissingNodes(ClusterState state) {
         Set<Integer> brokers = context.plan().brokerIds();
         Set<Integer> restartedControllers = context.journal().nodesWhere(NodeHistory::hasStartIntent);
         restartedControllers.retainAll(controllerIds());
         List<Integer> behind = findControllersBehind(state);
-        List<String> missing = new ArrayList<>();
+        List<Problem> missing = new ArrayList<>();
         for (int node : context.plan().nodeIds()) {
             if (context.status(node).isStopped()
                     || (brokers.contains(node) && !state.onlineBrokers().contains(node))) {
-                missing.add("node " + node + " is down or fenced");
+                missing.add(RunProblems.unmet("node " + node + " is down or fenced"));
             } else if (restartedControllers.contains(node) && behind.contains(node)) {
-                missing.add("controller " + node + " has not caught up with the quorum");
+                missing.add(RunProblems.unmet("controller " + node + " has not caught up with the quorum"));
             }
         }
         if (!restartedControllers.isEmpty()) {
             RunStoppedException.throwIfDenied(state.quorum().gaps());
-            state.quorum().gaps().forEach(gap -> missing.add(Reasons.concat("could not read ", gap.describe())));
+            state.quorum().gaps().forEach(gap -> missing.add(RunProblems.unread("could not read ", gap)));
         }
         return missing;
     }
@@ -161,8 +161,9 @@ record Membership(RunContext context) {
                                     .flatMap(DetectedVersion::line)
                                     .equals(release.map(KafkaVersion::line)));
             if (!runsRelease) {
-                throw new RunStoppedException(
-                        Outcome.BLOCKED,
+                throw RunStoppedException.blockedAt(
+                        node,
+                        Problem.Kind.OUTDATED,
                         "Broker " + node + " joined after the plan was made and is not known to run "
                                 + release.orElseThrow() + ". " + remedy);
             }
@@ -206,7 +207,7 @@ record Membership(RunContext context) {
             }
         }
         if (!reasons.isEmpty()) {
-            throw new RunStoppedException(Outcome.BLOCKED, reasons);
+            throw RunStoppedException.blocked(Problem.Kind.OUTDATED, reasons);
         }
     }
 
@@ -257,8 +258,9 @@ record Membership(RunContext context) {
     private NodeStep stepForAddedBroker(Optional<ClusterState> state, int nodeId) {
         NodeStatus status = context.status(nodeId);
         if (!status.isRunning()) {
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
+            throw RunStoppedException.blockedAt(
+                    nodeId,
+                    Problem.Kind.NOT_FOUND,
                     "Broker " + nodeId
                             + " joined after the plan was made, and the lifecycle does not report it as running ("
                             + status.describe() + "). Add it to the lifecycle, then repeat the call.");

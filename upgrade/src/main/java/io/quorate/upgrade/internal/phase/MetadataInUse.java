@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
@@ -14,7 +15,6 @@ import io.quorate.upgrade.plan.RollbackStep;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.internal.MetadataSupport;
 import io.quorate.upgrade.plan.internal.UpgradePlanBuilder;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
 import io.quorate.upgrade.version.PathQuery;
@@ -112,8 +112,8 @@ public record MetadataInUse(RunContext context) {
                         .filter(tooNew -> !tooNew.isEmpty())
                         .map(tooNew -> describeProtocolOf(tooNew, target));
         if (obstacle.isPresent()) {
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
+            throw RunStoppedException.blocked(
+                    Problem.Kind.UNSAFE,
                     List.of(
                             obstacle.get(),
                             "Plan again to see whether a downgrade is still possible. If this run has"

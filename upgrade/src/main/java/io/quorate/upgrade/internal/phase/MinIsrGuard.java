@@ -3,11 +3,11 @@ package io.quorate.upgrade.internal.phase;
 
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.Recheck;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -38,15 +38,15 @@ final class MinIsrGuard {
             return;
         }
         if (values.isEmpty()) {
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
+            throw RunStoppedException.blocked(
+                    Problem.Kind.UNSUPPORTED,
                     "The brokers do not report min.insync.replicas, so ELR was not enabled. Set it"
                             + " cluster-wide with quorate.configs() and Configs.cluster(), then finalize again.");
         }
         Set<Integer> distinctValues = new TreeSet<>(values.values());
         if (distinctValues.size() != 1) {
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
+            throw RunStoppedException.blocked(
+                    Problem.Kind.UNSAFE,
                     "Brokers have different static values of min.insync.replicas, " + values
                             + ", but ELR uses one value for all of them. Set it cluster-wide with"
                             + " quorate.configs() and Configs.cluster(), then finalize again.");

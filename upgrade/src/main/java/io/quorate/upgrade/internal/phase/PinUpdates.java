@@ -7,8 +7,10 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.config.BrokerRelease;
 import io.quorate.internal.config.BrokerSettings;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -19,7 +21,6 @@ import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.plan.internal.PinRules;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -133,8 +134,8 @@ record PinUpdates(RunContext context) {
             if (neededRaise.isPresent()
                     && distinctTimes(rules.brokers(), pin, PinChange::dynamicMillis)
                             .contains(pin.from())) {
-                throw new RunStoppedException(
-                        Outcome.BLOCKED, "The run has not changed " + describeWithRemedy(neededRaise.get()));
+                throw RunStoppedException.blocked(
+                        Problem.Kind.UNSAFE, "The run has not changed " + describeWithRemedy(neededRaise.get()));
             }
         }
     }
@@ -159,7 +160,7 @@ record PinUpdates(RunContext context) {
                 .map(PinUpdates::describeUnplannedRaise)
                 .toList();
         if (!reasons.isEmpty()) {
-            throw new RunStoppedException(Outcome.BLOCKED, reasons);
+            throw RunStoppedException.blocked(Problem.Kind.UNSAFE, reasons);
         }
     }
 
@@ -275,8 +276,8 @@ record PinUpdates(RunContext context) {
     }
 
     private static RunStoppedException unconfirmedRaise(PinChange raise) {
-        return new RunStoppedException(
-                Outcome.BLOCKED,
+        return RunStoppedException.blocked(
+                Problem.Kind.OUTCOME_UNKNOWN,
                 "Could not confirm the change of " + raise.describe()
                         + ", because a broker was offline. The shorter time may still be in effect."
                         + " Repeat the call as soon as the broker is back.");
@@ -294,14 +295,21 @@ record PinUpdates(RunContext context) {
             if (dynamicTimes.stream()
                     .anyMatch(time -> new PinChange(pin.scope(), pin.key(), time, pin.to()).isRaise())) {
                 blockOrWarnOfUnwrittenChange(
-                        pin, "it was changed to " + Text.and(dynamicTimes) + " after the plan was made");
+                        pin,
+                        Reason.outdated(
+                                new Subject.Cluster(),
+                                "it was changed to " + Text.and(dynamicTimes) + " after the plan was made"));
             }
             return;
         }
         if (readBrokerSettings().values().stream()
                 .anyMatch(broker -> BrokerRelease.mayRunLineBetween(broker, "2.1", "2.4"))) {
             blockOrWarnOfUnwrittenChange(
-                    pin, "before Kafka 2.4.1, that can drop the topics' own retention (KAFKA-9254)");
+                    pin,
+                    Reason.of(
+                            Problem.Kind.UNSAFE,
+                            new Subject.Cluster(),
+                            "before Kafka 2.4.1, that can drop the topics' own retention (KAFKA-9254)"));
             return;
         }
         context.journal().recordIntent(JournalKey.pin(pin), Map.of());
@@ -311,7 +319,7 @@ record PinUpdates(RunContext context) {
             if (AdminErrors.isTransient(e)) {
                 throw e;
             }
-            blockOrWarnOfUnwrittenChange(pin, AdminErrors.reason(e));
+            blockOrWarnOfUnwrittenChange(pin, AdminErrors.writeProblem(new Subject.Cluster(), e));
             return;
         }
         context.await(
@@ -325,12 +333,12 @@ record PinUpdates(RunContext context) {
      * Ends the run if the change that could not be made is a raise, because the pin would go on deleting records that should be kept. For a
      * shortening it only warns, because a pin that stays longer than the time in the files deletes nothing.
      */
-    private void blockOrWarnOfUnwrittenChange(PinChange pin, String reason) {
-        String text = "Could not change " + pin.describe() + ": " + reason.replaceFirst("\\.$", "")
-                + ". The time in the files has no effect until you call " + pin.describeCall() + ".";
+    private void blockOrWarnOfUnwrittenChange(PinChange pin, Problem reason) {
+        String text =
+                "Could not change " + pin.describe() + ": " + reason.message().replaceFirst("\\.$", "")
+                        + ". The time in the files has no effect until you call " + pin.describeCall() + ".";
         if (pin.isRaise()) {
-            throw new RunStoppedException(
-                    Outcome.BLOCKED, List.of(Reasons.from(text, reason), "Then repeat the call."));
+            throw RunStoppedException.blockedBy(reason, List.of(text, "Then repeat the call."));
         }
         context.tracker().warn(text);
     }

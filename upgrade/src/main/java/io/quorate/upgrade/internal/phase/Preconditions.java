@@ -2,9 +2,8 @@
 package io.quorate.upgrade.internal.phase;
 
 import io.quorate.cluster.Observed;
-import io.quorate.error.OutdatedPlanException;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.DisplayNames;
 import io.quorate.upgrade.internal.run.ClusterIdCheck;
 import io.quorate.upgrade.internal.run.RequiredReads;
@@ -17,7 +16,6 @@ import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.UpgradePlanner;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.plan.internal.PinChange;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.util.ArrayList;
@@ -90,8 +88,8 @@ public record Preconditions(RunContext context) {
         if (!violations.isEmpty()) {
             List<String> reasons = new ArrayList<>(List.of(headline));
             reasons.addAll(violations);
-            reasons.add(Reasons.typed("Fix that and repeat the call, or plan again.", OutdatedPlanException::new));
-            throw new RunStoppedException(Outcome.BLOCKED, reasons);
+            reasons.add("Fix that and repeat the call, or plan again.");
+            throw RunStoppedException.blocked(Problem.Kind.OUTDATED, reasons);
         }
     }
 

@@ -4,15 +4,16 @@ package io.quorate.upgrade.internal.phase;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.config.BrokerKeys;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.plan.internal.PinRules;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.KafkaVersion;
 import java.time.Duration;
@@ -49,6 +50,9 @@ public final class ReadBack {
 
     /** For each thing that could not be verified, the nodes concerned. Each entry becomes one warning. */
     private final Map<String, Set<Integer>> nodesByUnverifiedItem = new TreeMap<>();
+
+    /** Every other unverified item is one that the node or the lifecycle has no way to report. */
+    private final Map<String, Problem.Kind> kindsOfFailedReads = new TreeMap<>();
 
     /** For each warning that another value takes precedence over a new setting, the nodes concerned. */
     private final Map<String, Set<Integer>> nodesByOverrideWarning = new TreeMap<>();
@@ -90,7 +94,7 @@ public final class ReadBack {
      */
     void requireRollInEffect() {
         Map<Integer, List<String>> differencesByNode = new TreeMap<>();
-        context.await(
+        context.awaitResolved(
                 "every node to report its settings",
                 context.settings().gateTimeout(),
                 () -> roll.steps().stream()
@@ -104,7 +108,7 @@ public final class ReadBack {
         });
         if (!reasons.isEmpty()) {
             reasons.add("Something changed these nodes during the run. Repeat the call: it restarts them again.");
-            throw new RunStoppedException(Outcome.BLOCKED, reasons);
+            throw RunStoppedException.blocked(Problem.Kind.CONFLICT, reasons);
         }
         if (roll.purpose() != Roll.Purpose.BACK) {
             new UnverifiedListeners(context, roll).reportTo(this::noteUnverified);
@@ -115,12 +119,15 @@ public final class ReadBack {
                 .warn("The rollback did not restore these settings of the plan on " + Text.named("node", nodes) + ": "
                         + settings + ". Their previous values are unknown, or restoring them could undo a later change."
                         + " Start a restart that sets the values that you want."));
-        nodesByUnverifiedItem.forEach((item, nodes) ->
-                context.tracker().warn("Not verified on " + Text.named("node", nodes) + ": " + item + "."));
+        nodesByUnverifiedItem.forEach((item, nodes) -> context.tracker()
+                .warnOfUnverified(
+                        kindsOfFailedReads.getOrDefault(item, Problem.Kind.UNSUPPORTED),
+                        RunProblems.nodes(nodes),
+                        "Not verified on " + Text.named("node", nodes) + ": " + item + "."));
     }
 
     /** Puts the node's differences into the map and collects its warnings, or returns why the node has to be asked again. */
-    private Optional<String> tryToCollectDifferences(int nodeId, Map<Integer, List<String>> differencesByNode) {
+    private Optional<Problem> tryToCollectDifferences(int nodeId, Map<Integer, List<String>> differencesByNode) {
         Set<String> keys = Changes.keys(expectedChange(nodeId));
         try {
             List<String> differences = hasSettingsToCompare(nodeId) ? compareSettings(nodeId) : List.of();
@@ -139,9 +146,13 @@ public final class ReadBack {
             if (AdminErrors.isFailedLogin(e)
                     || !Set.of(AdminErrors.Kind.DENIED, AdminErrors.Kind.UNSUPPORTED)
                             .contains(AdminErrors.classify(e))) {
-                return Optional.of("could not read the settings of node " + nodeId + ": " + AdminErrors.reason(e));
+                return Optional.of(AdminErrors.problem(RunProblems.node(nodeId), e)
+                        .withMessage("could not read the settings of node " + nodeId + ": " + AdminErrors.reason(e)));
             }
-            noteUnverified(nodeId, "the settings, because they could not be read: " + AdminErrors.reason(e));
+            String item = "the settings, because they could not be read: " + AdminErrors.reason(e);
+            noteUnverified(nodeId, item);
+            kindsOfFailedReads.put(
+                    item, AdminErrors.problem(RunProblems.node(nodeId), e).kind());
             differencesByNode.put(nodeId, List.of());
         }
         return Optional.empty();

@@ -10,6 +10,7 @@ import io.quorate.internal.bugs.ThreadCounts;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.change.InheritedChange;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
 import io.quorate.topic.Risk;
 import io.quorate.upgrade.internal.roll.LossConsent;
 import io.quorate.upgrade.internal.run.RequiredReads;
@@ -124,7 +125,7 @@ record RollbackRetention(RunContext context, Roll undoRoll) {
             reasons.addAll(causes);
             reasons.add("Then repeat the call.");
             reasons.addAll(RunStoppedException.reasonsIfBlocked(() -> beforeRefusal.accept(defaultsByBroker.keySet())));
-            throw new RunStoppedException(Outcome.BLOCKED, reasons);
+            throw RunStoppedException.blocked(Problem.Kind.UNSAFE, reasons);
         }
         causes.forEach(context.tracker()::warn);
     }
@@ -145,17 +146,18 @@ record RollbackRetention(RunContext context, Roll undoRoll) {
             if (unread.outcome() != Outcome.BLOCKED) {
                 throw unread;
             }
-            List<String> reasons = new ArrayList<>(unread.reasons());
-            reasons.add("The rollback could not check whether the brokers keep their retention, so it stopped no node. "
-                    + new LossConsent(context).adviceOnAcceptingLoss());
-            throw new RunStoppedException(Outcome.BLOCKED, reasons);
+            throw unread.followedBy(
+                    "The rollback could not check whether the brokers keep their retention, so it stopped no node. "
+                            + new LossConsent(context).adviceOnAcceptingLoss());
         }
     }
 
     private void warnOfUncheckedRetention(Observed<?> brokers) {
         context.tracker()
-                .warn("Could not check whether the brokers keep their retention in the rollback: "
-                        + brokers.gaps().getFirst().describe() + ".");
+                .warnOfUnverified(
+                        brokers.gaps().getFirst(),
+                        "Could not check whether the brokers keep their retention in the rollback: "
+                                + brokers.gaps().getFirst().describe() + ".");
     }
 
     /**

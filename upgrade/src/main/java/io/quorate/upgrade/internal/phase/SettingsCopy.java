@@ -3,11 +3,11 @@ package io.quorate.upgrade.internal.phase;
 
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.FencedException;
 import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.plan.PreflightCheck;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -81,8 +81,8 @@ record SettingsCopy(RunContext context, int nodeId, Optional<LifecycleException>
         if (overrideReason != null && !context.journal().beganWithOverride(PreflightCheck.HOSTS.id(), overrideReason)) {
             return;
         }
-        throw new RunStoppedException(
-                Outcome.BLOCKED,
+        throw RunStoppedException.blockedBy(
+                RunProblems.causedBy(failure.orElseThrow(), RunProblems.node(nodeId)),
                 List.of(
                         "Node " + nodeId
                                 + " was not stopped, because its configuration could not be saved, so a change of "

@@ -2,12 +2,15 @@
 package io.quorate.upgrade.internal.phase;
 
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.roll.RestoredFile;
 import io.quorate.upgrade.internal.roll.RestoredKeys;
 import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.NodeUpdate;
 import io.quorate.upgrade.internal.run.Restart;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.SwapOrder;
@@ -75,9 +78,12 @@ record SettingsUndo(RunContext context, int nodeId) {
         unverified.retainAll(previous().unknownKeys());
         if (!unverified.isEmpty()) {
             context.tracker()
-                    .warn("Node " + nodeId + " got its previous " + Text.and(unverified)
-                            + " back earlier, and what its file holds now could not be compared. If somebody has"
-                            + " written the run's value again since then, the node still has it: check the file.");
+                    .warnOfUnverified(
+                            Problem.Kind.UNSUPPORTED,
+                            new Subject.Part("settings", RunProblems.node(nodeId)),
+                            "Node " + nodeId + " got its previous " + Text.and(unverified)
+                                    + " back earlier, and what its file holds now could not be compared. If somebody has"
+                                    + " written the run's value again since then, the node still has it: check the file.");
         }
     }
 

@@ -15,6 +15,7 @@ import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunClaims;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.NodeStatus;
@@ -24,7 +25,6 @@ import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.Rollback;
 import io.quorate.upgrade.plan.RollbackStep;
 import io.quorate.upgrade.plan.UpgradePlan;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.RunPhase;
 import io.quorate.upgrade.version.KafkaVersion;
 import io.quorate.upgrade.version.ReleaseLine;
@@ -226,8 +226,8 @@ public final class UpgradeRollback {
                     .readState("the finalized features", observed -> List.of(observed.features()));
             if (!availableRollback(context.plan(), context.journal(), Optional.of(state))
                     .equals(rollbackBeforeFinalization(context.plan(), context.journal()))) {
-                throw new RunStoppedException(
-                        Outcome.BLOCKED,
+                throw RunStoppedException.blocked(
+                        Problem.Kind.UNSAFE,
                         "There is no active controller, and feature levels were raised outside this run, so the previous release may not start. Restore the controllers' settings by hand.");
             }
         }
@@ -252,8 +252,8 @@ public final class UpgradeRollback {
         List<RollbackStep> steps = switch (rollback) {
             case Rollback.Possible possible -> possible.steps();
             case Rollback.Refused refused ->
-                throw new RunStoppedException(
-                        Outcome.BLOCKED,
+                throw RunStoppedException.blockedBy(
+                        RunProblems.decisive(refused.problems()),
                         refused.problems().stream().map(Problem::message).toList());
         };
         PinUpdates pins = new PinUpdates(context);
@@ -289,8 +289,8 @@ public final class UpgradeRollback {
         pins.requirePinsRolledBack();
         // These checks come last, so that such a node holds up nothing else.
         if (!stoppingNodes.isEmpty()) {
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
+            throw RunStoppedException.blocked(
+                    Problem.Kind.UNSAFE,
                     "The rollback is not complete: an earlier call may have asked the unchanged "
                             + Text.named("node", stoppingNodes)
                             + " to stop, and a restart is not safe now. Repeat the call after the process has exited, or"
@@ -400,8 +400,8 @@ public final class UpgradeRollback {
             return;
         }
         if (wait.isZero()) {
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
+            throw RunStoppedException.blocked(
+                    Problem.Kind.UNSUPPORTED,
                     "The lifecycle does not report the metadata snapshots of " + Text.named("node", unobservableNodes)
                             + ", and the previous release does not start without a new snapshot. Set"
                             + " fixedSnapshotWait on the coordinator's builder to more than"

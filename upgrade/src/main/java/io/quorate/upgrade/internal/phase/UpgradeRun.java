@@ -2,38 +2,39 @@
 package io.quorate.upgrade.internal.phase;
 
 import io.quorate.cluster.Observed;
+import io.quorate.error.JournalException;
+import io.quorate.error.JournalInUseException;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LoginWait;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.roll.BaselineVerifier;
 import io.quorate.upgrade.internal.run.Canary;
 import io.quorate.upgrade.internal.run.FoundReleases;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.internal.run.RunLogins;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.run.RunStoppedException;
-import io.quorate.upgrade.journal.JournalException;
-import io.quorate.upgrade.journal.JournalOwnershipException;
 import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.lifecycle.FencedException;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.RunPhase;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.KafkaException;
 
 /**
@@ -84,30 +85,23 @@ public final class UpgradeRun {
         return !plan.finalization().isEmpty() || !plan.rolls().stream().allMatch(UpgradeRun::isReversible);
     }
 
-    /** Runs the call to its end, closes the journal session, and completes the future with the result or with an unexpected failure. */
-    public void runAndComplete(JournalSession session, CompletableFuture<UpgradeResult> completion) {
-        UpgradeResult result = null;
-        Throwable failure = null;
+    /** Runs the work, and closes the journal before it returns, because a caller that waits for the result may open it again at once. */
+    public UpgradeResult runAndClose(JournalSession session) {
+        try (session) {
+            return runAndWarnOfFailure();
+        }
+    }
+
+    private UpgradeResult runAndWarnOfFailure() {
         try {
-            result = run();
+            return run();
         } catch (RuntimeException | Error e) {
-            failure = e;
             context.journal()
                     .interruptedNodes()
                     .forEach(node -> context.tracker()
                             .warn("The run failed during the restart of node " + node
                                     + ", which may be down. Repeat the call."));
-        }
-        try {
-            session.close();
-        } catch (RuntimeException e) {
-            failure = failure == null ? e : failure;
-        }
-        // The future is completed last, because a caller that waits for it may open the journal again at once.
-        if (failure == null) {
-            completion.complete(result);
-        } else {
-            completion.completeExceptionally(failure);
+            throw e;
         }
     }
 
@@ -115,34 +109,37 @@ public final class UpgradeRun {
     private UpgradeResult run() {
         Instant began = context.time().now();
         Outcome outcome;
-        List<String> reasons = List.of();
+        List<RunProblem> problems = List.of();
         new RunLogins(context).enableLoginWait();
         try (canary) {
             outcome = runWorkAndVerify();
         } catch (RunStoppedException stopped) {
             // A check or a signal has ended the run on purpose.
             outcome = stopped.outcome();
-            reasons = stopped.reasons();
+            problems = stopped.problems();
         } catch (FencedException e) {
             // A node has refused the fencing token, because it knows a higher one.
             outcome = Outcome.FENCED;
-            reasons = List.of(String.valueOf(e.getMessage()), LOST_TOKEN_REMEDY);
-        } catch (JournalOwnershipException e) {
+            problems = problemOf(Problem.Kind.CONFLICT, String.valueOf(e.getMessage()), LOST_TOKEN_REMEDY);
+        } catch (JournalInUseException e) {
             // Another process has taken the journal over.
             outcome = Outcome.FENCED;
-            reasons = List.of(String.valueOf(e.getMessage()));
+            problems = problemOf(Problem.Kind.CONFLICT, String.valueOf(e.getMessage()));
         } catch (OperationInterruptedException e) {
             outcome = Outcome.DETACHED;
-            reasons = List.of(String.valueOf(e.getMessage()));
+            problems = problemOf(Problem.Kind.FAILED, String.valueOf(e.getMessage()));
         } catch (JournalException | KafkaException | ClusterObservationException e) {
             // The journal or the cluster has failed. A denial or a failed login has a remedy of its own.
             outcome = Outcome.BLOCKED;
-            reasons = List.of(
-                    AdminErrors.reason(e),
-                    AdminErrors.classify(e) == AdminErrors.Kind.DENIED
-                                    || LoginWait.failedLoginIn(e).isPresent()
-                            ? RunStoppedException.remedyForDenial(AdminErrors.reason(e))
-                            : "Repeat the call to continue.");
+            Problem cause = AdminErrors.problem(new Subject.Cluster(), e);
+            problems = List.of(RunProblem.of(
+                    cause,
+                    List.of(
+                            cause.message(),
+                            AdminErrors.classify(e) == AdminErrors.Kind.DENIED
+                                            || LoginWait.failedLoginIn(e).isPresent()
+                                    ? RunStoppedException.remedyForDenial(cause)
+                                    : "Repeat the call to continue.")));
         }
         // If an abort or a detach has cut the wait for a login short, that signal decides the outcome.
         if (outcome == Outcome.BLOCKED
@@ -150,29 +147,30 @@ public final class UpgradeRun {
             outcome = context.signals().outcomeOfFailedLoginWait();
         }
         context.signals().loginWait().endWaiting();
-        reasons = new ArrayList<>(reasons);
-        if (outcome != Outcome.FENCED && outcome != Outcome.DETACHED) {
-            // A result without reasons is a success, which names stopped nodes only in its warnings.
-            List<String> stoppedNodeWarnings = warnOfStoppedNodes();
-            if (!reasons.isEmpty()) {
-                reasons.addAll(stoppedNodeWarnings);
-            }
+        boolean hasLetGo = outcome == Outcome.FENCED || outcome == Outcome.DETACHED;
+        if (!hasLetGo) {
+            // A result without problems is a success, which names stopped nodes only in its warnings.
+            problems = RunProblems.followedBy(problems, warnOfStoppedNodes());
         }
         if (outcome == Outcome.BLOCKED || outcome == Outcome.ABORTED || outcome == Outcome.DETACHED) {
             warnOfChangesInEffect(outcome);
         }
-        // Hides the plan's secrets. A reason can carry an exception type, which is attached to that String instance, so
-        // Reasons.from copies the type from the original to the redacted text.
-        reasons.replaceAll(reason -> Reasons.from(context.tracker().redact(reason), reason));
-        recordEnd(outcome, reasons);
+        problems = problems.stream().map(context.tracker()::redact).toList();
+        recordEnd(outcome, RunProblem.sentencesOf(problems));
+        boolean isInMidStep = hasLetGo && !context.journal().interruptedNodes().isEmpty();
         return new UpgradeResult(
                 outcome,
                 context.journal().runId(),
                 began,
                 context.time().now(),
-                reasons,
-                context.tracker().warnings(),
+                problems,
+                context.tracker().effects().changed(problems.isEmpty(), isInMidStep),
+                context.tracker().caveats(),
                 context.tracker().timings());
+    }
+
+    private static List<RunProblem> problemOf(Problem.Kind kind, String... sentences) {
+        return List.of(RunProblems.of(kind, new Subject.Cluster(), List.of(sentences)));
     }
 
     /** Warns of the new settings and changed pins that a start or a rollback leaves in effect when it ends early. */
@@ -217,7 +215,7 @@ public final class UpgradeRun {
             if (outcome != Outcome.FENCED && outcome != Outcome.DETACHED) {
                 context.journal().recordEnd(outcome, reasons);
             }
-        } catch (JournalException | JournalOwnershipException e) {
+        } catch (JournalException | JournalInUseException e) {
             context.tracker().warn(String.valueOf(e.getMessage()));
         }
         context.tracker().enterPhase(RunPhase.ENDED, outcome + (reasons.isEmpty() ? "" : ": " + reasons.getFirst()));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.phase;
 
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.run.FoundReleases;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
@@ -9,7 +10,6 @@ import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.internal.MetadataSupport;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
@@ -45,7 +45,7 @@ final class VersionCheck {
             reasons.addAll(unprovenNodes);
             reasons.add("Start a plan for the target release to upgrade these nodes, then finalize again. If a node"
                     + " that this run upgraded cannot report its release, override PreflightCheck.VERSIONS.");
-            throw new RunStoppedException(Outcome.BLOCKED, reasons);
+            throw RunStoppedException.blocked(Problem.Kind.UNSAFE, reasons);
         }
         requireCompatibleNextStarts();
     }
@@ -73,7 +73,7 @@ final class VersionCheck {
         }
         if (!reasons.isEmpty()) {
             reasons.add("The finalization was stopped. " + MetadataSupport.REMEDY + " Then finalize again.");
-            throw new RunStoppedException(Outcome.BLOCKED, reasons);
+            throw RunStoppedException.blocked(Problem.Kind.UNSAFE, reasons);
         }
     }
 

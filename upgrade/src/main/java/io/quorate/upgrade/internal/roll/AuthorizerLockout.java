@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
@@ -31,7 +32,7 @@ record AuthorizerLockout(RunContext context, Roll roll) {
     }
 
     /** Returns a clause for each of these brokers that allowed the probe before its stop, and denies it now. */
-    List<String> describeNewDenials(List<NodeStep> steps) {
+    List<Problem> describeNewDenials(List<NodeStep> steps) {
         return describeDenials(
                 steps,
                 node -> context.journal()
@@ -45,18 +46,19 @@ record AuthorizerLockout(RunContext context, Roll roll) {
      * Returns a clause for each of these brokers that got new settings and denies the probe. Call it when another read, which was allowed
      * before the stop, has been denied: that already shows the denial to be new.
      */
-    List<String> describeDenialsAfterDeniedRead(List<NodeStep> steps) {
+    List<Problem> describeDenialsAfterDeniedRead(List<NodeStep> steps) {
         return describeDenials(steps, this::isBrokerWithNewSettings);
     }
 
-    private List<String> describeDenials(List<NodeStep> steps, IntPredicate shouldProbe) {
+    private List<Problem> describeDenials(List<NodeStep> steps, IntPredicate shouldProbe) {
         return steps.stream()
                 .map(NodeStep::nodeId)
                 .filter(shouldProbe::test)
                 .flatMap(node -> context
                         .gateway()
                         .denial(node, SignsOfLife.PROBE_TIMEOUT)
-                        .map(error -> "broker " + node + " denies this client since its restart: " + error.message())
+                        .<Problem>map(error -> error.withMessage(
+                                "broker " + node + " denies this client since its restart: " + error.message()))
                         .stream())
                 .toList();
     }

@@ -9,14 +9,16 @@ import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupPartition;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.Canary;
 import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.run.VisibilityGuard;
 import io.quorate.upgrade.lifecycle.ConfigChange;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.RunPhase;
 import io.quorate.upgrade.version.Era;
 import java.util.ArrayList;
@@ -176,27 +178,32 @@ public final class BaselineVerifier {
         }
         gaps.stream()
                 .filter(Gap::needsNewerClient)
-                .map(Gap::describe)
-                .filter(notedGaps::add)
-                .forEach(gap -> context.tracker().note("Committed offsets are not compared for " + gap));
+                .filter(gap -> notedGaps.add(gap.describe()))
+                .map(gap -> RunProblems.unread("Committed offsets are not compared for ", gap))
+                .forEach(unread -> {
+                    context.tracker().addUnverified(unread);
+                    context.tracker().note(unread.message());
+                });
         // A group that was deleted after it was listed does not count as a gap.
         return new CommittedOffsets(
                 offsets,
                 gaps.stream()
                         .filter(gap -> gap.category() != Gap.Category.VANISHED && !gap.needsNewerClient())
-                        .map(Gap::describe)
+                        .map(gap -> RunProblems.unread("", gap))
                         .distinct()
                         .toList());
     }
 
     /** The committed offsets by their keys in the baseline, and descriptions of what could not be read. */
-    private record CommittedOffsets(Map<String, Long> offsets, List<String> gaps) {}
+    private record CommittedOffsets(Map<String, Long> offsets, List<Problem> gaps) {}
 
     private void warnOfGaps(CommittedOffsets committed) {
         if (!committed.gaps().isEmpty()) {
             context.tracker()
-                    .warn("Committed offsets were not compared where they could not be read: "
-                            + Text.clauses(committed.gaps(), MAX_REPORTED));
+                    .warnOfUnverified(
+                            RunProblems.decisive(committed.gaps()),
+                            "Committed offsets were not compared where they could not be read: "
+                                    + Text.clauses(RunProblems.messages(committed.gaps()), MAX_REPORTED));
         }
     }
 
@@ -287,8 +294,11 @@ public final class BaselineVerifier {
             context.tracker().warn("Topic " + topic + " no longer exists.");
         } else if (isRecreated(state, topic)) {
             context.tracker()
-                    .warn("Topic " + topic + " was recreated (id " + before + ", now " + now
-                            + "), so its offsets and min.insync.replicas were not compared.");
+                    .warnOfUnverified(
+                            Problem.Kind.NOT_FOUND,
+                            new Subject.Topic(topic),
+                            "Topic " + topic + " was recreated (id " + before + ", now " + now
+                                    + "), so its offsets and min.insync.replicas were not compared.");
         } else if (!now.equals(before) && !before.equals(Uuid.ZERO_UUID.toString())) {
             differences.add(new Difference(
                     TOPIC_ID_PREFIX + topic, now, "Topic " + topic + " had id " + before + " and now has none."));
@@ -357,6 +367,6 @@ public final class BaselineVerifier {
                 new ArrayList<>(differences.stream().map(Difference::text).toList());
         reasons.add("If that was intended, repeat the call: it accepts the new values and continues."
                 + (context.isPlainRestart() ? "" : " Otherwise roll back."));
-        throw new RunStoppedException(Outcome.BLOCKED, reasons);
+        throw RunStoppedException.blocked(Problem.Kind.FAILED, reasons);
     }
 }

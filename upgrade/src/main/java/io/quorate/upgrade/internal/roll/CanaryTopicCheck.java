@@ -3,10 +3,12 @@ package io.quorate.upgrade.internal.roll;
 
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.Canary;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.run.RunStoppedException;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.KafkaException;
@@ -37,22 +39,25 @@ final class CanaryTopicCheck {
             requireWorking();
             return;
         }
-        List<String> problems = tryOnce();
+        List<Problem> problems = tryOnce();
         hasWorked = problems.isEmpty();
         if (!hasWorked && !hasWarned) {
             hasWarned = true;
             context.tracker()
-                    .warn("The rollback went on although the canary topic failed, because the run's change may be the"
-                            + " cause. " + String.join(" ", problems));
+                    .warnOfUnverified(
+                            RunProblems.decisive(problems),
+                            "The rollback went on although the canary topic failed, because the run's change may be the"
+                                    + " cause. " + String.join(" ", RunProblems.messages(problems)));
         }
     }
 
     /** Ends the run if the topic does not work. */
     void requireWorking() {
-        List<String> reasons = new ArrayList<>(awaitTopicAndCheck());
-        if (!reasons.isEmpty()) {
+        List<Problem> problems = awaitTopicAndCheck();
+        if (!problems.isEmpty()) {
+            List<String> reasons = new ArrayList<>(RunProblems.messages(problems));
             reasons.add("Find the cause, then repeat the call to continue.");
-            throw new RunStoppedException(Outcome.BLOCKED, reasons);
+            throw RunStoppedException.blockedBy(RunProblems.decisive(problems), reasons);
         }
     }
 
@@ -73,9 +78,9 @@ final class CanaryTopicCheck {
     }
 
     /** Writes and reads the topic, which it creates on first use. Returns the problems. */
-    private List<String> awaitTopicAndCheck() {
+    private List<Problem> awaitTopicAndCheck() {
         if (!isReady) {
-            context.await("the canary topic", context.settings().gateTimeout(), canary::tryCreateTopic);
+            context.awaitResolved("the canary topic", context.settings().gateTimeout(), canary::tryCreateTopic);
             canary.openClients();
             isReady = true;
         }
@@ -83,10 +88,10 @@ final class CanaryTopicCheck {
     }
 
     /** Waits neither for the topic nor for a login, because either may need the rollback. */
-    private List<String> tryOnce() {
+    private List<Problem> tryOnce() {
         try {
             if (!isReady) {
-                List<String> problems = canary.tryCreateTopic();
+                List<Problem> problems = canary.tryCreateTopic();
                 if (!problems.isEmpty()) {
                     return problems;
                 }
@@ -97,7 +102,7 @@ final class CanaryTopicCheck {
         } catch (InterruptException | OperationInterruptedException e) {
             throw e;
         } catch (KafkaException e) {
-            return List.of(AdminErrors.reason(e));
+            return List.of(AdminErrors.problem(new Subject.Other("the canary topic"), e));
         }
     }
 }

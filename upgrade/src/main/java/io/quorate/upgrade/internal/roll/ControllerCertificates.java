@@ -4,6 +4,8 @@ package io.quorate.upgrade.internal.roll;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.internal.config.NodeListeners;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.ListenerCertificate;
 import io.quorate.upgrade.internal.run.NodeUpdate;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -110,9 +112,12 @@ final class ControllerCertificates {
         if (!quorum.endpoints().containsKey(node)) {
             controllerListenerIfTls(broker)
                     .ifPresent(listener -> context.tracker()
-                            .warn("The certificates of the controllers' listener " + listener
-                                    + " were not checked, because the quorum does not report its endpoints, as before Kafka 3.9."
-                                    + " Check their names and expiry yourself."));
+                            .warnOfUnverified(
+                                    Problem.Kind.UNSUPPORTED,
+                                    new Subject.Other("certificates of the controllers"),
+                                    "The certificates of the controllers' listener " + listener
+                                            + " were not checked, because the quorum does not report its endpoints, as before Kafka 3.9."
+                                            + " Check their names and expiry yourself."));
             return;
         }
         int leader = quorum.leadership().leaderId();

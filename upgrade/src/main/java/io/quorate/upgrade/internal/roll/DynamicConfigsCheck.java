@@ -11,6 +11,7 @@ import io.quorate.internal.bugs.ThreadCounts;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.NodeHistory;
 import io.quorate.upgrade.internal.run.NodeUpdate;
@@ -26,7 +27,6 @@ import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.plan.internal.KraftStart;
 import io.quorate.upgrade.plan.internal.PendingEdits;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.Era;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -95,7 +95,7 @@ record DynamicConfigsCheck(RunContext context, Roll roll) {
             findings.forEach(finding -> reasons.add(finding.describe()));
             reasons.add("Broker " + node
                     + " was not restarted in KRaft mode. Fix this and repeat the call, or call rollBack.");
-            throw new RunStoppedException(Outcome.BLOCKED, reasons);
+            throw RunStoppedException.blockedAt(node, Problem.Kind.UNSAFE, reasons);
         }
     }
 
@@ -125,8 +125,10 @@ record DynamicConfigsCheck(RunContext context, Roll roll) {
                 .last();
         ignored.gaps()
                 .forEach(gap -> context.tracker()
-                        .warn("Could not check whether broker " + node + " uses its dynamic configs: " + gap.describe()
-                                + "."));
+                        .warnOfUnverified(
+                                gap,
+                                "Could not check whether broker " + node + " uses its dynamic configs: "
+                                        + gap.describe() + "."));
         List<String> ignoredKeys = ignored.orElse(List.of());
         if (ignoredKeys.isEmpty()) {
             forgetLostValues(node);

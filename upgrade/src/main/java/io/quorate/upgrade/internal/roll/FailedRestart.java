@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.plan.NodeStep;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.List;
 
 /**
@@ -25,6 +25,6 @@ enum FailedRestart {
             return new NodeFailedException(List.of(step), reasons);
         }
         context.tracker().markFailed(step.nodeId(), summary);
-        return new RunStoppedException(Outcome.BLOCKED, reasons);
+        return RunStoppedException.blockedAt(step.nodeId(), Problem.Kind.FAILED, reasons);
     }
 }

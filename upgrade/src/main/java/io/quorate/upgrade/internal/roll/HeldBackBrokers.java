@@ -8,7 +8,6 @@ import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.NodeStage;
 import io.quorate.upgrade.state.NodeState;
 import java.util.ArrayList;
@@ -31,8 +30,7 @@ record HeldBackBrokers(RunContext context, Roll roll) {
             List<String> reasons = new ArrayList<>(refused.reasons());
             reasons.addAll(RunStoppedException.reasonsIfBlocked(
                     () -> finishNodesThatNeedNoStop(skippedNodes, refused.brokers(), rollWithout)));
-            throw new RunStoppedException(
-                    Outcome.BLOCKED, reasons.stream().distinct().toList());
+            throw refused.reworded(reasons.stream().distinct().toList());
         }
     }
 

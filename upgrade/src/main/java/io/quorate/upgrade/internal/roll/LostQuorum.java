@@ -6,6 +6,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.observe.ClusterObservationException;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.run.NodeUpdate;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.Restart;
@@ -15,7 +16,6 @@ import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.internal.Changes;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -88,7 +88,7 @@ record LostQuorum(RunContext context) {
                 && controllerIds().size() > 2
                 && !restarting.containsAll(suspectedControllers(roll))
                 && isLossConfirmedAfterWait()) {
-            throw new RunStoppedException(Outcome.BLOCKED, REASON);
+            throw RunStoppedException.blocked(Problem.Kind.UNREACHABLE, REASON);
         }
     }
 

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import io.quorate.problem.Problem;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.plan.NodeStep;
+import io.quorate.upgrade.progress.RunProblem;
 import java.util.List;
 
 /**
@@ -12,12 +15,20 @@ final class NodeFailedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final transient List<NodeStep> steps;
-    private final transient List<String> reasons;
+    private final transient RunProblem problem;
 
     NodeFailedException(List<NodeStep> steps, List<String> reasons) {
-        super(String.join(" ", reasons));
+        this(steps, RunProblems.of(Problem.Kind.FAILED, RunProblems.nodes(NodeSteps.ids(steps)), reasons));
+    }
+
+    NodeFailedException(List<NodeStep> steps, RunProblem problem) {
+        super(problem.message());
         this.steps = List.copyOf(steps);
-        this.reasons = List.copyOf(reasons);
+        this.problem = problem;
+    }
+
+    RunProblem problem() {
+        return problem;
     }
 
     List<NodeStep> steps() {
@@ -25,6 +36,6 @@ final class NodeFailedException extends RuntimeException {
     }
 
     List<String> reasons() {
-        return reasons;
+        return problem.sentences();
     }
 }

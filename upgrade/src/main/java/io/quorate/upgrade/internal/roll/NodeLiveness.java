@@ -3,8 +3,11 @@ package io.quorate.upgrade.internal.roll;
 
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.plan.NodeStep;
 import java.time.Instant;
@@ -32,11 +35,11 @@ final class NodeLiveness {
     }
 
     /** Returns why the node is not yet proven alive, or empty if it is. A proof is remembered, so the cluster is not asked again. */
-    Optional<String> whyNotProvenAlive(NodeStep step) {
+    Optional<Problem> whyNotProvenAlive(NodeStep step) {
         if (provenAlive.contains(step.nodeId())) {
             return Optional.empty();
         }
-        Optional<String> reason = step.role().isBroker()
+        Optional<Problem> reason = step.role().isBroker()
                 ? whyBrokerIsNotProvenAlive(step.nodeId())
                 : whyControllerIsNotProvenAlive(step.nodeId());
         if (reason.isEmpty()) {
@@ -49,28 +52,28 @@ final class NodeLiveness {
      * A broker must be online and answer a request itself. That proves the new process: it takes requests only after it has registered, and
      * it cannot register while the old session lasts.
      */
-    private Optional<String> whyBrokerIsNotProvenAlive(int nodeId) {
+    private Optional<Problem> whyBrokerIsNotProvenAlive(int nodeId) {
         if (!context.gateway().observeBrokers().onlineBrokers().contains(nodeId)) {
-            return Optional.of("broker " + nodeId + " is not registered or is fenced");
+            return Optional.of(RunProblems.unmet("broker " + nodeId + " is not registered or is fenced"));
         }
         return context.gateway().answers(nodeId) ? Optional.empty() : Optional.of(noResponseReason(nodeId));
     }
 
     /** The reason for a broker that is online but does not answer. {@link NodeReadiness} looks for this text to choose whose login to test. */
-    static String noResponseReason(int nodeId) {
-        return "broker " + nodeId + " does not respond";
+    static Problem noResponseReason(int nodeId) {
+        return Reason.of(
+                Problem.Kind.UNREACHABLE, new Subject.Broker(nodeId), "broker " + nodeId + " does not respond");
     }
 
     /** Probes the brokers among these nodes, and returns a clause for each that refuses the login of the run's client. */
-    static List<String> describeRefusedLogins(RunContext context, List<NodeStep> steps) {
+    static List<Problem> describeRefusedLogins(RunContext context, List<NodeStep> steps) {
         return steps.stream()
                 .filter(step -> step.role().isBroker())
                 .flatMap(step -> context
                         .gateway()
                         .loginFailure(step.nodeId(), SignsOfLife.PROBE_TIMEOUT)
-                        .map(error -> Reasons.concat(
-                                "broker " + step.nodeId() + " refuses the login of this client: ",
-                                Reasons.carry(error)))
+                        .<Problem>map(error -> error.withMessage(
+                                "broker " + step.nodeId() + " refuses the login of this client: " + error.message()))
                         .stream())
                 .toList();
     }
@@ -79,11 +82,12 @@ final class NodeLiveness {
      * A dedicated controller must have a fetch time that differs from the first one observed, which may be that of the old process. The
      * times come from the clock of the quorum's leader, so they are compared only with each other.
      */
-    private Optional<String> whyControllerIsNotProvenAlive(int nodeId) {
+    private Optional<Problem> whyControllerIsNotProvenAlive(int nodeId) {
         Observed<MetadataQuorum> quorum = context.gateway().observeReplicas().quorum();
         RunStoppedException.throwIfDenied(quorum.gaps());
         if (quorum.value().isEmpty()) {
-            return Optional.of("could not read " + quorum.gaps().getFirst().describe());
+            return Optional.of(
+                    RunProblems.unread("could not read ", quorum.gaps().getFirst()));
         }
         Optional<Instant> latestFetch = quorum.value()
                 .get()
@@ -92,6 +96,7 @@ final class NodeLiveness {
         Optional<Instant> firstFetch = firstObservedFetch.computeIfAbsent(nodeId, id -> latestFetch);
         return latestFetch.isPresent() && !latestFetch.equals(firstFetch)
                 ? Optional.empty()
-                : Optional.of("controller " + nodeId + " has not fetched the metadata log since it started");
+                : Optional.of(RunProblems.unmet(
+                        "controller " + nodeId + " has not fetched the metadata log since it started"));
     }
 }

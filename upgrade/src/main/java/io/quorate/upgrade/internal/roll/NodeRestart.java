@@ -2,15 +2,16 @@
 package io.quorate.upgrade.internal.roll;
 
 import io.quorate.claim.HeldClaim;
-import io.quorate.internal.text.Reasons;
+import io.quorate.error.JournalException;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.run.HostWait;
 import io.quorate.upgrade.internal.run.NodeHistory;
 import io.quorate.upgrade.internal.run.Restart;
 import io.quorate.upgrade.internal.run.RestartRecorder;
 import io.quorate.upgrade.internal.run.RunClaims;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.run.RunStoppedException;
-import io.quorate.upgrade.journal.JournalException;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.FencedException;
 import io.quorate.upgrade.lifecycle.LifecycleException;
@@ -18,7 +19,6 @@ import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.ProcessState;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.Roll;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.NodeStage;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,8 +92,9 @@ final class NodeRestart {
                         found -> found.state() != ProcessState.UNKNOWN)
                 .last();
         if (status.state() == ProcessState.UNKNOWN) {
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
+            throw RunStoppedException.blockedAt(
+                    nodeId,
+                    Problem.Kind.UNREACHABLE,
                     "Could not determine whether node " + nodeId + " is running (" + status.describe()
                             + "), so it was neither stopped nor started. Fix the lifecycle's access to it, then repeat the call.");
         }
@@ -176,7 +177,8 @@ final class NodeRestart {
             context.tracker().markFailed(nodeId, "not started, because it would delete records");
             List<String> reasons = new ArrayList<>(earlierReasons);
             reasons.addAll(obstacles);
-            throw new StartRefusedException(Set.of(nodeId), reasons);
+            throw new StartRefusedException(
+                    Set.of(nodeId), List.of(RunProblems.of(Problem.Kind.UNSAFE, RunProblems.node(nodeId), reasons)));
         }
         isStartJudged = true;
     }
@@ -199,8 +201,9 @@ final class NodeRestart {
                 NodeStop.stopAndAwaitExit(context, nodeId, startId, this::isStopStillSafe);
         if (failure.isPresent()) {
             context.tracker().markFailed(nodeId, "did not stop");
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
+            throw RunStoppedException.blockedAt(
+                    nodeId,
+                    Problem.Kind.OUTCOME_UNKNOWN,
                     List.of(
                             "Node " + nodeId + " did not stop: " + failure.get().getMessage(),
                             "If it is still shutting down, it will stay down until you repeat the call, which starts it."));
@@ -264,19 +267,17 @@ final class NodeRestart {
             return;
         }
         recorder.recordObjectionAfterExit(loss.get().cause());
-        requireSafeStart(List.of(Reasons.concat(
-                "Node " + nodeId + " is needed at once, because ", loss.get().cause(), ".")));
+        requireSafeStart(List.of(
+                "Node " + nodeId + " is needed at once, because " + loss.get().cause() + "."));
         start();
         context.tracker()
                 .markFailed(
                         nodeId, "started again unchanged, because " + loss.get().cause());
-        throw new RunStoppedException(
-                Outcome.BLOCKED,
+        throw RunStoppedException.blockedBy(
+                loss.get().problem(),
                 List.of(
-                        Reasons.concat(
-                                "Node " + nodeId + " was started again unchanged, right after its stop, because ",
-                                loss.get().cause(),
-                                "."),
+                        "Node " + nodeId + " was started again unchanged, right after its stop, because "
+                                + loss.get().cause() + ".",
                         "Its release and settings are the same as before. "
                                 + loss.get().remedy()));
     }
@@ -290,8 +291,9 @@ final class NodeRestart {
                 && context.plan().change(roll, nodeId).isEmpty();
         if (!changesNothing && hostWait.awaitKnownStatus().isRunning()) {
             context.tracker().markFailed(nodeId, "was started outside this run");
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
+            throw RunStoppedException.blockedAt(
+                    nodeId,
+                    Problem.Kind.CONFLICT,
                     "Node " + nodeId + " was running again before it could be updated, so nothing was changed on it."
                             + " Turn off automatic restarts (Restart=no in systemd), then repeat the call.");
         }
@@ -347,6 +349,6 @@ final class NodeRestart {
             }
         }
         reasons.add("Fix the cause and " + context.adviceOnNextCall());
-        return new RunStoppedException(Outcome.BLOCKED, reasons);
+        return RunStoppedException.blockedBy(RunProblems.causedBy(e, RunProblems.node(nodeId)), reasons);
     }
 }

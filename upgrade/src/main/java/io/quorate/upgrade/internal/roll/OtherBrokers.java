@@ -5,10 +5,10 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.plan.NodeStep;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -52,8 +52,8 @@ record OtherBrokers(RunContext context, List<NodeStep> steps, ReadinessCriteria 
         if (offlineBrokers.isEmpty() || !lackNothingElse(state, excusedReplicas)) {
             return;
         }
-        throw new RunStoppedException(
-                Outcome.BLOCKED,
+        throw RunStoppedException.blocked(
+                Problem.Kind.UNREACHABLE,
                 List.of(
                         "After the restart of " + Text.named("node", restarted)
                                 + ", these partitions had no leader without the offline "
@@ -80,6 +80,7 @@ record OtherBrokers(RunContext context, List<NodeStep> steps, ReadinessCriteria 
         ReadinessCriteria remaining = new ReadinessCriteria(criteria.era(), excusedReplicas);
         List<String> unmet = steps.stream()
                 .flatMap(step -> remaining.unmetConditions(state, step).stream())
+                .map(Problem::message)
                 .toList();
         return unmet.isEmpty()
                 || !new OtherControllers(context, NodeSteps.ids(steps))

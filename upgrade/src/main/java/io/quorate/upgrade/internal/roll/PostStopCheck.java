@@ -5,10 +5,13 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.run.Stopwatch;
 import io.quorate.upgrade.plan.RestartPolicy;
@@ -76,7 +79,15 @@ final class PostStopCheck {
     }
 
     /** Why a stopped node must be started unchanged, and what the operator should do then. */
-    record Loss(String cause, String remedy) {}
+    record Loss(Problem problem, String remedy) {
+        Loss(String cause, String remedy) {
+            this(Reason.of(Problem.Kind.UNSAFE, new Subject.Cluster(), cause), remedy);
+        }
+
+        String cause() {
+            return problem.message();
+        }
+    }
 
     /** Polls until the stop of this node has proved harmless, which returns empty, or until a loss is confirmed. */
     Optional<Loss> pollForLoss(int nodeId) {
@@ -148,8 +159,8 @@ final class PostStopCheck {
             if (denied.isPresent()) {
                 isLossConfirmed = true;
                 return Optional.of(new Loss(
-                        Reasons.concat("a read was denied: ", denied.get().describe()),
-                        RunStoppedException.remedyForDenial(denied.get().cause())));
+                        RunProblems.unread("a read was denied: ", denied.get()),
+                        RunStoppedException.remedyForDenial(denied.get())));
             }
             int requiredPolls = context.settings().polling().agreeingPolls();
             polls++;

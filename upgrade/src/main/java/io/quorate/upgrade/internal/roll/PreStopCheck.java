@@ -14,6 +14,7 @@ import io.quorate.upgrade.internal.roll.StorageCheck.Basis;
 import io.quorate.upgrade.internal.run.ClusterIdCheck;
 import io.quorate.upgrade.internal.run.PollSettings;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.run.Stopwatch;
 import io.quorate.upgrade.plan.GateReason;
@@ -24,7 +25,6 @@ import io.quorate.upgrade.plan.RestartGate;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.SafetyLevel;
 import io.quorate.upgrade.plan.Wave;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.RunControl;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -207,7 +207,7 @@ final class PreStopCheck {
         reasons.add("The next node could not be stopped safely within "
                 + Text.duration(context.settings().gateTimeout()) + ". No node is down because of this run.");
         verdict.reasons().stream().limit(10).forEach(reason -> reasons.add(reason.describe()));
-        return new RunStoppedException(Outcome.BLOCKED, reasons);
+        return RunStoppedException.blockedBy(RunProblems.decisive(verdict.reasons()), reasons);
     }
 
     /** Reads the cluster and selects the next wave. A failed read forbids the stop. A denied read, or another cluster id, ends the run. */

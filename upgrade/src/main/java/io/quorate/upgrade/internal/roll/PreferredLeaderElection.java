@@ -7,6 +7,7 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import java.util.HashSet;
@@ -85,7 +86,7 @@ final class PreferredLeaderElection {
             wasElectionRequested = true;
             problems = AdminErrors.gaps(
                     context.gateway().electPreferredLeaders(preferred.ledElsewhere()),
-                    partition -> "leader election of " + partition);
+                    partition -> new Subject.Part("leader election", new Subject.Partition(partition)));
             RunStoppedException.throwIfDenied(problems);
             if (problems.stream().anyMatch(gap -> gap.category() == Gap.Category.UNSUPPORTED)) {
                 context.tracker()

@@ -6,8 +6,9 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.version.Era;
@@ -30,8 +31,8 @@ import org.apache.kafka.common.TopicPartition;
 record ReadinessCriteria(Era era, Set<String> outOfSyncBefore) {
 
     /** Returns a clause for each condition that the node does not meet; none if it is ready. Ends the run if a needed read was denied. */
-    List<String> unmetConditions(ClusterState state, NodeStep step) {
-        List<String> unmet = new ArrayList<>();
+    List<Problem> unmetConditions(ClusterState state, NodeStep step) {
+        List<Problem> unmet = new ArrayList<>();
         if (step.role().isController() && era == Era.KRAFT) {
             addUnmetControllerConditions(state, step.nodeId(), unmet);
         }
@@ -41,33 +42,33 @@ record ReadinessCriteria(Era era, Set<String> outOfSyncBefore) {
         return unmet;
     }
 
-    private void addUnmetControllerConditions(ClusterState state, int nodeId, List<String> unmet) {
+    private void addUnmetControllerConditions(ClusterState state, int nodeId, List<Problem> unmet) {
         RunStoppedException.throwIfDenied(state.quorum().gaps());
-        state.quorum().gaps().forEach(gap -> unmet.add(Reasons.concat("could not read ", gap.describe())));
+        state.quorum().gaps().forEach(gap -> unmet.add(RunProblems.unread("could not read ", gap)));
         MetadataQuorum quorum = state.quorum().value().orElse(null);
         if (quorum == null) {
             return;
         }
         if (quorum.leadership().leaderId() < 0) {
-            unmet.add("the quorum has no leader");
+            unmet.add(RunProblems.unmet("the quorum has no leader"));
         }
         if (quorum.replica(nodeId).isEmpty()) {
-            unmet.add("controller " + nodeId + " has not joined the quorum");
+            unmet.add(RunProblems.unmet("controller " + nodeId + " has not joined the quorum"));
         }
-        unmet.addAll(quorum.notCaughtUp(QuorumImpact.TOLERANCE));
+        unmet.addAll(RunProblems.unmet(quorum.notCaughtUp(QuorumImpact.TOLERANCE)));
     }
 
-    private void addUnmetBrokerConditions(ClusterState state, int nodeId, List<String> unmet) {
+    private void addUnmetBrokerConditions(ClusterState state, int nodeId, List<Problem> unmet) {
         if (!state.onlineBrokers().contains(nodeId)) {
-            unmet.add("broker " + nodeId + " is "
-                    + (state.broker(nodeId).isPresent() ? "registered but fenced" : "not registered"));
+            unmet.add(RunProblems.unmet("broker " + nodeId + " is "
+                    + (state.broker(nodeId).isPresent() ? "registered but fenced" : "not registered")));
             return;
         }
         RunStoppedException.throwIfDenied(state.topics().gaps());
         // A topic that was deleted after it was listed has no ISR to wait for, so its gap is ignored.
         state.topics().gaps().stream()
                 .filter(gap -> gap.category() != Gap.Category.VANISHED)
-                .forEach(gap -> unmet.add(Reasons.concat("could not read ", gap.describe())));
+                .forEach(gap -> unmet.add(RunProblems.unread("could not read ", gap)));
         List<String> outOfSyncPartitions = new ArrayList<>();
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             for (int index = 0; index < topic.partitionCount(); index++) {
@@ -77,8 +78,8 @@ record ReadinessCriteria(Era era, Set<String> outOfSyncBefore) {
             }
         }
         if (!outOfSyncPartitions.isEmpty()) {
-            unmet.add("broker " + nodeId + " is not in the ISR of " + outOfSyncPartitions.size()
-                    + " of its partitions: " + Text.list(outOfSyncPartitions));
+            unmet.add(RunProblems.unmet("broker " + nodeId + " is not in the ISR of " + outOfSyncPartitions.size()
+                    + " of its partitions: " + Text.list(outOfSyncPartitions)));
         }
     }
 

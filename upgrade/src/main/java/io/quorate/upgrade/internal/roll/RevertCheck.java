@@ -5,11 +5,13 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.roll.AgreeingPolls.Decision;
 import io.quorate.upgrade.internal.roll.StorageCheck.Basis;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunLogins;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.internal.run.Stopwatch;
 import io.quorate.upgrade.plan.GateReason;
@@ -107,7 +109,9 @@ final class RevertCheck {
         reportWaitingFor("");
         if (obstacle.isEmpty() && isBlindStop) {
             context.tracker()
-                    .warn(
+                    .warnOfUnverified(
+                            Problem.Kind.UNREACHABLE,
+                            new Subject.Part("stop", RunProblems.node(node)),
                             "The cluster could not be read, so node " + node
                                     + " will be stopped and restored without a check of the ISRs. Every other node is running.");
         } else if (obstacle.isEmpty() && isFollowerRepair) {

@@ -6,9 +6,12 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.NodeListeners;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.AuthorizerSettings;
 import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.SettingDifference;
@@ -185,9 +188,11 @@ record SavedAccessSettings(RunContext context, int node) {
         }
         if (mayHaveLogins(current)) {
             context.tracker()
-                    .warn("Could not compare the JAAS configs and the settings of single listeners of node " + node
-                            + " with its saved configuration (" + cause.cause()
-                            + "). Repeat any edit that you made since the run, or a removed user can log in again.");
+                    .warnOfUnverified(
+                            cause,
+                            "Could not compare the JAAS configs and the settings of single listeners of node " + node
+                                    + " with its saved configuration (" + cause.cause()
+                                    + "). Repeat any edit that you made since the run, or a removed user can log in again.");
         } else {
             named.removeIf(key -> key.startsWith("sasl.") || key.startsWith("ssl."));
         }
@@ -197,8 +202,11 @@ record SavedAccessSettings(RunContext context, int node) {
     private void warnOfIncomparable(Set<String> keys) {
         if (!keys.isEmpty()) {
             context.tracker()
-                    .warn("Could not compare " + Text.and(keys) + " of node " + node
-                            + " with its saved configuration. Repeat any edit that you made since the run.");
+                    .warnOfUnverified(
+                            Problem.Kind.UNSUPPORTED,
+                            new Subject.Part("settings", RunProblems.node(node)),
+                            "Could not compare " + Text.and(keys) + " of node " + node
+                                    + " with its saved configuration. Repeat any edit that you made since the run.");
         }
     }
 

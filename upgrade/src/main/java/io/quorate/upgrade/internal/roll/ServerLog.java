@@ -4,6 +4,7 @@ package io.quorate.upgrade.internal.roll;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.bugs.MinIsrReplay;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunEffects;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.CommandLifecycle;
@@ -102,7 +103,9 @@ public final class ServerLog {
 
     /** Returns a sentence for the operator on what the node's log says about its failure, or on why the log could not be read. */
     public static String explainFailure(BrokerLifecycle lifecycle, int nodeId) {
-        String hint = lifecycle instanceof CommandLifecycle ? " With systemd, also see journalctl for its unit." : "";
+        String hint = RunEffects.unwatched(lifecycle) instanceof CommandLifecycle
+                ? " With systemd, also see journalctl for its unit."
+                : "";
         Observed<List<String>> log = lifecycle.serverLog(nodeId);
         Observed<List<String>> logOrErrors = log.value().isPresent() ? log : lifecycle.loggedErrors(nodeId);
         if (logOrErrors.value().isEmpty()) {

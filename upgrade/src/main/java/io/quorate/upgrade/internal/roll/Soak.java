@@ -6,7 +6,10 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.RunContext;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.plan.NodeStep;
 import io.quorate.upgrade.plan.Roll;
@@ -143,7 +146,9 @@ public final class Soak {
                                 .isEmpty())
                         .isPresent())) {
             context.tracker()
-                    .warn(
+                    .warnOfUnverified(
+                            Problem.Kind.FAILED,
+                            new Subject.Part("writes", "through", RunProblems.nodes(nodes)),
                             "No records were written through " + Text.named("node", nodes) + " within "
                                     + Text.duration(maxLength)
                                     + " after the restart, although the same partitions were written to during it. Check the producers.");

@@ -2,6 +2,7 @@
 package io.quorate.upgrade.internal.roll;
 
 import io.quorate.upgrade.internal.run.RunStoppedException;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.List;
 import java.util.Set;
@@ -13,8 +14,8 @@ final class StartRefusedException extends RunStoppedException {
 
     private final TreeSet<Integer> brokers;
 
-    StartRefusedException(Set<Integer> brokers, List<String> reasons) {
-        super(Outcome.BLOCKED, reasons);
+    StartRefusedException(Set<Integer> brokers, List<RunProblem> problems) {
+        super(Outcome.BLOCKED, problems);
         this.brokers = new TreeSet<>(brokers);
     }
 

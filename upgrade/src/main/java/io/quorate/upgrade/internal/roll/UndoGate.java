@@ -5,6 +5,7 @@ import io.quorate.availability.QuorumImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.plan.GateReason;
 import io.quorate.upgrade.plan.GateVerdict;
@@ -166,18 +167,17 @@ final class UndoGate {
     /** Removes the reasons that an exempt partition has too few in-sync replicas, except for {@code reasonsToKeep}. */
     private static GateVerdict withoutPartitions(
             GateVerdict verdict, ClusterState state, List<GateReason> reasonsToKeep, Predicate<Partition> isExempt) {
-        Map<String, Partition> partitionsByName = new HashMap<>();
+        Map<Subject, Partition> partitionsBySubject = new HashMap<>();
         for (Topic topic : state.topics().orElse(Map.of()).values()) {
             for (int index = 0; index < topic.partitionCount(); index++) {
-                partitionsByName.put(topic.topicPartition(index).toString(), topic.partition(index));
+                partitionsBySubject.put(new Subject.Partition(topic.topicPartition(index)), topic.partition(index));
             }
         }
         Set<GateReason> kept = Set.copyOf(reasonsToKeep);
         return new GateVerdict(verdict.reasons().stream()
                 .filter(reason -> kept.contains(reason)
                         || !TOO_FEW_IN_SYNC.contains(reason.category())
-                        || Optional.ofNullable(
-                                        partitionsByName.get(reason.subject().text()))
+                        || Optional.ofNullable(partitionsBySubject.get(reason.subject()))
                                 .filter(isExempt)
                                 .isEmpty())
                 .toList());

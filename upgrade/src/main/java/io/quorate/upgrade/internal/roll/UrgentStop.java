@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.roll.AgreeingPolls.Decision;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.GateReason;
 import io.quorate.upgrade.plan.Roll;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,8 +38,8 @@ record UrgentStop(RunContext context, Roll roll, int node) {
         String remedy = "Before its next start, " + correction + ". It may have deleted these records already, so for"
                 + " each partition of these topics that has a leader elsewhere, delete the directory on this broker,"
                 + " which then copies it again. Then repeat the call, which starts it.";
-        return new RunStoppedException(
-                Outcome.BLOCKED,
+        return RunStoppedException.blocked(
+                Problem.Kind.UNSAFE,
                 List.of(
                         finding + " That deletes records"
                                 + obstacle.map(why -> ", but the run could not stop it: " + why)
@@ -59,7 +59,7 @@ record UrgentStop(RunContext context, Roll roll, int node) {
         // The intent names the running process. If that is not stopped now, the next call takes it for the one to stop.
         restart.recordStopIntent();
         awaitGate().ifPresent(refusal -> {
-            throw new RunStoppedException(Outcome.BLOCKED, refusal);
+            throw RunStoppedException.blocked(Problem.Kind.UNSAFE, refusal);
         });
         restart.stopAndLeaveDown();
     }

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.roll;
 
+import io.quorate.error.JournalException;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.internal.run.RunSettings;
 import io.quorate.upgrade.internal.run.RunStoppedException;
-import io.quorate.upgrade.journal.JournalException;
 import io.quorate.upgrade.plan.NodeStep;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +45,7 @@ final class WaveFailures {
             if (failures.stream().noneMatch(NodeFailedException.class::isInstance)) {
                 throw first;
             }
-            failures.add(new RunStoppedException(Outcome.BLOCKED, AdminErrors.reason(first)));
+            failures.add(blockedBy(first));
             throw combine(List.copyOf(failures));
         }
     }
@@ -62,7 +66,7 @@ final class WaveFailures {
                 if (failures.isEmpty()) {
                     throw e;
                 }
-                failures.add(new RunStoppedException(Outcome.BLOCKED, AdminErrors.reason(e)));
+                failures.add(blockedBy(e));
             }
         }
         if (!failures.isEmpty()) {
@@ -81,11 +85,11 @@ final class WaveFailures {
 
     private static RuntimeException combine(List<RuntimeException> failures) {
         List<NodeStep> failedSteps = new ArrayList<>();
-        List<String> reasons = new ArrayList<>();
+        List<RunProblem> problems = new ArrayList<>();
         for (RuntimeException failure : failures) {
             if (failure instanceof NodeFailedException failed) {
                 failedSteps.addAll(failed.steps());
-                reasons.addAll(failed.reasons());
+                problems.add(failed.problem());
             }
         }
         for (RuntimeException failure : failures) {
@@ -93,21 +97,37 @@ final class WaveFailures {
                 if (stopped.outcome() != Outcome.BLOCKED) {
                     return stopped;
                 }
-                stopped.reasons().stream()
-                        .filter(reason -> !reasons.contains(reason))
-                        .forEach(reasons::add);
+                stopped.problems().forEach(problem -> addWithoutRepeats(problem, problems));
             }
         }
         if (!failedSteps.isEmpty()) {
-            return new NodeFailedException(failedSteps, reasons);
+            return new NodeFailedException(
+                    failedSteps, RunProblem.of(RunProblems.decisive(problems), RunProblem.sentencesOf(problems)));
         }
         Set<Integer> heldBackBrokers = new TreeSet<>();
         for (RuntimeException failure : failures) {
             if (!(failure instanceof StartRefusedException refused)) {
-                return new RunStoppedException(Outcome.BLOCKED, reasons);
+                return new RunStoppedException(Outcome.BLOCKED, problems);
             }
             heldBackBrokers.addAll(refused.brokers());
         }
-        return new StartRefusedException(heldBackBrokers, reasons);
+        return new StartRefusedException(heldBackBrokers, problems);
+    }
+
+    /** The nodes of a wave often fail for one cause, or have one remedy, which is then said once. */
+    private static void addWithoutRepeats(RunProblem problem, List<RunProblem> problems) {
+        List<String> said = RunProblem.sentencesOf(problems);
+        List<String> unsaid = problem.sentences().stream()
+                .filter(sentence -> !said.contains(sentence))
+                .distinct()
+                .toList();
+        if (!unsaid.isEmpty()) {
+            problems.add(RunProblem.of(problem, unsaid));
+        }
+    }
+
+    private static RunStoppedException blockedBy(RuntimeException error) {
+        Problem problem = AdminErrors.problem(new Subject.Cluster(), error);
+        return RunStoppedException.blockedBy(problem, problem.message());
     }
 }

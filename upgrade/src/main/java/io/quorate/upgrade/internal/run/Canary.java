@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.run;
 
+import io.quorate.problem.Problem;
 import java.util.List;
 
 /**
@@ -12,13 +13,13 @@ import java.util.List;
  */
 public interface Canary extends AutoCloseable {
     /** Creates the topic unless it exists. Returns why that is not possible yet, or an empty list once it exists. The caller polls. */
-    List<String> tryCreateTopic();
+    List<Problem> tryCreateTopic();
 
     /** Opens the producer and the consumer. Call it after {@link #tryCreateTopic} has succeeded. */
     void openClients();
 
     /** Writes records and reads them back. Returns a sentence for each problem: a lost record, or a failed write or read. */
-    List<String> writeAndReadBack();
+    List<Problem> writeAndReadBack();
 
     @Override
     void close();
@@ -26,7 +27,7 @@ public interface Canary extends AutoCloseable {
     /** Does nothing. */
     Canary NONE = new Canary() {
         @Override
-        public List<String> tryCreateTopic() {
+        public List<Problem> tryCreateTopic() {
             return List.of();
         }
 
@@ -34,7 +35,7 @@ public interface Canary extends AutoCloseable {
         public void openClients() {}
 
         @Override
-        public List<String> writeAndReadBack() {
+        public List<Problem> writeAndReadBack() {
             return List.of();
         }
 

@@ -4,9 +4,10 @@ package io.quorate.upgrade.internal.run;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.planning.ClusterMismatch;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.plan.UpgradePlan;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -26,11 +27,12 @@ public final class ClusterIdCheck {
      * id. A cluster that does not respond is not refused, because a resumed run may have to start its only node. The run checks again
      * later.
      */
-    public static Optional<String> findMismatch(UpgradePlan plan, ClusterGateway gateway, BrokerLifecycle lifecycle) {
+    public static Optional<Reason> findMismatch(UpgradePlan plan, ClusterGateway gateway, BrokerLifecycle lifecycle) {
         return RequiredReads.tryOnce(() -> Observed.present(gateway.observeBrokers()))
                 .value()
-                .flatMap(state -> ClusterMismatch.find(plan.clusterId(), state.clusterId()))
-                .or(() -> findStorageMismatch(plan, lifecycle));
+                .flatMap(state -> ClusterMismatch.findProblem(plan.clusterId(), state.clusterId()))
+                .or(() ->
+                        findStorageMismatch(plan, lifecycle).map(text -> Reason.outdated(new Subject.Cluster(), text)));
     }
 
     private static Optional<String> findStorageMismatch(UpgradePlan plan, BrokerLifecycle lifecycle) {
@@ -55,8 +57,8 @@ public final class ClusterIdCheck {
 
     /** Ends the run as {@code BLOCKED} if the state was read from another cluster than the plan was made for. */
     public static void requireClusterOfPlan(UpgradePlan plan, ClusterState state) {
-        ClusterMismatch.find(plan.clusterId(), state.clusterId()).ifPresent(reason -> {
-            throw new RunStoppedException(Outcome.BLOCKED, reason);
+        ClusterMismatch.findProblem(plan.clusterId(), state.clusterId()).ifPresent(reason -> {
+            throw RunStoppedException.blockedBy(reason, reason.message());
         });
     }
 }

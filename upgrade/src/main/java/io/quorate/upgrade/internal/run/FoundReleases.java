@@ -2,10 +2,10 @@
 package io.quorate.upgrade.internal.run;
 
 import io.quorate.cluster.Observed;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.lifecycle.FencedException;
 import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.NodeStatus;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.KafkaVersion;
 import io.quorate.upgrade.version.ReleaseLine;
@@ -134,7 +134,7 @@ public record FoundReleases(RunContext context) {
         } catch (FencedException e) {
             throw e;
         } catch (LifecycleException e) {
-            throw new RunStoppedException(Outcome.BLOCKED, String.valueOf(e.getMessage()));
+            throw RunStoppedException.blocked(Problem.Kind.FAILED, String.valueOf(e.getMessage()));
         }
     }
 }

@@ -2,12 +2,12 @@
 package io.quorate.upgrade.internal.run;
 
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.lifecycle.FencedException;
 import io.quorate.upgrade.lifecycle.LifecycleException;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.lifecycle.ProcessState;
 import io.quorate.upgrade.lifecycle.SwapOrder;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.net.ConnectException;
 import java.util.List;
 
@@ -56,8 +56,9 @@ public record HostWait(RunContext context, int nodeId) {
             return status;
         }
         context.tracker().markFailed(nodeId, consequence);
-        throw new RunStoppedException(
-                Outcome.BLOCKED,
+        throw RunStoppedException.blockedAt(
+                nodeId,
+                Problem.Kind.UNREACHABLE,
                 List.of(
                         "Node " + nodeId + " " + consequence + ": its status has been unknown for "
                                 + Text.duration(context.settings().nodeTimeout()) + ".",
@@ -73,8 +74,9 @@ public record HostWait(RunContext context, int nodeId) {
         for (int attempt = 1; !tryCall(change, attempt); attempt++) {
             if (awaitKnownStatus().isRunning()) {
                 context.tracker().markFailed(nodeId, "was started outside this run");
-                throw new RunStoppedException(
-                        Outcome.BLOCKED,
+                throw RunStoppedException.blockedAt(
+                        nodeId,
+                        Problem.Kind.CONFLICT,
                         "Node " + nodeId + " was started outside this run while its host was unreachable, so its"
                                 + " update may be incomplete. Repeat the call, which restarts it.");
             }

@@ -10,7 +10,9 @@ import io.quorate.internal.admin.UsableReplicas;
 import io.quorate.internal.admin.WriteMode;
 import io.quorate.internal.client.Consumers;
 import io.quorate.internal.connection.Diagnoses;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -62,7 +64,7 @@ public final class KafkaCanary implements Canary {
     }
 
     @Override
-    public List<String> tryCreateTopic() {
+    public List<Problem> tryCreateTopic() {
         boolean isUnanswered = false;
         try {
             Admin client = admin.orElseGet(() -> ClientSettings.of(clientConfig).createAdmin("canary", TIMEOUT));
@@ -76,7 +78,8 @@ public final class KafkaCanary implements Canary {
             if (AdminErrors.isTransient(e)
                     || AdminErrors.classify(e) == AdminErrors.Kind.ALREADY_DONE
                     || AdminErrors.isUnknownServerError(e)) {
-                return List.of("Kafka could not create " + topic + " yet: " + AdminErrors.reason(e));
+                return List.of(
+                        problem(e).withMessage("Kafka could not create " + topic + " yet: " + AdminErrors.reason(e)));
             }
             throw e;
         } finally {
@@ -86,6 +89,10 @@ public final class KafkaCanary implements Canary {
                 closeAdmin();
             }
         }
+    }
+
+    private Problem problem(KafkaException error) {
+        return AdminErrors.problem(new Subject.Topic(topic), error);
     }
 
     private void closeAdmin() {
@@ -136,7 +143,7 @@ public final class KafkaCanary implements Canary {
     }
 
     @Override
-    public List<String> writeAndReadBack() {
+    public List<Problem> writeAndReadBack() {
         round++;
         String operation = "WRITE";
         try {
@@ -144,12 +151,12 @@ public final class KafkaCanary implements Canary {
             operation = "READ";
             return readBack(writtenOffsets);
         } catch (KafkaException e) {
-            return List.of(Reasons.from(
-                    "The canary topic " + topic + " could not be written and read: " + AdminErrors.reason(e)
-                            + (AdminErrors.isMissingAcl(e)
-                                    ? " Missing ACL: " + operation + " on topic " + topic + "."
-                                    : ""),
-                    AdminErrors.reason(e)));
+            return List.of(problem(e)
+                    .withMessage(
+                            "The canary topic " + topic + " could not be written and read: " + AdminErrors.reason(e)
+                                    + (AdminErrors.isMissingAcl(e)
+                                            ? " Missing ACL: " + operation + " on topic " + topic + "."
+                                            : "")));
         }
     }
 
@@ -184,7 +191,7 @@ public final class KafkaCanary implements Canary {
     /**
      * Polls until each written record was read at its offset, or the time is up. Returns a sentence that names the missing ones, if any.
      */
-    private List<String> readBack(Map<TopicPartition, Long> writtenOffsets) {
+    private List<Problem> readBack(Map<TopicPartition, Long> writtenOffsets) {
         Consumer<String, String> reader = consumer.orElseThrow();
         nextReadOffsets.forEach(reader::seek);
         Map<TopicPartition, Long> readOffsets = new HashMap<>();
@@ -207,7 +214,10 @@ public final class KafkaCanary implements Canary {
                 .collect(Collectors.toList());
         return lost.isEmpty()
                 ? List.of()
-                : List.of("Canary records were acknowledged but cannot be read: " + lost + ".");
+                : List.of(Reason.of(
+                        Problem.Kind.FAILED,
+                        new Subject.Topic(topic),
+                        "Canary records were acknowledged but cannot be read: " + lost + "."));
     }
 
     @Override

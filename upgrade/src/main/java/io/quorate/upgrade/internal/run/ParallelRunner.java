@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.run;
 
+import io.quorate.internal.run.RunHandle;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,7 @@ public final class ParallelRunner implements RunSettings.TaskRunner {
         });
         try {
             List<Future<?>> running = new ArrayList<>();
-            tasks.forEach(task -> running.add(threads.submit(task)));
+            tasks.forEach(task -> running.add(threads.submit(RunHandle.inCurrentRun(task))));
             awaitAll(running);
         } finally {
             threads.shutdownNow();
@@ -56,7 +57,7 @@ public final class ParallelRunner implements RunSettings.TaskRunner {
                 firstFailure = firstFailure == null ? cause : firstFailure;
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
-                throw new RunStoppedException(
+                throw RunStoppedException.bySignal(
                         Outcome.DETACHED,
                         "This process detached from the run. Nodes may be down:"
                                 + " call resume() as soon as possible.");

@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.run;
 
+import io.quorate.internal.run.Listeners;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.time.Time;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.progress.NodeTiming;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeEvent;
 import io.quorate.upgrade.progress.UpgradeListener;
 import io.quorate.upgrade.progress.UpgradeProgress;
+import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.state.NodeStage;
 import io.quorate.upgrade.state.NodeState;
 import io.quorate.upgrade.state.RunControl;
@@ -38,6 +44,8 @@ public final class ProgressTracker {
     private final UpgradeListener listener;
     private final Map<Integer, NodeState> nodes = new TreeMap<>();
     private final Set<String> warnings = new LinkedHashSet<>();
+    private final Set<Problem> unverified = new LinkedHashSet<>();
+    private final RunEffects effects = new RunEffects();
     private final List<NodeTiming> timings = new ArrayList<>();
     private RunPhase phase = RunPhase.PREPARING;
     private RunControl control = RunControl.RUNNING;
@@ -88,6 +96,24 @@ public final class ProgressTracker {
         return secrets.redact(text);
     }
 
+    /** Hides the plan's secrets in all words of a problem. */
+    public RunProblem redact(RunProblem problem) {
+        return new RunProblem(
+                problem.kind(),
+                redact(problem.subject()),
+                problem.sentences().stream().map(this::redact).toList(),
+                problem.errorType());
+    }
+
+    private Subject redact(Subject subject) {
+        String redacted = redact(subject.text());
+        return redacted.equals(subject.text()) ? subject : new Subject.Other(redacted);
+    }
+
+    public RunEffects effects() {
+        return effects;
+    }
+
     /** Sets whether the run is running, paused or waiting, and for what. Notifies the listener of a change, unless the reason is empty. */
     public synchronized void setControl(RunControl newControl, String text) {
         String reason = redact(text);
@@ -95,8 +121,16 @@ public final class ProgressTracker {
         control = newControl;
         waitingFor = reason;
         if (hasChanged && !reason.isEmpty()) {
-            notifyListener(new UpgradeEvent.Holding(time.now(), reason));
+            notifyListener(new UpgradeEvent.Waiting(time.now(), reason));
         }
+    }
+
+    /** Tells the listener that the run waits for the approval of this subject. */
+    synchronized void announceApproval(String subject) {
+        UpgradeEvent.AwaitingApproval event = new UpgradeEvent.AwaitingApproval(time.now(), redact(subject));
+        control = RunControl.AWAITING_APPROVAL;
+        waitingFor = event.why();
+        notifyListener(event);
     }
 
     /** Adds a warning to the result, logs it and notifies the listener. A repeated warning is ignored. */
@@ -106,6 +140,26 @@ public final class ProgressTracker {
             LOGGER.warn("Upgrade warning: {}", message);
             notifyListener(new UpgradeEvent.Warned(time.now(), message));
         }
+    }
+
+    /** Warns that something could not be checked, and lists it as unverified. */
+    public void warnOfUnverified(Problem.Kind kind, Subject subject, String text) {
+        warnOfUnverified(Reason.of(kind, subject, text), text);
+    }
+
+    /** The same for a check that this problem has prevented. */
+    public synchronized void warnOfUnverified(Problem cause, String text) {
+        addUnverified(cause.withMessage(text));
+        warn(text);
+    }
+
+    /** Lists something as unverified, without a warning. */
+    public synchronized void addUnverified(Problem problem) {
+        unverified.add(problem.withMessage(redact(problem.message())).about(redact(problem.subject())));
+    }
+
+    synchronized boolean isUnverified(Subject subject) {
+        return unverified.stream().map(Problem::subject).anyMatch(subject::equals);
     }
 
     /** Sends a message to the listener only. */
@@ -128,8 +182,8 @@ public final class ProgressTracker {
         return new UpgradeProgress(time.now(), phase, control, waitingFor, List.copyOf(nodes.values()));
     }
 
-    public synchronized List<String> warnings() {
-        return List.copyOf(warnings);
+    public synchronized UpgradeResult.Caveats caveats() {
+        return new UpgradeResult.Caveats(List.copyOf(warnings), List.copyOf(unverified));
     }
 
     public synchronized List<NodeTiming> timings() {
@@ -137,10 +191,6 @@ public final class ProgressTracker {
     }
 
     private void notifyListener(UpgradeEvent event) {
-        try {
-            listener.onEvent(event);
-        } catch (RuntimeException e) {
-            LOGGER.warn("A listener failed; the run continues (event: {})", event.describe(), e);
-        }
+        Listeners.deliver(event, listener::onEvent, UpgradeEvent::describe);
     }
 }

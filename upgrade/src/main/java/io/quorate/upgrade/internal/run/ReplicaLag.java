@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.problem.Subject;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -41,7 +42,7 @@ record ReplicaLag(AdminCalls calls) {
         brokersToAsk.add(brokerId);
         Observed<Map<Integer, Map<TopicPartition, Long>>> read = calls.replicas()
                 .describeLogDirs(brokersToAsk, ReplicaLag::logSizes)
-                .observed(id -> "log dirs of broker " + id);
+                .observed(id -> new Subject.Part("log dirs", new Subject.Broker(id)));
         if (!read.isComplete()) {
             return OptionalLong.empty();
         }

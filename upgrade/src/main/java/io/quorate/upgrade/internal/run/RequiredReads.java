@@ -5,9 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.text.Reasons;
 import io.quorate.observe.ClusterObservationException;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.RunControl;
 import java.util.List;
 import java.util.function.Function;
@@ -70,13 +68,11 @@ public final class RequiredReads {
                                 || observed.gaps().stream().anyMatch(gap -> gap.category() == Gap.Category.UNSUPPORTED))
                 .last();
         if (!last.isComplete()) {
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
-                    Reasons.from(
-                            "Could not read " + description + ": "
-                                    + last.gaps().getFirst().describe()
-                                    + ". Fix that, then repeat the call to continue.",
-                            last.gaps().getFirst().cause()));
+            throw RunStoppedException.blockedBy(
+                    last.gaps().getFirst(),
+                    "Could not read " + description + ": "
+                            + last.gaps().getFirst().describe()
+                            + ". Fix that, then repeat the call to continue.");
         }
         return last.value().orElseThrow();
     }

@@ -6,7 +6,6 @@ import io.quorate.claim.ClaimException;
 import io.quorate.claim.Claims;
 import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.Gap;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -137,7 +136,7 @@ public record RunClaims(RunContext context) {
     /** Repeats the attempt until it gets the claim. Ends the run after the gate timeout, or at once if waiting cannot help. */
     private HeldClaim awaitClaim(Supplier<HeldClaim> attempt) {
         List<HeldClaim> taken = new ArrayList<>();
-        context.await("a claim", context.settings().gateTimeout(), () -> {
+        context.awaitResolved("a claim", context.settings().gateTimeout(), () -> {
             try {
                 taken.add(attempt.get());
                 return List.of();
@@ -151,7 +150,8 @@ public record RunClaims(RunContext context) {
                 if (!isWorthWaiting) {
                     throw blockedBy(e);
                 }
-                return List.of(String.valueOf(e.getMessage()).replaceFirst("\\.$", ""));
+                return List.of(RunProblems.decisive(e.problems())
+                        .withMessage(String.valueOf(e.getMessage()).replaceFirst("\\.$", "")));
             }
         });
         return taken.getFirst();
@@ -168,7 +168,8 @@ public record RunClaims(RunContext context) {
     }
 
     private static RunStoppedException blockedBy(ClaimException e) {
-        return new RunStoppedException(
-                Outcome.BLOCKED, List.of(String.valueOf(e.getMessage()), "Repeat the call to continue."));
+        return RunStoppedException.blockedBy(
+                RunProblems.decisive(e.problems()),
+                List.of(String.valueOf(e.getMessage()), "Repeat the call to continue."));
     }
 }

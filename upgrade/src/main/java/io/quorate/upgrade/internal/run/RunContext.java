@@ -6,6 +6,8 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.time.Time;
 import io.quorate.upgrade.internal.secret.PlanKeys;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
@@ -13,7 +15,6 @@ import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.plan.internal.PendingEdits;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.RunControl;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,9 +128,17 @@ public record RunContext(
                 .maxPolls(NEXT_START_READ_ATTEMPTS)
                 .until("the next start of a node", () -> lifecycle.nextStart(node, keys), read -> !hasFailed(read))
                 .last();
-        String warningPrefix = "Not verified what node " + node + " starts with: could not read ";
-        if (hasFailed(next) && tracker.warnings().stream().noneMatch(earlier -> earlier.startsWith(warningPrefix))) {
-            tracker.warn(warningPrefix + next.gaps().getFirst().describe() + ".");
+        Subject subject = new Subject.Part("next start", RunProblems.node(node));
+        if (next.value().isEmpty() && !next.gaps().isEmpty() && !tracker.isUnverified(subject)) {
+            Gap gap = next.gaps().getFirst();
+            Problem unread = gap.withMessage(
+                            "Not verified what node " + node + " starts with: could not read " + gap.describe() + ".")
+                    .about(subject);
+            tracker.addUnverified(unread);
+            // The plan has already said if the lifecycle cannot read pending edits at all.
+            if (hasFailed(next)) {
+                tracker.warn(unread.message());
+            }
         }
         return next.value();
     }
@@ -156,29 +165,35 @@ public record RunContext(
      * @param check returns a description of each thing that is still missing
      */
     public void await(String description, Duration timeout, Supplier<List<String>> check) {
-        List<String> missing = poller().timeout(timeout)
+        awaitResolved(description, timeout, () -> RunProblems.unmet(check.get()));
+    }
+
+    /** Like {@link #await}, for a check that knows the kinds of its problems. After a timeout, the decisive one is the run's. */
+    public void awaitResolved(String description, Duration timeout, Supplier<List<Problem>> check) {
+        List<Problem> missing = poller().timeout(timeout)
                 .until(description, () -> pollOnce(description, check), List::isEmpty)
                 .last();
         if (!missing.isEmpty()) {
             List<String> reasons = new ArrayList<>();
             reasons.add("Timed out after " + Text.duration(timeout) + " waiting for " + description + ".");
-            missing.stream().limit(MAX_REASONS_SHOWN).forEach(reason -> reasons.add(reason + "."));
-            throw new RunStoppedException(Outcome.BLOCKED, reasons);
+            missing.stream().limit(MAX_REASONS_SHOWN).forEach(reason -> reasons.add(reason.message() + "."));
+            throw RunStoppedException.blockedBy(RunProblems.decisive(missing), reasons);
         }
         tracker.setControl(RunControl.RUNNING, "");
     }
 
-    private List<String> pollOnce(String description, Supplier<List<String>> check) {
+    private List<Problem> pollOnce(String description, Supplier<List<Problem>> check) {
         signals.pauseOrEndIfRequested(tracker);
-        List<String> missing;
+        List<Problem> missing;
         try {
             missing = checkWaitingOutFailedLogin(check);
         } catch (ClusterObservationException e) {
             RunStoppedException.throwIfDenied(List.of(e.gap()));
-            missing = List.of(e.gap().describe());
+            missing = List.of(RunProblems.unread("", e.gap()));
         }
         if (!missing.isEmpty()) {
-            tracker.setControl(RunControl.AT_GATE, description + ": " + missing.getFirst());
+            tracker.setControl(
+                    RunControl.AT_GATE, description + ": " + missing.getFirst().message());
         }
         return missing;
     }
@@ -188,7 +203,7 @@ public record RunContext(
      * polls with other clients. The run waits only if a broker refuses a new login too, so it does not wait for credentials that only the
      * controllers refuse.
      */
-    private List<String> checkWaitingOutFailedLogin(Supplier<List<String>> check) {
+    private List<Problem> checkWaitingOutFailedLogin(Supplier<List<Problem>> check) {
         try {
             return check.get();
         } catch (RunStoppedException e) {

@@ -79,6 +79,8 @@ public final class RunJournal {
     private static final String FOUND_RELEASE_PREFIX = "from/";
 
     private static final String REASON_PREFIX = "reason/";
+
+    private static final String ABANDONED_MARK = "abandoned";
     private static final int BASELINE_VALUES_PER_RECORD = 1000;
 
     /** Null if this instance is read-only. */
@@ -194,7 +196,11 @@ public final class RunJournal {
             case RESULT -> applyResult(record);
             case APPROVAL -> approvals.add(record.value("of"));
             case ENDED -> {
-                outcome = Optional.of(Outcome.valueOf(record.value("outcome")));
+                // An abandoned run is stored as ABORTED with a mark, which every release can read.
+                outcome = Optional.of(
+                        record.values().containsKey(ABANDONED_MARK)
+                                ? Outcome.ABANDONED
+                                : Outcome.valueOf(record.value("outcome")));
                 endValues = record.values();
             }
             case OVERRIDE ->
@@ -298,7 +304,7 @@ public final class RunJournal {
     }
 
     public synchronized boolean isAbandoned() {
-        return endValues.containsKey("abandoned");
+        return outcome.equals(Optional.of(Outcome.ABANDONED));
     }
 
     /** Why the latest call ended; empty if it has not ended, or has succeeded. Earlier releases stored the reasons only as one text. */
@@ -522,7 +528,8 @@ public final class RunJournal {
     /** Ends the run for good. This is stored as an abort with a mark. */
     public void abandonRun(String reason) {
         appendAndApply(
-                Kind.ENDED, Map.of("outcome", Outcome.ABORTED.name(), REASON_PREFIX + 0, reason, "abandoned", "true"));
+                Kind.ENDED,
+                Map.of("outcome", Outcome.ABORTED.name(), REASON_PREFIX + 0, reason, ABANDONED_MARK, "true"));
     }
 
     /** Adds values to the baseline, and marks it as complete. Writes them in chunks, because each record is read into memory whole. */

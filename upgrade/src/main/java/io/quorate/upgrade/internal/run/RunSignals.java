@@ -4,7 +4,6 @@ package io.quorate.upgrade.internal.run;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.admin.LoginWait;
 import io.quorate.internal.poll.Poller;
-import io.quorate.internal.text.Reasons;
 import io.quorate.time.Time;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.state.RunControl;
@@ -118,11 +117,11 @@ public final class RunSignals {
             tracker.setControl(RunControl.RUNNING, "");
         }
         if (aborted) {
-            throw new RunStoppedException(Outcome.ABORTED, "The run was aborted. No node is down because of it.");
+            throw RunStoppedException.bySignal(Outcome.ABORTED, "The run was aborted. No node is down because of it.");
         }
-        loginWait.givenUpReason().map(Reasons::carry).ifPresent(reason -> {
-            throw new RunStoppedException(
-                    Outcome.BLOCKED, List.of(reason, RunStoppedException.remedyForDenial(reason)));
+        loginWait.givenUpReason().ifPresent(reason -> {
+            throw RunStoppedException.blockedBy(
+                    reason, List.of(reason.message(), RunStoppedException.remedyForDenial(reason)));
         });
     }
 
@@ -133,10 +132,10 @@ public final class RunSignals {
     public void awaitApproval(ProgressTracker tracker, String subject) {
         // The wait begins before the listener hears of it, because the listener may approve.
         approvals.beginWait(subject);
-        tracker.setControl(RunControl.AWAITING_APPROVAL, "approval of " + subject);
+        tracker.announceApproval(subject);
         awaitSignal(() -> approvals.isApproved() || aborted);
         if (!approvals.isApproved()) {
-            throw new RunStoppedException(
+            throw RunStoppedException.bySignal(
                     Outcome.ABORTED, "The run was aborted while waiting for approval of " + subject + ".");
         }
         approvals.endWait();
@@ -146,7 +145,7 @@ public final class RunSignals {
     /** Ends the run if it was detached, even if a node is down. */
     void throwIfDetached() {
         if (detached) {
-            throw new RunStoppedException(
+            throw RunStoppedException.bySignal(
                     Outcome.DETACHED,
                     "This process detached from the run. Nodes may be down: call resume() as soon as possible.");
         }

@@ -2,9 +2,11 @@
 package io.quorate.upgrade.internal.run;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.HasProblems;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
+import io.quorate.upgrade.progress.RunProblem;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,33 +14,81 @@ import java.util.Optional;
  * Ends the current call of a run early, with an outcome such as {@code BLOCKED} or {@code ABORTED}. Any step may throw it, and
  * {@code UpgradeRun} turns it into the result for the operator. All that was done is in the journal, so a repeated call can continue.
  */
-public class RunStoppedException extends RuntimeException {
-
+public class RunStoppedException extends RuntimeException implements HasProblems {
     private static final long serialVersionUID = 1L;
 
     private final Outcome outcome;
+    private final transient List<RunProblem> problems;
 
-    /** Whole sentences for the operator: usually the cause first, and the remedy last. */
-    private final ArrayList<String> reasons;
-
-    public RunStoppedException(Outcome outcome, List<String> reasons) {
-        // Reasons.from gives the message the exception type that is attached to the first reason, if there is one.
-        super(Reasons.from(
-                outcome + ": " + String.join(" ", reasons), reasons.stream().limit(1)));
+    public RunStoppedException(Outcome outcome, List<RunProblem> problems) {
+        super(outcome + ": " + String.join(" ", RunProblem.sentencesOf(problems)));
         this.outcome = outcome;
-        this.reasons = new ArrayList<>(reasons);
+        this.problems = List.copyOf(problems);
     }
 
-    public RunStoppedException(Outcome outcome, String reason) {
-        this(outcome, List.of(reason));
+    /** Ends the run because it was aborted, or this process has detached. */
+    public static RunStoppedException bySignal(Outcome outcome, String reason) {
+        return new RunStoppedException(
+                outcome, List.of(RunProblems.of(Problem.Kind.FAILED, new Subject.Cluster(), List.of(reason))));
+    }
+
+    /** Blocks the run with one problem about the cluster. */
+    public static RunStoppedException blocked(Problem.Kind kind, List<String> reasons) {
+        return blockedBy(RunProblems.of(kind, new Subject.Cluster(), reasons));
+    }
+
+    public static RunStoppedException blocked(Problem.Kind kind, String reason) {
+        return blocked(kind, List.of(reason));
+    }
+
+    public static RunStoppedException blocked(Problem.Kind kind, Subject subject, String reason) {
+        return blockedBy(RunProblems.of(kind, subject, List.of(reason)));
+    }
+
+    /** Blocks the run with one problem about a node. */
+    public static RunStoppedException blockedAt(int nodeId, Problem.Kind kind, List<String> reasons) {
+        return blockedBy(RunProblems.of(kind, RunProblems.node(nodeId), reasons));
+    }
+
+    public static RunStoppedException blockedAt(int nodeId, Problem.Kind kind, String reason) {
+        return blockedAt(nodeId, kind, List.of(reason));
+    }
+
+    /** Blocks the run with one problem that is the cause in other words. */
+    public static RunStoppedException blockedBy(Problem cause, List<String> reasons) {
+        return blockedBy(RunProblem.of(cause, reasons));
+    }
+
+    public static RunStoppedException blockedBy(Problem cause, String reason) {
+        return blockedBy(cause, List.of(reason));
+    }
+
+    private static RunStoppedException blockedBy(RunProblem problem) {
+        return new RunStoppedException(Outcome.BLOCKED, List.of(problem));
+    }
+
+    /** The same stop in other words. Its decisive problem stands for all. */
+    public RunStoppedException reworded(List<String> reasons) {
+        return new RunStoppedException(outcome, List.of(RunProblem.of(RunProblems.decisive(problems), reasons)));
+    }
+
+    /** The same stop with further sentences at the end. */
+    public RunStoppedException followedBy(String sentences) {
+        return new RunStoppedException(outcome, RunProblems.followedBy(problems, List.of(sentences)));
+    }
+
+    @Override
+    public List<RunProblem> problems() {
+        return problems;
     }
 
     public Outcome outcome() {
         return outcome;
     }
 
+    /** Whole sentences for the operator: usually the cause first, and the remedy last. */
     public List<String> reasons() {
-        return List.copyOf(reasons);
+        return RunProblem.sentencesOf(problems);
     }
 
     /** Runs a step, and returns the reasons for which it blocks the run; none if it passes. Any other outcome still ends the run. */
@@ -61,11 +111,7 @@ public class RunStoppedException extends RuntimeException {
     public static void throwIfDenied(List<Gap> gaps) {
         Optional<Gap> denied = firstDenial(gaps);
         if (denied.isPresent()) {
-            throw new RunStoppedException(
-                    Outcome.BLOCKED,
-                    List.of(
-                            Reasons.concat(denied.get().describe(), "."),
-                            remedyForDenial(denied.get().cause())));
+            throw blockedBy(denied.get(), List.of(denied.get().describe() + ".", remedyForDenial(denied.get())));
         }
     }
 
@@ -75,9 +121,9 @@ public class RunStoppedException extends RuntimeException {
                 .findFirst();
     }
 
-    /** The sentence that tells the operator what to do about a denial with this reason. */
-    public static String remedyForDenial(String reason) {
-        return (Reasons.isOfFailedLogin(reason)
+    /** The sentence that tells the operator what to do about a denial or a failed login. */
+    public static String remedyForDenial(Problem denial) {
+        return (denial.kind() == Problem.Kind.LOGIN_FAILED
                         ? "This client's login failed. Check its credentials and its identity provider"
                         : "Fix the principal's ACLs or credentials")
                 + ", then repeat the call to continue.";

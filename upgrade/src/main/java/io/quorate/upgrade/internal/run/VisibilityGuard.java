@@ -4,10 +4,9 @@ package io.quorate.upgrade.internal.run;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.TopicVisibility;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.plan.SafetyLevel;
 import io.quorate.upgrade.plan.Wave;
-import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +36,8 @@ public final class VisibilityGuard {
         if (context.plan().request().policy().level() == SafetyLevel.NONE) {
             return;
         }
-        context.await("confirmation that no topic is hidden", context.settings().gateTimeout(), this::pollVisibility);
+        context.awaitResolved(
+                "confirmation that no topic is hidden", context.settings().gateTimeout(), this::pollVisibility);
     }
 
     /** The same before a wave, unless all of its nodes are down already: those are only started, which hidden topics must not prevent. */
@@ -49,7 +49,7 @@ public final class VisibilityGuard {
     }
 
     /** Returns nothing if all topics are visible, or else why the run keeps waiting. Throws if further polls would not help. */
-    private List<String> pollVisibility() {
+    private List<Problem> pollVisibility() {
         ClusterState state = context.gateway().observeVisibility();
         ClusterIdCheck.requireClusterOfPlan(context.plan(), state);
         Gap gap = state.topicVisibility().gap().orElse(null);
@@ -74,12 +74,10 @@ public final class VisibilityGuard {
                     gap,
                     "If this principal may describe every topic, call assumeAllTopicsVisible() on the builder of Quorate. Then repeat the call to continue.");
         }
-        return List.of(gap.cause());
+        return List.of(gap.withMessage(gap.cause()));
     }
 
     private static RunStoppedException refusal(Gap gap, String remedy) {
-        return new RunStoppedException(
-                Outcome.BLOCKED,
-                List.of(Reasons.from("Refused to continue: " + gap.cause() + ".", gap.cause()), remedy));
+        return RunStoppedException.blockedBy(gap, List.of("Refused to continue: " + gap.cause() + ".", remedy));
     }
 }
