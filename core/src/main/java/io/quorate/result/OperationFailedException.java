@@ -9,7 +9,12 @@ public final class OperationFailedException extends KafkaOperationException {
 
     private final transient OperationResult result;
 
-    OperationFailedException(OperationResult result) {
+    /**
+     * Creates an exception with the text and the problems of a result.
+     *
+     * @param result a result that is no success
+     */
+    public OperationFailedException(OperationResult result) {
         super(result instanceof CombinedResult combined ? combined.shortened() : result.describe(), result.problems());
         this.result = result;
     }

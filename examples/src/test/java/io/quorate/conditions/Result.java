@@ -3,7 +3,7 @@ package io.quorate.conditions;
 
 import io.quorate.cluster.Gap;
 import io.quorate.error.KafkaOperationException;
-import io.quorate.reassignment.execute.StillRunningException;
+import io.quorate.error.StillRunningException;
 import io.quorate.result.OperationResult;
 import java.util.List;
 import java.util.concurrent.Callable;

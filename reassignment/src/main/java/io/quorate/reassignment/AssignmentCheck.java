@@ -9,6 +9,9 @@ import io.quorate.cluster.Partition;
 import io.quorate.internal.topic.Partitions;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.reassignment.plan.TargetReplicas;
 import io.quorate.result.OperationResult;
 import java.util.ArrayList;
@@ -47,7 +50,10 @@ final class AssignmentCheck {
             if (found.isEmpty()) {
                 gaps.add(Partitions.explainAbsence(state, name));
             } else if (found.get().isReassigning()) {
-                gaps.add(failure(name, "a reassignment to " + found.get().targetReplicas() + " is in progress"));
+                gaps.add(failure(
+                        name,
+                        Problem.Kind.CONFLICT,
+                        "a reassignment to " + found.get().targetReplicas() + " is in progress"));
             } else if (!found.get().replicas().equals(target.replicas())) {
                 gaps.add(failure(
                         name,
@@ -84,7 +90,11 @@ final class AssignmentCheck {
     }
 
     static Gap failure(TopicPartition name, String cause) {
-        return new Gap(name.toString(), Gap.Category.FAILED, cause);
+        return failure(name, Problem.Kind.FAILED, cause);
+    }
+
+    static Gap failure(TopicPartition name, Problem.Kind kind, String cause) {
+        return new Gap(Gap.Category.FAILED, Reason.of(kind, new Subject.Partition(name), cause));
     }
 
     private static Optional<Gap> misplaced(ClusterState state, TopicPartition name, int broker, String wanted) {
@@ -95,6 +105,7 @@ final class AssignmentCheck {
         if (dirs == null) {
             return Optional.of(failure(
                     name,
+                    state.logDirs().gaps().stream().map(Gap::kind).findFirst().orElse(Problem.Kind.UNREACHABLE),
                     "the log dirs of broker " + broker + " could not be read"
                             + state.logDirs().gaps().stream()
                                     .limit(1)

@@ -6,22 +6,24 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
-import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.poll.Poller;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.topic.ByPartition;
 import io.quorate.internal.topic.Partitions;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.Section;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.reassignment.internal.ending.InFlightCancellation;
 import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.moves.ReplicaOrders;
 import io.quorate.reassignment.plan.TargetReplicas;
 import io.quorate.reassignment.throttle.ThrottleJanitor;
 import io.quorate.reassignment.throttle.ThrottleReport;
+import io.quorate.result.OperationResult.Changed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,6 +41,7 @@ import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TimeoutException;
 
 /**
  * Implements {@link Reassignments#cancel}: cancels reassignments, whoever started them, and polls until each outcome is known. An instance
@@ -99,7 +102,12 @@ final class Cancellation {
                     .until("cancelled reassignments", this::poll, done -> done);
         }
         failures.addAll(unresolved.values());
-        return new CancellationResult(List.copyOf(cancelled), notInProgress, failures, readLeftoverThrottles());
+        return new CancellationResult(
+                List.copyOf(cancelled),
+                notInProgress,
+                failures,
+                readLeftoverThrottles(),
+                Changed.of(accepted.size() + cancelled.size(), failures));
     }
 
     private boolean poll() {
@@ -126,9 +134,9 @@ final class Cancellation {
             } else if (move.isEmpty()) {
                 resolveEnded(name, found.get().replicas(), reorders);
             } else {
-                Optional<String> objection = objection(state, move.get(), targets.getOrDefault(name, List.of()));
+                Optional<Reason> objection = objection(state, move.get(), targets.getOrDefault(name, List.of()));
                 if (objection.isPresent()) {
-                    fail(name, AssignmentCheck.failure(name, objection.get()));
+                    fail(name, new Gap(Gap.Category.FAILED, objection.get()));
                 } else {
                     observedMoves.put(name, move.get());
                     orders.put(name, ReplicaOrders.keepingLeader(move.get(), found.get()));
@@ -148,7 +156,7 @@ final class Cancellation {
         errors.forEach((name, error) -> {
             // ALREADY_DONE means that the reassignment has ended meanwhile. The next poll finds out how.
             if (AdminErrors.classify(error) != AdminErrors.Kind.ALREADY_DONE) {
-                retryOrFail(name, AdminErrors.gap(name.toString(), error));
+                retryOrFail(name, AdminErrors.gap(new Subject.Partition(name), error));
             }
         });
         restoreOrders(reorders);
@@ -159,10 +167,8 @@ final class Cancellation {
                 .replicas()
                 .reassign(reorders, AlterPartitionReassignmentsOptions::new)
                 .forEach((name, error) -> {
-                    Gap gap = AdminErrors.gap(name.toString(), error);
-                    retryOrFail(
-                            name,
-                            new Gap(name.toString(), gap.category(), describeWrongOrder(name) + ": " + gap.cause()));
+                    Gap gap = AdminErrors.gap(new Subject.Partition(name), error);
+                    retryOrFail(name, gap.reworded(cause -> describeWrongOrder(name) + ": " + cause));
                 });
     }
 
@@ -175,12 +181,13 @@ final class Cancellation {
      * Returns why a reassignment must not be cancelled: it has another target, or too few of its original replicas are in sync. Kafka
      * itself returns to replicas that are out of sync if the topic allows unclean elections, so the ISR is checked here.
      */
-    static Optional<String> objection(ClusterState state, OngoingReassignment move, List<Integer> expectedTarget) {
+    static Optional<Reason> objection(ClusterState state, OngoingReassignment move, List<Integer> expectedTarget) {
+        Subject subject = new Subject.Partition(move.partition());
         if (!move.target().equals(expectedTarget)) {
-            return Optional.of(Reasons.typed(
+            return Optional.of(Reason.outdated(
+                    subject,
                     "expected a reassignment to " + expectedTarget + ", found one to " + move.target()
-                            + "; list them again",
-                    OutdatedPlanException::new));
+                            + "; list them again"));
         }
         String topic = move.partition().topic();
         Partition partition = Partitions.find(state, move.partition()).orElseThrow();
@@ -189,25 +196,30 @@ final class Cancellation {
             return Optional.empty();
         }
         if (partition.isOffline()) {
-            return Optional.of(
+            return Optional.of(Reason.of(
+                    Problem.Kind.UNSAFE,
+                    subject,
                     "it has no leader, so cancelling could lose records. Start its last leader; if that broker is"
                             + " lost, elect another with elections().planUnclean(...), which works during a move. Then let the"
-                            + " move complete, or cancel it again");
+                            + " move complete, or cancel it again"));
         }
         // With ZooKeeper, a target without the leader would delete its replica at once (KAFKA-14808).
-        return Optional.of("too few of its original replicas " + originals(move) + " are in the ISR " + partition.isr()
-                + ", so cancelling could lose records or block producers; wait until they are in sync, or let it complete"
-                + (originals(move).stream().anyMatch(partition.isr()::contains)
-                        ? ". If a broker is lost, lower min.insync.replicas and cancel again"
-                        : ". If it cannot, give it a new target (Admin.alterPartitionReassignments) that includes its leader, broker "
-                                + partition.leader())
-                + (state.minInSyncReplicas(topic).isPresent()
-                        ? ""
-                        : ". All are required, because min.insync.replicas could not be read"
-                                + state.topicConfigs().gaps().stream()
-                                        .limit(1)
-                                        .map(gap -> ": " + gap.describe())
-                                        .collect(Collectors.joining())));
+        return Optional.of(Reason.of(
+                Problem.Kind.UNSAFE,
+                subject,
+                "too few of its original replicas " + originals(move) + " are in the ISR " + partition.isr()
+                        + ", so cancelling could lose records or block producers; wait until they are in sync, or let it complete"
+                        + (originals(move).stream().anyMatch(partition.isr()::contains)
+                                ? ". If a broker is lost, lower min.insync.replicas and cancel again"
+                                : ". If it cannot, give it a new target (Admin.alterPartitionReassignments) that includes its leader, broker "
+                                        + partition.leader())
+                        + (state.minInSyncReplicas(topic).isPresent()
+                                ? ""
+                                : ". All are required, because min.insync.replicas could not be read"
+                                        + state.topicConfigs().gaps().stream()
+                                                .limit(1)
+                                                .map(gap -> ": " + gap.describe())
+                                                .collect(Collectors.joining()))));
     }
 
     /**
@@ -235,6 +247,7 @@ final class Cancellation {
                     name,
                     AssignmentCheck.failure(
                             name,
+                            Problem.Kind.OUTDATED,
                             "the reassignment completed before it could be cancelled; the replicas are " + replicas));
         } else if (Set.copyOf(replicas).equals(Set.copyOf(originals(move)))) {
             List<Integer> order = orders.getOrDefault(name, replicas);
@@ -286,7 +299,7 @@ final class Cancellation {
     }
 
     private void retryOrFail(TopicPartition name, Gap gap) {
-        Gap own = new Gap(name.toString(), gap.category(), gap.cause());
+        Gap own = gap.about(new Subject.Partition(name));
         if (gap.category() == Gap.Category.UNREACHABLE) {
             unresolved.put(name, sent.contains(name) ? unknown(name, gap.cause()) : own);
         } else {
@@ -300,7 +313,10 @@ final class Cancellation {
     }
 
     private static Gap unknown(TopicPartition name, String cause) {
-        return new Gap(name.toString(), Gap.Category.UNREACHABLE, "the outcome is unknown: " + cause);
+        return new Gap(
+                Gap.Category.UNREACHABLE,
+                Reason.of(TimeoutException.class, new Subject.Partition(name), "the outcome is unknown: " + cause)
+                        .withKind(Problem.Kind.OUTCOME_UNKNOWN));
     }
 
     private static List<Integer> originals(OngoingReassignment move) {

@@ -7,7 +7,6 @@ import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.result.ResultJson;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.reassignment.throttle.ThrottleReport;
 import io.quorate.result.OperationResult;
@@ -25,12 +24,14 @@ import org.apache.kafka.common.TopicPartition;
  * @param throttles the unused throttles on the topics and brokers of the cancelled reassignments. These throttles are still set, because
  *     the client that set them may be about to start more reassignments. To remove the throttles, use
  *     {@link io.quorate.reassignment.throttle.ThrottleJanitor#sweep}
+ * @param changed whether a reassignment was cancelled, including one that is among the failures because its order was not restored
  */
 public record CancellationResult(
         List<TopicPartition> cancelled,
         List<TopicPartition> notInProgress,
         List<Gap> failures,
-        ThrottleReport throttles)
+        ThrottleReport throttles,
+        Changed changed)
         implements OperationResult {
     /** Copies the lists. */
     public CancellationResult {
@@ -45,6 +46,17 @@ public record CancellationResult(
     }
 
     @Override
+    public List<Gap> problems() {
+        return failures;
+    }
+
+    /** {@return what could not be read while looking for unused throttles} */
+    @Override
+    public List<Gap> unverified() {
+        return throttles.gaps();
+    }
+
+    @Override
     public String describe() {
         List<String> lines = new ArrayList<>();
         lines.add("Reassignments cancelled: " + cancelled.size() + "; not in progress: " + notInProgress.size() + ".");
@@ -54,7 +66,7 @@ public record CancellationResult(
             lines.add("No throttle was removed; ThrottleJanitor.sweep removes those that you name.\n"
                     + throttles.describe());
         }
-        return Reasons.from(String.join("\n", lines), failures.stream().map(Gap::cause));
+        return String.join("\n", lines);
     }
 
     /** {@return the result as JSON, with {@code cancelled}, {@code notInProgress}, {@code failures} and {@code throttles}} */

@@ -316,10 +316,10 @@ public final class Reassignments {
      *
      * @param plan the plan to execute
      * @return a handle to await, pause or cancel the run
-     * @throws io.quorate.reassignment.execute.PlanRejectedException if the plan has problems or cannot be executed now
-     * @throws io.quorate.reassignment.execute.StalePlanException if the plan is for another cluster
+     * @throws io.quorate.error.RefusedException if the plan has problems or cannot be executed now
+     * @throws io.quorate.error.RefusedException if the plan is for another cluster
      * @throws IllegalArgumentException if a throttle is below 1 MB/s
-     * @throws io.quorate.reassignment.journal.JournalOwnershipException if another run owns the journal
+     * @throws io.quorate.error.JournalInUseException if another run owns the journal
      * @throws io.quorate.claim.ClaimException if another tool has a claim (an expiring lock) on a broker in the plan, or the claims cannot
      *     be read
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
@@ -346,8 +346,8 @@ public final class Reassignments {
      *
      * @param plan the steps
      * @return a handle to await or cancel the run
-     * @throws io.quorate.reassignment.execute.PlanRejectedException if the plan has problems
-     * @throws io.quorate.reassignment.execute.StalePlanException if the plan is for another cluster
+     * @throws io.quorate.error.RefusedException if the plan has problems
+     * @throws io.quorate.error.RefusedException if the plan is for another cluster
      * @throws IllegalArgumentException if a throttle is below 1 MB/s
      * @throws io.quorate.observe.ClusterObservationException if no broker answers
      */
@@ -377,8 +377,8 @@ public final class Reassignments {
      * not restore because a broker was offline at the time.
      *
      * @return the run; empty if there is none
-     * @throws io.quorate.reassignment.journal.JournalOwnershipException if the run's process is still alive
-     * @throws io.quorate.reassignment.execute.PlanRejectedException if the run must be resumed with {@link #resumeDurability()}, or another
+     * @throws io.quorate.error.JournalInUseException if the run's process is still alive
+     * @throws io.quorate.error.RefusedException if the run must be resumed with {@link #resumeDurability()}, or another
      *     process has just ended the run
      */
     public Optional<ReassignmentExecution> resume() {
@@ -395,8 +395,8 @@ public final class Reassignments {
      * run a decommission plan for the broker, using this journal, and then make a new durability plan.
      *
      * @return the run; empty if there is none
-     * @throws io.quorate.reassignment.journal.JournalOwnershipException if the run's process is still alive
-     * @throws io.quorate.reassignment.execute.StalePlanException if the policy now needs steps that the plan did not have
+     * @throws io.quorate.error.JournalInUseException if the run's process is still alive
+     * @throws io.quorate.error.RefusedException if the policy now needs steps that the plan did not have
      */
     public Optional<DurabilityExecution> resumeDurability() {
         return durabilityExecutor().resume();

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment;
 
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.reassignment.plan.PlanProblem;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import java.util.ArrayList;
@@ -24,7 +26,7 @@ final class ReplicaSelection {
     private final Map<String, Integer> wanted;
     private final Function<Map<String, Integer>, ReassignmentPlan> planner;
     private final Map<String, Integer> accepted = new TreeMap<>();
-    private final Map<String, String> refused = new TreeMap<>();
+    private final Map<String, Problem> refused = new TreeMap<>();
     private Optional<ReassignmentPlan> plan = Optional.empty();
     private int plans;
 
@@ -39,7 +41,7 @@ final class ReplicaSelection {
      * @param plan for all topics that are not refused; empty if all are
      * @param refused the reason for each refused topic
      */
-    record Selected(Optional<ReassignmentPlan> plan, Map<String, String> refused) {}
+    record Selected(Optional<ReassignmentPlan> plan, Map<String, Problem> refused) {}
 
     static Selected select(Map<String, Integer> wanted, Function<Map<String, Integer>, ReassignmentPlan> planner) {
         ReplicaSelection selection = new ReplicaSelection(wanted, planner);
@@ -66,18 +68,19 @@ final class ReplicaSelection {
         }
         List<String> others = new ArrayList<>(topics);
         for (PlanProblem problem : found.problems()) {
-            topic(problem).filter(others::remove).ifPresent(topic -> refused.put(topic, problem.describe()));
+            topic(problem).filter(others::remove).ifPresent(topic -> refused.put(topic, problem));
         }
         if (others.size() < topics.size()) {
             acceptOrRefuse(others);
         } else if (others.size() == 1 || plans >= MAX_PLANS || affectsAllTopics(found)) {
-            String why = Reasons.join(
+            String why = String.join(
                     " ",
                     found.problems().stream()
                             .map(PlanProblem::describe)
                             .limit(3)
                             .toList());
-            others.forEach(topic -> refused.put(topic, why));
+            Reason reason = found.decisiveProblem().orElseThrow().withMessage(why);
+            others.forEach(topic -> refused.put(topic, reason.about(new Subject.Topic(topic))));
         } else {
             acceptOrRefuse(others.subList(0, others.size() / 2));
             acceptOrRefuse(others.subList(others.size() / 2, others.size()));

@@ -4,21 +4,20 @@ package io.quorate.reassignment;
 import io.quorate.Quorate;
 import io.quorate.claim.Claims;
 import io.quorate.cluster.ClusterState;
+import io.quorate.error.StillRunningException;
 import io.quorate.internal.facade.FeatureContexts;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
-import io.quorate.problem.Subject;
 import io.quorate.reassignment.execute.ReassignmentExecution;
 import io.quorate.reassignment.execute.ReassignmentExecutor;
 import io.quorate.reassignment.execute.ReassignmentResult;
-import io.quorate.reassignment.execute.StillRunningException;
 import io.quorate.reassignment.internal.run.AdminGateway;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.throttle.DataRate;
+import io.quorate.result.OperationResult;
 import io.quorate.topic.apply.TopicReassigner;
 import io.quorate.topic.apply.TopicReassignment;
 import java.time.Duration;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -86,9 +86,8 @@ public final class TopicReplicas implements TopicReassigner {
                         ReassignmentRequest.of(new ReassignmentGoal.ChangeReplicationFactor(0, factors)),
                         new AdminGateway(FeatureContexts.of(quorate), claims)::oldestRecords));
         return selected.plan().isEmpty()
-                ? new AllRefused(toProblems(selected.refused()))
-                : new Run(
-                        settings.apply(executor).build().start(selected.plan().get()), toProblems(selected.refused()));
+                ? new AllRefused(selected.refused())
+                : new Run(settings.apply(executor).build().start(selected.plan().get()), selected.refused());
     }
 
     /** Nothing was begun. */
@@ -106,7 +105,12 @@ public final class TopicReplicas implements TopicReassigner {
 
         @Override
         public Optional<Result> await(Duration timeout) {
-            return Optional.of(new Result(false, "nothing was started", refused));
+            return Optional.of(new Result(
+                    false,
+                    "nothing was started",
+                    refused,
+                    List.copyOf(new TreeMap<>(refused).values()),
+                    OperationResult.Changed.NOTHING));
         }
 
         @Override
@@ -136,10 +140,13 @@ public final class TopicReplicas implements TopicReassigner {
         public Optional<Result> await(Duration timeout) {
             try {
                 ReassignmentResult result = execution.await(timeout);
+                boolean isDone = result.outcome() == ReassignmentResult.Outcome.COMPLETED;
                 return Optional.of(new Result(
-                        result.outcome() == ReassignmentResult.Outcome.COMPLETED,
+                        isDone,
                         describe(result),
-                        toProblems(unfinishedByTopic(result))));
+                        unfinishedByTopic(result),
+                        isDone ? List.of() : result.problems(),
+                        result.changed()));
             } catch (StillRunningException _) {
                 return Optional.empty();
             }
@@ -154,16 +161,14 @@ public final class TopicReplicas implements TopicReassigner {
          * Returns one unfinished move for each topic that has any, but only if the run ended as incomplete and lists all its unfinished
          * moves. After any other end, a completed move may have been undone, or was not checked.
          */
-        private static Map<String, String> unfinishedByTopic(ReassignmentResult result) {
+        private static Map<String, Problem> unfinishedByTopic(ReassignmentResult result) {
             boolean isEachKnown = result.outcome() == ReassignmentResult.Outcome.INCOMPLETE
                     && result.unfinished().size()
                             == result.progress().total() - result.progress().count(MoveState.DONE);
             return isEachKnown
                     ? result.unfinished().stream()
                             .collect(Collectors.toMap(
-                                    move -> move.partition().topic(),
-                                    ReassignmentResult.Unfinished::toString,
-                                    (first, next) -> first))
+                                    move -> move.partition().topic(), move -> move, (first, next) -> first))
                     : Map.of();
         }
 
@@ -176,14 +181,7 @@ public final class TopicReplicas implements TopicReassigner {
             result.failure().ifPresent(failure -> parts.add(String.valueOf(failure.getMessage())));
             result.unfinished().stream().limit(1).forEach(move -> parts.add("not done: " + move));
             result.pendingCleanup().forEach(item -> parts.add("cleanup pending: " + item));
-            return Reasons.from(String.join("; ", parts), result.describe());
+            return String.join("; ", parts);
         }
-    }
-
-    private static Map<String, Problem> toProblems(Map<String, String> reasons) {
-        return reasons.entrySet().stream()
-                .collect(Collectors.toMap(
-                        Map.Entry::getKey,
-                        entry -> Reasons.toProblem(new Subject.Topic(entry.getKey()), entry.getValue()))); // BRIDGE
     }
 }

@@ -13,6 +13,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.internal.moves.ReplicaOrders;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
@@ -21,6 +22,7 @@ import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.States;
 import io.quorate.reassignment.plan.TargetReplicas;
 import io.quorate.reassignment.throttle.ThrottleReport;
+import io.quorate.result.OperationResult;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.time.Instant;
@@ -94,7 +96,8 @@ class CancellationTest {
                 List.of(),
                 List.of(),
                 new ThrottleReport(
-                        List.of(), List.of(new Gap("throttle of broker 2", Gap.Category.UNREACHABLE, "offline"))));
+                        List.of(), List.of(new Gap("throttle of broker 2", Gap.Category.UNREACHABLE, "offline"))),
+                OperationResult.Changed.PART);
         ReassignmentPlan plan = ReassignmentPlanner.plan(
                 States.withTopic(States.cluster(1, 2, 3), "orders", List.of(List.of(1, 2))),
                 ReassignmentRequest.of(ReassignmentGoal.explicitTarget(TargetReplicas.of("orders", 0, List.of(1, 3)))));
@@ -138,6 +141,8 @@ class CancellationTest {
                                                 "min.insync.replicas",
                                                 new ConfigValue(minIsr, ConfigValue.Source.DYNAMIC_TOPIC))))))
                 .build();
-        return Cancellation.objection(state, move, move.target()).orElse("");
+        return Cancellation.objection(state, move, move.target())
+                .map(Problem::message)
+                .orElse("");
     }
 }

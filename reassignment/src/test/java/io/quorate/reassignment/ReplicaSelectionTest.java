@@ -36,8 +36,8 @@ class ReplicaSelectionTest {
                 .extracting(move -> move.partition().topic())
                 .containsExactlyInAnyOrder("fits", "small");
         assertThat(selected.refused()).containsOnlyKeys("large", "strict", "gone", "wide");
-        assertThat(selected.refused().get("large")).contains("too little free space");
-        assertThat(selected.refused().get("strict")).contains("min.insync.replicas is 3");
+        assertThat(selected.refused().get("large").message()).contains("too little free space");
+        assertThat(selected.refused().get("strict").message()).contains("min.insync.replicas is 3");
     }
 
     @Test

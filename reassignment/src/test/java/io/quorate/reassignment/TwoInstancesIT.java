@@ -12,6 +12,7 @@ import io.quorate.claim.ClaimException;
 import io.quorate.claim.Claims;
 import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.Claim;
+import io.quorate.error.JournalInUseException;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPolicy;
@@ -19,7 +20,6 @@ import io.quorate.reassignment.execute.AdmissionLimits;
 import io.quorate.reassignment.execute.DurabilityExecution;
 import io.quorate.reassignment.execute.DurabilityResult;
 import io.quorate.reassignment.execute.ReassignmentExecution;
-import io.quorate.reassignment.journal.JournalOwnershipException;
 import io.quorate.reassignment.journal.TopicJournal;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
@@ -146,11 +146,11 @@ class TwoInstancesIT {
         Reassignments second = instance(two);
 
         assertThatThrownBy(() -> second.start(second.plan(ReassignmentGoal.moveTopics(Set.of("small"), 2))))
-                .isInstanceOf(JournalOwnershipException.class);
-        assertThatThrownBy(second::resume).isInstanceOf(JournalOwnershipException.class);
+                .isInstanceOf(JournalInUseException.class);
+        assertThatThrownBy(second::resume).isInstanceOf(JournalInUseException.class);
         assertThatThrownBy(() -> ThrottleJanitor.of(two)
                         .restore(TopicJournal.builder(cluster.clientConfig()).build()))
-                .isInstanceOf(JournalOwnershipException.class);
+                .isInstanceOf(JournalInUseException.class);
 
         assertThat(isThrottled()).isTrue();
         first.throttle(DataRate.ofMegabytesPerSecond(100));
@@ -178,7 +178,9 @@ class TwoInstancesIT {
         assertThatThrownBy(standby::resume).hasMessageContaining("resumeDurability()");
         DurabilityExecution run = standby.resumeDurability().orElseThrow();
 
-        assertThat(run.await(LONG).throwIfFailed().outcome()).isEqualTo(DurabilityResult.Outcome.COMPLETED);
+        DurabilityResult result = run.await(LONG);
+        assertThat(result.outcome()).as(result.describe()).isEqualTo(DurabilityResult.Outcome.COMPLETED);
+        assertThat(result.checklist()).isPresent();
         assertThat(run.runId()).isEqualTo(first.runId());
         assertThat(replicas("durable")).hasSize(3);
         assertThat(config(ConfigResource.Type.TOPIC, "durable", "min.insync.replicas")

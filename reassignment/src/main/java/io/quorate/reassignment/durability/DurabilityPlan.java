@@ -3,6 +3,7 @@ package io.quorate.reassignment.durability;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.QuorumReplica;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
@@ -135,6 +136,15 @@ public final class DurabilityPlan extends AbstractPlan {
     /** {@return all the problems that cause the plan to be refused; empty if the plan can be run} */
     public List<DurabilityProblem> problems() {
         return problems;
+    }
+
+    @Override
+    public List<Gap> unverified() {
+        return advice.stream()
+                .flatMap(one -> one instanceof DurabilityAdvice.NotChecked notChecked
+                        ? Stream.of(notChecked.gap())
+                        : Stream.empty())
+                .toList();
     }
 
     /** {@return the manual actions that the plan leaves to an operator} */

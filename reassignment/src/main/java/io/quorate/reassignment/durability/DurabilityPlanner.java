@@ -206,7 +206,7 @@ public final class DurabilityPlanner {
                 policy.dataLossAllowedOn(),
                 oldestRecords)) {
             if (found.refuses()) {
-                problems.add(new DurabilityProblem.NoPlacement(found.describe()));
+                problems.add(new DurabilityProblem.NoPlacement(found.toProblem()));
             } else {
                 notes.add(found.describe());
             }

@@ -4,7 +4,6 @@ package io.quorate.reassignment.durability;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.remedy.DiskRemedies;
 import io.quorate.internal.remedy.LostNodeRemedies;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Subject;
@@ -32,21 +31,6 @@ public sealed interface DurabilityProblem extends Problem {
         return describe();
     }
 
-    @Override
-    default Kind kind() {
-        return Reasons.toProblem(subject(), describe()).kind(); // BRIDGE
-    }
-
-    @Override
-    default Subject subject() {
-        return new Subject.Cluster(); // BRIDGE
-    }
-
-    @Override
-    default Optional<Class<? extends Throwable>> errorType() {
-        return Reasons.toProblem(subject(), describe()).errorType(); // BRIDGE
-    }
-
     /**
      * Information that the plan requires could not be read.
      *
@@ -54,8 +38,23 @@ public sealed interface DurabilityProblem extends Problem {
      */
     record NotObserved(Gap gap) implements DurabilityProblem {
         @Override
+        public Kind kind() {
+            return gap.kind();
+        }
+
+        @Override
+        public Subject subject() {
+            return gap.subject();
+        }
+
+        @Override
+        public Optional<Class<? extends Throwable>> errorType() {
+            return gap.errorType();
+        }
+
+        @Override
         public String describe() {
-            return Reasons.from("Could not read " + gap.describe() + ".", gap.cause());
+            return "Could not read " + gap.describe() + ".";
         }
 
         @Override
@@ -79,11 +78,24 @@ public sealed interface DurabilityProblem extends Problem {
         }
 
         @Override
+        public Kind kind() {
+            return Kind.INVALID;
+        }
+
+        @Override
+        public Subject subject() {
+            return new Subject.Cluster();
+        }
+
+        @Override
+        public Optional<Class<? extends Throwable>> errorType() {
+            return Optional.of(InvalidReplicationFactorException.class);
+        }
+
+        @Override
         public String describe() {
-            return Reasons.typed(
-                    "Replication factor " + needed + " needs " + needed + " brokers, found " + online.size()
-                            + " online: " + new TreeSet<>(online) + ".",
-                    InvalidReplicationFactorException::new);
+            return "Replication factor " + needed + " needs " + needed + " brokers, found " + online.size() + " online: "
+                    + new TreeSet<>(online) + ".";
         }
 
         @Override
@@ -101,6 +113,16 @@ public sealed interface DurabilityProblem extends Problem {
      */
     record BelowMinIsr(String topic, int replicationFactor, int minInSyncReplicas) implements DurabilityProblem {
         @Override
+        public Kind kind() {
+            return Kind.UNSAFE;
+        }
+
+        @Override
+        public Subject subject() {
+            return new Subject.Topic(topic);
+        }
+
+        @Override
         public String describe() {
             return "Topic " + topic + " has min.insync.replicas=" + minInSyncReplicas
                     + ", above the target replication factor " + replicationFactor
@@ -116,12 +138,27 @@ public sealed interface DurabilityProblem extends Problem {
     /**
      * No broker can receive a missing replica.
      *
-     * @param reason a message that names the replica and explains why it cannot be placed
+     * @param cause the problem that names the replica and explains why it cannot be placed
      */
-    record NoPlacement(String reason) implements DurabilityProblem {
+    record NoPlacement(Problem cause) implements DurabilityProblem {
+        @Override
+        public Kind kind() {
+            return cause.kind();
+        }
+
+        @Override
+        public Subject subject() {
+            return cause.subject();
+        }
+
+        @Override
+        public Optional<Class<? extends Throwable>> errorType() {
+            return cause.errorType();
+        }
+
         @Override
         public String describe() {
-            return "Cannot place the missing replicas: " + reason;
+            return "Cannot place the missing replicas: " + cause.message();
         }
 
         @Override
@@ -138,6 +175,16 @@ public sealed interface DurabilityProblem extends Problem {
      * @param replicas how many replicas it holds
      */
     record DeadBroker(int nodeId, int replicas) implements DurabilityProblem {
+        @Override
+        public Kind kind() {
+            return Kind.UNSAFE;
+        }
+
+        @Override
+        public Subject subject() {
+            return new Subject.Broker(nodeId);
+        }
+
         @Override
         public String describe() {
             return "Broker " + nodeId + " is offline and hosts " + Text.count(replicas, "replica") + ".";
@@ -164,6 +211,16 @@ public sealed interface DurabilityProblem extends Problem {
         }
 
         @Override
+        public Kind kind() {
+            return Kind.UNSAFE;
+        }
+
+        @Override
+        public Subject subject() {
+            return new Subject.Partition(partition);
+        }
+
+        @Override
         public String describe() {
             return partition + " has no leader.";
         }
@@ -187,6 +244,16 @@ public sealed interface DurabilityProblem extends Problem {
         }
 
         @Override
+        public Kind kind() {
+            return Kind.CONFLICT;
+        }
+
+        @Override
+        public Subject subject() {
+            return new Subject.Partition(partition);
+        }
+
+        @Override
         public String describe() {
             return partition + " is being reassigned to " + target + " by another client.";
         }
@@ -205,6 +272,16 @@ public sealed interface DurabilityProblem extends Problem {
      * @param cause the error that the broker reports
      */
     record FailedLogDir(int nodeId, String path, String cause) implements DurabilityProblem {
+        @Override
+        public Kind kind() {
+            return Kind.UNSAFE;
+        }
+
+        @Override
+        public Subject subject() {
+            return new Subject.Broker(nodeId);
+        }
+
         @Override
         public String describe() {
             return "Log dir " + path + " of broker " + nodeId + " has failed: " + cause + ".";
@@ -225,6 +302,16 @@ public sealed interface DurabilityProblem extends Problem {
      * @param usable the free bytes; -1 if the broker does not report them
      */
     record NotEnoughDisk(int nodeId, String path, long needed, long usable) implements DurabilityProblem {
+        @Override
+        public Kind kind() {
+            return Kind.UNSAFE;
+        }
+
+        @Override
+        public Subject subject() {
+            return new Subject.Broker(nodeId);
+        }
+
         @Override
         public String describe() {
             return "Broker " + nodeId + " needs up to " + Text.bytes(needed) + " in " + path + ", where "

@@ -11,6 +11,7 @@ import io.quorate.internal.bugs.LogDefaultNotes;
 import io.quorate.internal.bugs.MinIsrReplay;
 import io.quorate.internal.bugs.RetentionPins;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Subject;
 import io.quorate.reassignment.durability.internal.DefaultMinIsr;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -69,7 +70,7 @@ record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
 
     private static DurabilityAdvice adviceToPostpone(BlindPin pin) {
         return new DurabilityAdvice.NotChecked(new Gap(
-                "the retention of " + Text.named("broker", pin.brokers()),
+                new Subject.Other("the retention of " + Text.named("broker", pin.brokers())),
                 Gap.Category.UNREACHABLE,
                 "the default min.insync.replicas is not raised yet. Otherwise " + pin.describe()
                         + ", and then run a new durability plan"));
@@ -80,7 +81,7 @@ record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
         return brokers.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new DurabilityAdvice.NotChecked(new Gap(
-                        "the patch release of " + Text.named("broker", brokers),
+                        new Subject.Other("the patch release of " + Text.named("broker", brokers)),
                         Gap.Category.UNSUPPORTED,
                         "the default min.insync.replicas is not raised. Raise it with quorate.configs(), which asks for"
                                 + " consent to DATA_LOSS, because " + DroppedOverrides.REASON)));

@@ -66,7 +66,7 @@ record ReplicaGrowth(
         placed.problems().stream()
                 .filter(problem -> !(problem instanceof PlanProblem.TooFewBrokers)
                         || state.onlineBrokers().size() >= policy.replicationFactor())
-                .forEach(problem -> problems.add(new DurabilityProblem.NoPlacement(problem.describe())));
+                .forEach(problem -> problems.add(new DurabilityProblem.NoPlacement(problem)));
         List<DurabilityStep.GrowReplicas> steps = new ArrayList<>();
         List<DurabilityStep.ShrinkReplicas> shrinks = new ArrayList<>();
         for (Topic topic : state.topics().orElse(Map.of()).values()) {

@@ -3,9 +3,11 @@ package io.quorate.reassignment.execute;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.internal.ending.InFlightCancellation;
 import io.quorate.reassignment.internal.ending.Leftovers;
+import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
 import io.quorate.reassignment.internal.run.RunHistory;
@@ -63,14 +65,16 @@ record DurabilityCancellation(String clusterId, Leftovers leftovers, ReplicaStep
         }
         List<String> owed = isUnfinished ? endStep(stepPlanId.orElseThrow(), unrestoredOrders::add) : List.of();
         if (!unrestoredOrders.isEmpty()) {
-            throw new OperationHaltedException(
+            throw HaltException.withWarning(
+                    new HaltException(
                             "cancelling reassignments",
-                            Stream.concat(unrestoredOrders.stream(), owed.stream())
-                                    .toList(),
-                            null)
-                    .withWarning("Restore that order before you run a new plan");
+                            HaltException.problemsOf(
+                                    Problem.Kind.FAILED,
+                                    Stream.concat(unrestoredOrders.stream(), owed.stream())
+                                            .toList())),
+                    "Restore that order before you run a new plan");
         } else if (!owed.isEmpty()) {
-            throw new OperationHaltedException("restoring throttles", owed, null);
+            throw new HaltException("restoring throttles", HaltException.problemsOf(Problem.Kind.FAILED, owed));
         }
     }
 

@@ -1,32 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.execute;
 
-import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.run.RunHandle;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.progress.DurabilityEvent;
 import io.quorate.reassignment.progress.ReassignmentProgress;
+import io.quorate.result.Execution;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A handle to a run, which executes a plan to make a cluster tolerate failures. Use it to await or cancel the run. Thread-safe. */
-public final class DurabilityExecution implements AutoCloseable {
+public final class DurabilityExecution implements Execution<DurabilityResult> {
     private static final Logger LOGGER = LoggerFactory.getLogger(DurabilityExecution.class);
 
     private final DurabilityRun run;
     private final String runId;
-    private final CompletableFuture<DurabilityResult> completion;
+    private final RunHandle<DurabilityResult> handle;
 
-    DurabilityExecution(String runId, DurabilityRun run, CompletableFuture<DurabilityResult> completion) {
+    DurabilityExecution(String runId, DurabilityRun run, RunHandle<DurabilityResult> handle) {
         this.runId = runId;
         this.run = run;
-        this.completion = completion;
+        this.handle = handle;
     }
 
-    /** {@return the id of the run, which stays the same when another process resumes it from the journal (its progress log)} */
+    @Override
     public String runId() {
         return runId;
     }
@@ -57,26 +57,19 @@ public final class DurabilityExecution implements AutoCloseable {
     public void cancel() {
         boolean isRepeated = run.isCancelled();
         run.stop(RunControl.Stop.ABANDON);
-        if (!completion.isDone()) {
-            RunThread.awaitJournaled(run.recordCancellation(RunThread.isCurrent(completion)), completion, isRepeated);
+        if (!handle.isDone()) {
+            RunThread.awaitJournaled(run.recordCancellation(handle.isOwnThread()), handle, isRepeated);
         }
     }
 
-    /**
-     * Waits for the run to end.
-     *
-     * @param timeout the maximum time to wait
-     * @return the result, whether the run succeeded or not
-     * @throws StillRunningException if the run has not ended within the timeout; the run continues
-     * @throws OperationInterruptedException if the calling thread is interrupted; the run continues
-     */
+    @Override
     public DurabilityResult await(Duration timeout) {
-        return RunThread.await(completion, timeout, "a durability run", this::text);
+        return RunThread.await(handle, timeout, "a durability run", this::text);
     }
 
-    /** {@return a stage that completes with the result, whether the run succeeded or not} */
+    @Override
     public CompletionStage<DurabilityResult> completion() {
-        return completion.minimalCompletionStage();
+        return handle.completion();
     }
 
     /**
@@ -89,14 +82,14 @@ public final class DurabilityExecution implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (!completion.isDone()) {
+        if (!handle.isDone()) {
             if (!run.isCancelled()) {
                 LOGGER.warn(
                         "Detaching from an unfinished durability run; plan and run again to finish it (progress: {})",
                         text());
             }
             run.stop(RunControl.Stop.DETACH);
-            RunThread.awaitDetached(completion);
+            handle.awaitDetached();
         }
     }
 

@@ -3,15 +3,17 @@ package io.quorate.reassignment.execute;
 
 import io.quorate.claim.Claims;
 import io.quorate.cluster.ClusterState;
+import io.quorate.error.RefusedException;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.planning.StoredPlanJson;
-import io.quorate.internal.text.Reasons;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
+import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.ReceiverGuard;
 import io.quorate.reassignment.internal.run.RunClaims;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.plan.PartitionMove;
+import io.quorate.reassignment.plan.PlanProblem;
 import io.quorate.reassignment.plan.internal.stored.StoredMoves;
 import io.quorate.reassignment.progress.DurabilityListener;
 import java.util.HashMap;
@@ -77,10 +79,10 @@ public final class DurabilityExecutor {
      *
      * @param plan the plan to execute
      * @return a handle to the run
-     * @throws PlanRejectedException if the plan reports problems, or if the {@linkplain io.quorate.reassignment.Reassignments retention
+     * @throws io.quorate.error.RefusedException if the plan reports problems, or if the {@linkplain io.quorate.reassignment.Reassignments retention
      *     check} finds that a receiving broker would delete records that the leader keeps. Also thrown if the plan
      *     {@linkplain DurabilityPlan#needsAllTopics affects all topics} and the principal lacks permission to describe some topics
-     * @throws StalePlanException if the plan is for another cluster
+     * @throws io.quorate.error.RefusedException if the plan is for another cluster
      * @throws io.quorate.claim.ClaimException if another tool has {@linkplain io.quorate.claim.Claims claimed} (locked) a node, or the
      *     claims cannot be read
      * @throws io.quorate.observe.ClusterObservationException if the cluster cannot be reached
@@ -91,10 +93,10 @@ public final class DurabilityExecutor {
         RunControl control = executor.newControl();
         var receivers = new ReceiverGuard(
                 executor.leftovers().gateway(), control.time(), plan.policy().dataLossAllowedOn());
-        List<String> losses =
+        List<PlanProblem> losses =
                 control.retryOnce(() -> receivers.refusalsBeforeStart(online, plan.moves(), plan.elections()));
         if (!losses.isEmpty()) {
-            throw new PlanRejectedException(losses);
+            throw HaltException.rejectedPlan(losses);
         }
         return start(plan, UUID.randomUUID().toString(), plan.toJson(), Optional.empty());
     }
@@ -141,7 +143,7 @@ public final class DurabilityExecutor {
                 .map(fact -> "the plan did not include " + fact.getKey() + ": " + fact.getValue())
                 .toList();
         if (!unapproved.isEmpty()) {
-            throw new StalePlanException(unapproved);
+            throw HaltException.refusedStalePlan(unapproved);
         }
         var _ = requireStartable(rest);
         return rest;
@@ -167,8 +169,8 @@ public final class DurabilityExecutor {
 
     private ClusterState requireStartable(DurabilityPlan plan) {
         if (!plan.problems().isEmpty()) {
-            throw new PlanRejectedException(List.of(
-                    Reasons.from(plan.describe(), plan.problems().stream().map(problem -> problem.describe()))));
+            throw new RefusedException(
+                    "The plan was rejected, and nothing was changed. " + plan.describe(), plan.problems());
         }
         ClusterState state = executor.observe(plan.clusterId(), Set.of());
         if (plan.needsAllTopics()) {
@@ -176,7 +178,7 @@ public final class DurabilityExecutor {
                     .retryOnce(executor.leftovers().gateway()::topicVisibility)
                     .gap()
                     .ifPresent(gap -> {
-                        throw new PlanRejectedException(List.of(gap.cause()));
+                        throw HaltException.rejectedPlan(List.of(gap.withMessage(gap.cause())));
                     });
         }
         return state;

@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.execute;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.result.ResultJson;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.reassignment.durability.DurabilityChecklist;
+import io.quorate.result.OperationFailedException;
 import io.quorate.result.OperationResult;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -21,12 +25,16 @@ import java.util.Optional;
  * @param checklist the checks of the cluster against the policy after the run; empty if the cluster could not be read
  * @param failure why the run failed; empty unless the outcome is {@link Outcome#FAILED}
  * @param took how long the run took
+ * @param changed whether the run has changed the cluster, including what it did before it was resumed
+ * @param unverified what the run could not check or confirm
  */
 public record DurabilityResult(
         Outcome outcome,
         Optional<DurabilityChecklist> checklist,
         Optional<KafkaOperationException> failure,
-        Duration took)
+        Duration took,
+        Changed changed,
+        List<Problem> unverified)
         implements OperationResult {
     /** How a run ended. */
     public enum Outcome {
@@ -40,6 +48,11 @@ public record DurabilityResult(
         FAILED
     }
 
+    /** Copies the list. */
+    public DurabilityResult {
+        unverified = List.copyOf(unverified);
+    }
+
     /** {@return whether the run completed and the cluster passes every check in the checklist} */
     @Override
     public boolean isSuccess() {
@@ -47,24 +60,26 @@ public record DurabilityResult(
                 && checklist.map(DurabilityChecklist::isMet).orElse(false);
     }
 
-    /**
-     * Throws if a step of the plan failed, or the final state of a completed run could not be read. If the caller stopped the run, this
-     * method returns normally. It also returns normally if the plan could not meet a part of the policy, for example because a static
-     * quorum cannot grow. To require the whole policy, use {@link #requireSuccess()}.
-     *
-     * @return this result
-     * @throws KafkaOperationException with the reason for the failure
-     */
+    /** {@return the problems of the failure; or else one that says how the run ended, and which checks the cluster does not pass} */
     @Override
-    @CanIgnoreReturnValue
-    public DurabilityResult throwIfFailed() {
+    public List<Problem> problems() {
+        if (isSuccess()) {
+            return List.of();
+        }
+        Problem.Kind kind =
+                outcome == Outcome.COMPLETED && checklist.isEmpty() ? Problem.Kind.UNREACHABLE : Problem.Kind.FAILED;
+        return failure.map(KafkaOperationException::problems)
+                .orElseGet(() -> List.of(Reason.of(kind, new Subject.Cluster(), describe())));
+    }
+
+    /** Throws the run's {@link #failure()} if it has one, and an exception with {@link #describe()} for any other lack of success. */
+    @Override
+    public void requireSuccess() {
         if (failure.isPresent()) {
             throw failure.get();
+        } else if (!isSuccess()) {
+            throw new OperationFailedException(this);
         }
-        if (outcome == Outcome.COMPLETED && checklist.isEmpty()) {
-            OperationResult.super.throwIfFailed();
-        }
-        return this;
     }
 
     /** {@return the result as human-readable text} */

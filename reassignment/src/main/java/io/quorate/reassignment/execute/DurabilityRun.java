@@ -4,8 +4,11 @@ package io.quorate.reassignment.execute;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.claim.ClaimException;
 import io.quorate.cluster.ClusterState;
+import io.quorate.error.JournalInUseException;
 import io.quorate.error.KafkaOperationException;
+import io.quorate.internal.run.Listeners;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.durability.DurabilityChecklist;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityStep;
@@ -27,10 +30,10 @@ import io.quorate.reassignment.internal.run.ReceiverGuard;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
 import io.quorate.reassignment.internal.run.RunReporter;
+import io.quorate.reassignment.internal.run.Writes;
 import io.quorate.reassignment.internal.steps.ClusterSteps;
 import io.quorate.reassignment.internal.steps.ReplicaSteps;
 import io.quorate.reassignment.internal.steps.StepMeter;
-import io.quorate.reassignment.journal.JournalOwnershipException;
 import io.quorate.reassignment.journal.PlanId;
 import io.quorate.reassignment.journal.TopicJournal;
 import io.quorate.reassignment.progress.DurabilityEvent;
@@ -41,6 +44,8 @@ import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.progress.ReassignmentListener;
 import io.quorate.reassignment.progress.ReassignmentProgress;
 import io.quorate.reassignment.progress.StepProgress;
+import io.quorate.result.OperationFailedException;
+import io.quorate.result.OperationResult.Changed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +70,8 @@ final class DurabilityRun {
     private final DurabilityListener listener;
     private final ReassignmentExecutor executor;
     private final ReplicaSteps replicas;
+    private final Writes writes = new Writes();
+    private final List<Problem> unverified = new ArrayList<>();
 
     /** The id under which the latest step that moves replicas is journaled, by this process or by the one that it resumes. */
     private Optional<String> stepPlanId = Optional.empty();
@@ -79,6 +86,12 @@ final class DurabilityRun {
     private volatile boolean mayBeResumed;
 
     private boolean wasResumed;
+
+    private boolean hasDoneAllSteps;
+
+    /** Why the latest reassignment has stopped, before its translation. */
+    private Optional<RuntimeException> stepFailure = Optional.empty();
+
     private volatile @Nullable SharedSession stepJournal;
     private final CompletableFuture<Void> cancellationRecorded = new CompletableFuture<>();
 
@@ -155,12 +168,13 @@ final class DurabilityRun {
                 plan.steps().size());
         control.allowLoginWaits();
         Outcome outcome;
-        Optional<KafkaOperationException> failure = Optional.empty();
+        Optional<RuntimeException> failure = Optional.empty();
         try {
             outcome = runSteps();
+            hasDoneAllSteps = outcome == Outcome.COMPLETED;
         } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
             outcome = Outcome.FAILED;
-            failure = Optional.of(OperationHaltedException.translate("applying a durability plan", e));
+            failure = Optional.of(HaltException.from("applying a durability plan", e));
         }
         failure.ifPresentOrElse(cancellationRecorded::completeExceptionally, () -> cancellationRecorded.complete(null));
         Duration took = Duration.ofNanos(control.time().nanos() - began);
@@ -170,27 +184,48 @@ final class DurabilityRun {
             Optional<ClusterState> state = readBack.read(outcome);
             Optional<DurabilityChecklist> checklist = state.map(seen -> DurabilityChecklist.of(plan.policy(), seen));
             if (state.filter(this::hasStoppedAtTwoVoters).isPresent()) {
-                failure = failure.map(e -> e instanceof OperationHaltedException halted
-                        ? halted.withWarning(VoterStatus.TWO_VOTERS + ". " + VoterStatus.LEAVE_TWO_VOTERS)
-                        : e);
+                failure = failure.map(e ->
+                        HaltException.withWarning(e, VoterStatus.TWO_VOTERS + ". " + VoterStatus.LEAVE_TWO_VOTERS));
             }
             List<String> missed = outcome == Outcome.COMPLETED
                     ? state.map(readBack::missedTopics).orElse(List.of())
                     : List.of();
             return missed.isEmpty()
-                    ? new DurabilityResult(outcome, checklist, failure, took)
-                    : new DurabilityResult(
+                    ? result(outcome, checklist, failure, took)
+                    : result(
                             Outcome.FAILED,
                             checklist,
-                            Optional.of(new OperationHaltedException("checking the result", missed, null)),
+                            Optional.of(new HaltException(
+                                    "checking the result", HaltException.problemsOf(Problem.Kind.OUTDATED, missed))),
                             took);
         } catch (KafkaOperationException | KafkaException e) {
-            return new DurabilityResult(
+            return result(
                     Outcome.FAILED,
                     Optional.empty(),
-                    failure.or(() -> Optional.of(OperationHaltedException.translate("reading the final state", e))),
+                    failure.or(() -> Optional.of(HaltException.from("reading the final state", e))),
                     took);
         }
+    }
+
+    private DurabilityResult result(
+            Outcome outcome,
+            Optional<DurabilityChecklist> checklist,
+            Optional<RuntimeException> failure,
+            Duration took) {
+        return new DurabilityResult(
+                outcome,
+                checklist,
+                failure.map(error -> HaltException.translate("applying a durability plan", error)),
+                took,
+                changed(),
+                unverified);
+    }
+
+    private Changed changed() {
+        if (writes.isEmpty() && !wasResumed) {
+            return Changed.NOTHING;
+        }
+        return hasDoneAllSteps ? Changed.ALL : writes.hasUnconfirmed() ? Changed.UNKNOWN : Changed.PART;
     }
 
     private boolean hasStoppedAtTwoVoters(ClusterState state) {
@@ -220,7 +255,7 @@ final class DurabilityRun {
                 List<String> owed =
                         executor.leftovers().settle(plan.clusterId(), Leftovers.Successor.none(), logged -> {});
                 if (!owed.isEmpty()) {
-                    throw new OperationHaltedException("restoring throttles", owed, null);
+                    throw new HaltException("restoring throttles", HaltException.problemsOf(Problem.Kind.FAILED, owed));
                 }
             }
         } finally {
@@ -271,11 +306,13 @@ final class DurabilityRun {
         try {
             done = carryOut(group, first);
         } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
-            var failure = OperationHaltedException.translate(
-                    ReplicaSteps.activity(first.step())
-                            + (group.size() > 1 ? ", with the next " + Text.count(group.size() - 1, "step") : ""),
-                    e);
-            report(new DurabilityEvent.StepWaiting(first, List.of(String.valueOf(failure.getMessage()))));
+            String activity = ReplicaSteps.activity(first.step())
+                    + (group.size() > 1 ? ", with the next " + Text.count(group.size() - 1, "step") : "");
+            RuntimeException failure = HaltException.from(activity, e);
+            report(new DurabilityEvent.StepWaiting(
+                    first,
+                    List.of(String.valueOf(
+                            HaltException.translate(activity, failure).getMessage()))));
             throw failure;
         }
         if (done) {
@@ -342,8 +379,8 @@ final class DurabilityRun {
                 if (control.requested() == null) {
                     var receivers = new ReceiverGuard(
                             gateway, control.time(), plan.policy().dataLossAllowedOn());
-                    List<String> left = new LeaderElection(
-                                    gateway, control, receivers::checkElections, receivers::reasonToDelay)
+                    List<Problem> left = new LeaderElection(
+                                    gateway, control, writes, receivers::checkElections, receivers::reasonToDelay)
                             .run(leaders.elections());
                     int all = leaders.elections().size();
                     report(new DurabilityEvent.StepAdvanced(
@@ -357,7 +394,7 @@ final class DurabilityRun {
             }
             case AwaitBrokers _, AwaitFullIsr _, AddVoter _, ReplaceVoter _, ForgetNode _, MinIsrChange _ -> {
                 var later = plan.steps().subList(first.number(), plan.steps().size());
-                var poll = new ClusterSteps(plan.clusterId(), gateway).pollFor(steps, later);
+                var poll = new ClusterSteps(plan.clusterId(), gateway, writes).pollFor(steps, later);
                 return control.until(
                         ReplicaSteps.activity(step), why -> report(new DurabilityEvent.StepWaiting(first, why)), poll);
             }
@@ -379,48 +416,53 @@ final class DurabilityRun {
             var _ = recordCancellation(true).thenRun(() -> cancellationRecorded.complete(null));
         }
         ReassignmentResult result = run.run();
+        writes.add(result.changed());
+        unverified.addAll(result.unverified());
+        stepFailure = run.failure();
         if (result.failure()
-                .filter(e -> e instanceof JournalOwnershipException || e instanceof ClaimException)
+                .filter(e -> e instanceof JournalInUseException || e instanceof ClaimException)
                 .isPresent()) {
             // The journal may now be another process's, and opening it could take it away.
             stepPlanId = Optional.empty();
         }
         control.reportStallsTo(this::reportWaiting);
-        if (!result.cleanup().own().isEmpty()
-                && result.failure().orElse(null) instanceof JournalOwnershipException lost) {
+        if (!result.cleanup().own().isEmpty() && result.failure().orElse(null) instanceof JournalInUseException lost) {
             // Callers recognize a takeover by this type, so only the message gains what the step leaves.
-            throw new JournalOwnershipException(
+            throw new JournalInUseException(
                     lost.getMessage() + " Pending cleanup: " + String.join("; ", result.pendingCleanup()) + ".", lost);
         }
         // A durability run that continues does the step's pending cleanup at its end. One that ends here must report
         // it.
         if (!result.cleanup().own().isEmpty()
                 && (result.outcome() != ReassignmentResult.Outcome.COMPLETED || control.requested() != null)) {
-            throw new OperationHaltedException(
+            throw new HaltException(
                     "moving replicas",
-                    List.of(result.describe()),
+                    List.of(result.decisiveProblem().orElseThrow().withMessage(result.describe())),
                     result.failure().orElse(null));
         }
-        return result.outcome() == ReassignmentResult.Outcome.FAILED ? result.throwIfFailed() : result;
+        if (result.outcome() == ReassignmentResult.Outcome.FAILED) {
+            throw stepFailure.orElseGet(() -> new OperationFailedException(result));
+        }
+        return result;
     }
 
-    private static void throwIfMovesFailed(DurabilityStep step, ReassignmentResult result) {
-        if (result.failure().isPresent()) {
-            throw result.failure().get();
+    private void throwIfMovesFailed(DurabilityStep step, ReassignmentResult result) {
+        if (stepFailure.isPresent()) {
+            throw stepFailure.get();
         }
         List<String> changed = new ArrayList<>();
-        List<String> failed = new ArrayList<>();
+        List<Problem> failed = new ArrayList<>();
         for (ReassignmentResult.Unfinished move : result.unfinished()) {
             if (move.state() == MoveState.REFUSED || move.state() == MoveState.IMPOSSIBLE) {
-                failed.add(move.toString());
+                failed.add(move);
             } else if (move.state().isSettled()) {
                 changed.add(move.partition() + ": " + move.detail());
             }
         }
         if (!changed.isEmpty()) {
-            throw new StalePlanException(changed);
+            throw HaltException.stalePlan(changed);
         } else if (!failed.isEmpty()) {
-            throw new OperationHaltedException(ReplicaSteps.activity(step), failed, null);
+            throw new HaltException(ReplicaSteps.activity(step), failed);
         }
     }
 
@@ -431,10 +473,6 @@ final class DurabilityRun {
 
     private void report(DurabilityEvent event) {
         lastEvent = event;
-        try {
-            listener.onEvent(event);
-        } catch (RuntimeException e) {
-            LOGGER.warn("A listener failed; the run continues (event: {})", event.describe(), e);
-        }
+        Listeners.deliver(event, listener::onEvent, DurabilityEvent::describe);
     }
 }

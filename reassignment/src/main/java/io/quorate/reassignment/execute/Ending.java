@@ -2,27 +2,51 @@
 package io.quorate.reassignment.execute;
 
 import io.quorate.error.KafkaOperationException;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
 import io.quorate.reassignment.internal.moves.MoveTable;
+import io.quorate.reassignment.internal.run.HaltException;
+import io.quorate.reassignment.internal.run.Writes;
+import io.quorate.result.OperationResult.Changed;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
-/** How a {@link ReassignmentRun} has ended, and the cleanup that it leaves pending. */
-record Ending(Outcome outcome, List<String> owed, Optional<KafkaOperationException> failure) {
+/** How a {@link ReassignmentRun} has ended, and the cleanup that it leaves pending. The failure is not translated yet. */
+record Ending(Outcome outcome, List<String> owed, Optional<RuntimeException> failure) {
     /** A run that leaves another preferred leader has not stopped cleanly, and the cluster is not consistent. */
     Ending withUnrestoredOrders(MoveTable table, Map<TopicPartition, List<Integer>> unrestored) {
         Optional<String> warning = UnfinishedMoves.describeUnrestoredOrders(table, unrestored);
         if (warning.isEmpty() || outcome == Outcome.COMPLETED || outcome == Outcome.DETACHED) {
             return this;
         }
-        KafkaOperationException cause = failure.orElseGet(() -> new OperationHaltedException(
-                "moving replicas", List.of("An order of replicas could not be restored"), null));
+        RuntimeException cause = failure.orElseGet(() -> new HaltException(
+                "moving replicas",
+                HaltException.problemsOf(Problem.Kind.FAILED, List.of("An order of replicas could not be restored"))));
         return new Ending(
                 outcome == Outcome.FAILED ? outcome : Outcome.INCOMPLETE,
                 owed,
-                Optional.of(
-                        cause instanceof OperationHaltedException halted ? halted.withWarning(warning.get()) : cause));
+                Optional.of(HaltException.withWarning(cause, warning.get())));
+    }
+
+    /** Returns the failure as users get it. */
+    Optional<KafkaOperationException> publicFailure() {
+        return failure.map(error -> HaltException.translate("running a reassignment", error));
+    }
+
+    /** Says what the run has changed, given whether it leaves anything other than its pending cleanup. */
+    Changed changed(boolean leavesChanges, Writes writes) {
+        if (!leavesChanges && owed.isEmpty()) {
+            return Changed.NOTHING;
+        }
+        return switch (outcome) {
+            case COMPLETED -> leavesChanges ? Changed.ALL : Changed.PART;
+            // A run that could not clean up has lost its journal or its sight of the cluster, and Kafka may still be
+            // copying.
+            case FAILED -> writes.hasUnconfirmed() || !owed.isEmpty() ? Changed.UNKNOWN : Changed.PART;
+            case DETACHED -> writes.hasUnconfirmed() ? Changed.UNKNOWN : Changed.PART;
+            case INCOMPLETE, CANCELLED, DRAINED -> Changed.PART;
+        };
     }
 }

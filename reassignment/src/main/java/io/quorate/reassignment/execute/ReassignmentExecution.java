@@ -1,35 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.execute;
 
-import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.run.RunHandle;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.progress.ReassignmentPhase;
 import io.quorate.reassignment.progress.ReassignmentProgress;
 import io.quorate.reassignment.throttle.DataRate;
+import io.quorate.result.Execution;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A handle to a running reassignment. Use it to wait for the run, pause it, change its throttle or cancel it. Thread-safe. */
-public final class ReassignmentExecution implements AutoCloseable {
+public final class ReassignmentExecution implements Execution<ReassignmentResult> {
     private static final Logger LOGGER = LoggerFactory.getLogger(ReassignmentExecution.class);
 
     private final RunContext context;
     private final String runId;
-    private final CompletableFuture<ReassignmentResult> completion;
+    private final RunHandle<ReassignmentResult> handle;
 
-    ReassignmentExecution(String runId, RunContext context, CompletableFuture<ReassignmentResult> completion) {
+    ReassignmentExecution(String runId, RunContext context, RunHandle<ReassignmentResult> handle) {
         this.runId = runId;
         this.context = context;
-        this.completion = completion;
+        this.handle = handle;
     }
 
-    /** {@return the id of the run, which stays the same when another process resumes it} */
+    @Override
     public String runId() {
         return runId;
     }
@@ -88,7 +88,7 @@ public final class ReassignmentExecution implements AutoCloseable {
             RunThread.awaitJournaled(
                     journal.recordCancellation(
                             new JournalRecord.PhaseEntered(ReassignmentPhase.GOING_BACK.name(), context.now())),
-                    completion,
+                    handle,
                     isRepeated);
         }
     }
@@ -101,21 +101,14 @@ public final class ReassignmentExecution implements AutoCloseable {
         context.control().stop(RunControl.Stop.DRAIN);
     }
 
-    /**
-     * Waits for the run to end.
-     *
-     * @param timeout the maximum time to wait
-     * @return the result, whether the run succeeded or not
-     * @throws StillRunningException if the run has not ended within the timeout; the run continues
-     * @throws OperationInterruptedException if the calling thread is interrupted; the run continues
-     */
+    @Override
     public ReassignmentResult await(Duration timeout) {
-        return RunThread.await(completion, timeout, "a reassignment", this::text);
+        return RunThread.await(handle, timeout, "a reassignment", this::text);
     }
 
-    /** {@return a stage that completes with the result, whether the run succeeded or not} */
+    @Override
     public CompletionStage<ReassignmentResult> completion() {
-        return completion.minimalCompletionStage();
+        return handle.completion();
     }
 
     /**
@@ -129,12 +122,12 @@ public final class ReassignmentExecution implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (!completion.isDone()) {
+        if (!handle.isDone()) {
             LOGGER.warn(
                     "Detaching from an unfinished reassignment; call resume() with the same journal to finish it (progress: {})",
                     text());
             context.control().stop(RunControl.Stop.DETACH);
-            RunThread.awaitDetached(completion);
+            handle.awaitDetached();
         }
     }
 

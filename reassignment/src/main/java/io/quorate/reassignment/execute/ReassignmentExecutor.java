@@ -9,9 +9,9 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.internal.admin.ClusterPin;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.facade.FeatureContexts;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.unit.Durations;
 import io.quorate.observe.Section;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.ending.Unregistration;
 import io.quorate.reassignment.internal.moves.Adoption;
@@ -197,12 +197,12 @@ public final class ReassignmentExecutor {
      *
      * @param plan the plan to execute
      * @return a handle for monitoring and controlling the run
-     * @throws PlanRejectedException if the plan has problems, a receiving broker is offline, or the
+     * @throws io.quorate.error.RefusedException if the plan has problems, a receiving broker is offline, or the
      *     {@linkplain io.quorate.reassignment.Reassignments retention check} finds that a receiving broker would delete records that the
      *     leader keeps. Also thrown if another client's reassignments conflict with the plan under {@link ForeignReassignments#REFUSE}, or
      *     if the principal is not authorized to describe the topics needed to verify the goal
-     * @throws StalePlanException if the plan is for another cluster
-     * @throws io.quorate.reassignment.journal.JournalOwnershipException if another run owns the journal of this cluster
+     * @throws io.quorate.error.RefusedException if the plan is for another cluster
+     * @throws io.quorate.error.JournalInUseException if another run owns the journal of this cluster
      * @throws io.quorate.claim.ClaimException if another tool has claimed (locked) a broker of the plan, or the claims cannot be read
      * @throws io.quorate.observe.ClusterObservationException if the cluster cannot be reached
      */
@@ -210,7 +210,7 @@ public final class ReassignmentExecutor {
         return start(plan, PlanId.of(plan), List.of());
     }
 
-    private ReassignmentExecution start(ReassignmentPlan plan, String planId, List<String> problemsUnlessResumed) {
+    private ReassignmentExecution start(ReassignmentPlan plan, String planId, List<Problem> problemsUnlessResumed) {
         ClusterState state = checkPlanAndObserve(plan);
         RunClaims own = new RunClaims(gateway, "reassignment: " + StoredPlan.goalName(plan));
         try {
@@ -259,19 +259,19 @@ public final class ReassignmentExecutor {
             try {
                 leftovers.restoreAfterEndedRuns(observeBrokers());
             } catch (HaltException | KafkaException e) {
-                throw OperationHaltedException.translateWithoutPlan("cleaning up after a reassignment", e);
+                throw HaltException.translateWithoutPlan("cleaning up after a reassignment", e);
             }
         }
         return unfinished.map(run -> {
             if (run.field(UnfinishedRun.DURABILITY).isPresent()) {
-                throw new PlanRejectedException(
-                        List.of("The unfinished run is a durability run. Call resumeDurability()."));
+                throw HaltException.rejectedPlan(HaltException.problemsOf(
+                        Problem.Kind.CONFLICT,
+                        List.of("The unfinished run is a durability run. Call resumeDurability().")));
             }
             ClusterState state = observeAll();
             if (!state.topics().isComplete()) {
-                throw new PlanRejectedException(state.topics().gaps().stream()
-                        .map(gap -> Reasons.concat("could not read ", gap.describe()))
-                        .toList());
+                throw HaltException.rejectedPlan(
+                        state.topics().gaps().stream().map(RunControl::unread).toList());
             }
             return resuming(run)
                     .start(
@@ -281,7 +281,8 @@ public final class ReassignmentExecutor {
                                     run.history().plannedTopicIds(),
                                     state),
                             run.planId(),
-                            List.of("Another process has ended the run meanwhile."));
+                            HaltException.problemsOf(
+                                    Problem.Kind.CONFLICT, List.of("Another process has ended the run meanwhile.")));
         });
     }
 
@@ -316,7 +317,7 @@ public final class ReassignmentExecutor {
      * and stopped. Does nothing if it is already unregistered. Needs KRaft.
      *
      * @param broker its node id
-     * @throws OperationHaltedException if the broker is running or hosts replicas, the principal might not be authorized to describe all
+     * @throws io.quorate.error.KafkaOperationException if the broker is running or hosts replicas, the principal might not be authorized to describe all
      *     topics, or Kafka refused the request. Nothing was changed
      * @throws io.quorate.claim.ClaimException if another tool has claimed (locked) the broker, or the claims cannot be read
      * @throws io.quorate.observe.ClusterObservationException if the cluster cannot be reached
@@ -325,7 +326,7 @@ public final class ReassignmentExecutor {
         try (HeldClaim claim = claimToUnregister(broker)) {
             Unregistration.runRetrying(gateway.guarded(() -> {}, claim::requireHeld), newControl(), broker);
         } catch (HaltException | KafkaException e) {
-            throw OperationHaltedException.translateWithoutPlan("unregistering broker " + broker, e);
+            throw HaltException.translateWithoutPlan("unregistering broker " + broker, e);
         }
     }
 
@@ -340,7 +341,7 @@ public final class ReassignmentExecutor {
         try {
             return observe(plan.clusterId(), Set.of(Section.REASSIGNMENTS));
         } catch (HaltException | KafkaException e) {
-            throw OperationHaltedException.translate("starting a reassignment", e);
+            throw HaltException.translate("starting a reassignment", e);
         }
     }
 
@@ -349,7 +350,7 @@ public final class ReassignmentExecutor {
     }
 
     private ReassignmentRun prepare(
-            ReassignmentPlan plan, String planId, ClusterState state, List<String> problemsUnlessResumed) {
+            ReassignmentPlan plan, String planId, ClusterState state, List<Problem> problemsUnlessResumed) {
         try {
             return openRun(
                     plan,
@@ -357,7 +358,7 @@ public final class ReassignmentExecutor {
                     newControl(),
                     event -> {});
         } catch (HaltException | KafkaException e) {
-            throw OperationHaltedException.translate("starting a reassignment", e);
+            throw HaltException.translate("starting a reassignment", e);
         }
     }
 
@@ -386,7 +387,7 @@ public final class ReassignmentExecutor {
             JournalSession session = new SharedSession(opened);
             JournalState before = JournalState.of(session);
             if (!found.problems().isEmpty() && !before.isResumable()) {
-                throw new PlanRejectedException(found.problems());
+                throw HaltException.rejectedPlan(found.problems());
             }
             RunReporter reporter = new RunReporter(event -> {
                 also.onEvent(event);

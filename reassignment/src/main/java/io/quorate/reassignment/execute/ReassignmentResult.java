@@ -3,16 +3,19 @@ package io.quorate.reassignment.execute;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.error.KafkaOperationException;
-import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.result.ResultJson;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentProgress;
+import io.quorate.result.OperationFailedException;
 import io.quorate.result.OperationResult;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -27,8 +30,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * @param outcome how the run ended
  * @param progress the final progress of the moves between brokers. The number of moves between log dirs is in {@link #facts()}
  * @param unfinished moves that are not done, at most 1,000 of them; {@link #progress()} has the total counts
- * @param facts observations of the cluster after the run, and warnings, for example that a broker has not confirmed a change to a throttle
- *     or a cordon ({@code cordoned.log.dirs})
+ * @param effects what the run has {@link #changed()}, its {@link #facts()}, and what is {@link #unverified()}
  * @param cleanup the {@link #pendingCleanup()}, by the run that left it
  * @param failure why the run failed or did not finish
  * @param timeline the progress over time, in at most 500 points
@@ -38,7 +40,7 @@ public record ReassignmentResult(
         Outcome outcome,
         ReassignmentProgress progress,
         List<Unfinished> unfinished,
-        List<String> facts,
+        Effects effects,
         Cleanup cleanup,
         Optional<KafkaOperationException> failure,
         List<ReassignmentProgress> timeline,
@@ -72,16 +74,60 @@ public record ReassignmentResult(
      * @param partition the partition
      * @param state the state of the move
      * @param detail what was observed; may be empty
+     * @param errorType the type of the exception with which Kafka has refused the move, or would refuse it
      */
-    public record Unfinished(TopicPartition partition, MoveState state, String detail) {
+    public record Unfinished(
+            TopicPartition partition, MoveState state, String detail, Optional<Class<? extends Throwable>> errorType)
+            implements Problem {
+        /** Gives the move of a deleted topic Kafka's error for that. */
+        public Unfinished {
+            errorType = state == MoveState.SKIPPED_DELETED
+                    ? Optional.of(UnknownTopicOrPartitionException.class)
+                    : errorType;
+        }
+
+        @Override
+        public Kind kind() {
+            return switch (state) {
+                case DRIFTED, SKIPPED_RECREATED -> Kind.OUTDATED;
+                case SKIPPED_DELETED, REFUSED ->
+                    errorType
+                            .map(type -> Reason.of(type, subject(), detail).kind())
+                            .orElse(Kind.FAILED);
+                case IMPOSSIBLE -> Kind.UNSAFE;
+                case WAITING_FOR_OTHERS -> Kind.CONFLICT;
+                case PENDING, IN_FLIGHT, DONE -> Kind.FAILED;
+            };
+        }
+
+        @Override
+        public Subject subject() {
+            return new Subject.Partition(partition);
+        }
+
+        @Override
+        public String message() {
+            return partition + " " + state.describe() + (detail.isEmpty() ? "" : ": " + detail);
+        }
+
         @Override
         public String toString() {
-            String text = partition + " " + state.describe() + (detail.isEmpty() ? "" : ": " + detail);
-            return switch (state) {
-                case DRIFTED, SKIPPED_RECREATED -> Reasons.typed(text, OutdatedPlanException::new);
-                case SKIPPED_DELETED -> Reasons.typed(text, UnknownTopicOrPartitionException::new);
-                default -> Reasons.from(text, detail);
-            };
+            return message();
+        }
+    }
+
+    /**
+     * What a run has done to the cluster, and what it has seen of it.
+     *
+     * @param changed whether the run has changed the cluster
+     * @param facts observations of the cluster after the run, and warnings
+     * @param unverified what the run could not check or confirm
+     */
+    public record Effects(Changed changed, List<String> facts, List<Problem> unverified) {
+        /** Copies the lists. */
+        public Effects {
+            facts = List.copyOf(facts);
+            unverified = List.copyOf(unverified);
         }
     }
 
@@ -102,7 +148,7 @@ public record ReassignmentResult(
     /** Copies the lists. */
     public ReassignmentResult {
         unfinished = List.copyOf(unfinished);
-        facts = List.copyOf(facts);
+
         timeline = List.copyOf(timeline);
     }
 
@@ -116,6 +162,59 @@ public record ReassignmentResult(
     @Override
     public boolean isSuccess() {
         return outcome == Outcome.COMPLETED && cleanup.own().isEmpty();
+    }
+
+    /** {@return the failure, the moves that the run has given up, and its own pending cleanup; or else how the run ended} */
+    @Override
+    public List<Problem> problems() {
+        if (isSuccess()) {
+            return List.of();
+        }
+        List<Problem> problems = new ArrayList<>();
+        failure.ifPresent(error -> problems.addAll(error.problems()));
+        if (outcome != Outcome.COMPLETED) {
+            unfinished.stream().filter(move -> move.state().isSettled()).forEach(problems::add);
+            if (problems.isEmpty()) {
+                problems.add(Reason.of(Problem.Kind.FAILED, new Subject.Cluster(), describe()));
+            }
+        }
+        cleanup.own()
+                .forEach(item -> problems.add(
+                        Reason.of(Problem.Kind.FAILED, new Subject.Cluster(), "Cleanup pending: " + item)));
+        return List.copyOf(problems);
+    }
+
+    /**
+     * {@return whether the run has changed the cluster, including what it did before it was resumed} A run that was rolled back completely has
+     * changed {@code NOTHING}. A run that has started a copy, and has neither reached its goal nor rolled back, has changed a {@code PART}.
+     */
+    @Override
+    public Changed changed() {
+        return effects.changed();
+    }
+
+    /** {@return what the run could not check or confirm} Each is also among the {@link #facts()}. */
+    @Override
+    public List<Problem> unverified() {
+        return effects.unverified();
+    }
+
+    /**
+     * {@return observations of the cluster after the run, and warnings} For example, a broker may not have confirmed a change to a throttle or
+     * a cordon ({@code cordoned.log.dirs}).
+     */
+    public List<String> facts() {
+        return effects.facts();
+    }
+
+    /** Throws the run's {@link #failure()} if the outcome is {@code FAILED}, and an exception with {@link #describe()} for any other lack of success. */
+    @Override
+    public void requireSuccess() {
+        if (outcome == Outcome.FAILED && failure.isPresent()) {
+            throw failure.get();
+        } else if (!isSuccess()) {
+            throw new OperationFailedException(this);
+        }
     }
 
     /**
@@ -134,14 +233,10 @@ public record ReassignmentResult(
      * @throws KafkaOperationException if the outcome is {@code FAILED} or {@code INCOMPLETE}. If the run failed, this method throws the
      *     run's {@link #failure()}. Otherwise, the exception has {@link #describe()} as its message
      */
-    @Override
     @CanIgnoreReturnValue
     public ReassignmentResult throwIfFailed() {
-        if (outcome == Outcome.FAILED && failure.isPresent()) {
-            throw failure.get();
-        }
         if (outcome == Outcome.FAILED || outcome == Outcome.INCOMPLETE) {
-            OperationResult.super.throwIfFailed();
+            requireSuccess();
         }
         return this;
     }
@@ -152,13 +247,12 @@ public record ReassignmentResult(
         StringBuilder text = new StringBuilder();
         text.append(outcome).append(" after ").append(Text.duration(took));
         // Without moves between brokers, the facts say what was done.
-        if (progress.total() > 0 || facts.isEmpty()) {
+        if (progress.total() > 0 || facts().isEmpty()) {
             // The phase of the last progress no longer tells in which direction the moves went.
-            String moves = outcome == Outcome.CANCELLED ? "moves rolled back" : "moves done";
-            text.append('\n').append(progress.describe().replace("moves done", moves));
+            text.append('\n').append(progress.describe(outcome == Outcome.CANCELLED));
         }
         failure.ifPresent(e -> text.append('\n').append(e.getMessage()));
-        facts.forEach(fact -> text.append('\n').append(fact));
+        facts().forEach(fact -> text.append('\n').append(fact));
         Text.lines(unfinished, 10, "\nNot done: ").forEach(text::append);
         pendingCleanup().forEach(item -> text.append("\nCleanup pending: ").append(item));
         if (outcome == Outcome.DETACHED) {
@@ -166,10 +260,7 @@ public record ReassignmentResult(
                     + " resume() with the same journal. Without a journal, plan again, and afterwards remove the"
                     + " throttle with ThrottleJanitor.");
         }
-        Stream<String> reasons = Stream.concat(
-                failure.stream().map(e -> Reasons.causedBy("", e)),
-                unfinished.stream().map(Unfinished::toString));
-        return Reasons.from(text.toString(), reasons);
+        return text.toString();
     }
 
     /**
@@ -190,7 +281,7 @@ public record ReassignmentResult(
                                 move -> JsonParts.partition(move.partition())
                                         .put("state", move.state().name())
                                         .put("detail", move.detail())))
-                .put("facts", facts)
+                .put("facts", facts())
                 .put("owed", pendingCleanup())
                 .put("failure", failure.map(Throwable::getMessage)));
     }

@@ -2,10 +2,11 @@
 package io.quorate.reassignment.execute;
 
 import io.quorate.claim.ClaimException;
-import io.quorate.error.KafkaOperationException;
+import io.quorate.error.JournalInUseException;
 import io.quorate.internal.admin.AdminErrors;
-import io.quorate.internal.text.Reasons;
 import io.quorate.observe.ClusterObservationException;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
 import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
 import io.quorate.reassignment.internal.admission.BrokerWatch;
 import io.quorate.reassignment.internal.admission.ReplacementBrokers;
@@ -31,7 +32,6 @@ import io.quorate.reassignment.internal.run.ReassignmentRequests;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.RunControl.Stop;
 import io.quorate.reassignment.internal.run.RunHistory;
-import io.quorate.reassignment.journal.JournalOwnershipException;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.JournalState;
@@ -44,6 +44,7 @@ import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.progress.ReassignmentPhase;
 import io.quorate.reassignment.progress.ReassignmentProgress;
+import io.quorate.result.OperationResult.Changed;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -89,6 +90,10 @@ final class ReassignmentRun {
     private final LogDirPlacement logDirs;
     private final List<String> facts = new ArrayList<>();
     private final GoalCheck goal;
+
+    /** Whether the run has taken over copies that were in flight at its start. */
+    private final boolean hasAdopted;
+
     private final Cordons cordons;
     private final ReplacementBrokers replacements;
 
@@ -99,6 +104,8 @@ final class ReassignmentRun {
     private Set<TopicPartition> uncancelled = Set.of();
 
     private MoveTable table;
+
+    private Ending end = new Ending(Outcome.FAILED, List.of(), Optional.empty());
 
     /** Moves of partitions that landed on a drained broker after the plan was made, a table for each round. */
     private final List<MoveTable> latecomers = new ArrayList<>();
@@ -137,6 +144,7 @@ final class ReassignmentRun {
                         .toList(),
                 context.limits().brokerGrace());
         this.table = table;
+        this.hasAdopted = !table.adopted().isEmpty() || !takeover.logDirCopies().isEmpty();
         this.goal = new GoalCheck(context, facts);
         facts.addAll(takeover.facts());
     }
@@ -153,7 +161,7 @@ final class ReassignmentRun {
         long began = context.nanos();
         String clusterId = context.plan().clusterId();
         LOGGER.info("Reassignment started (clusterId: {}, moves: {})", clusterId, table.size());
-        Ending end = new Ending(Outcome.FAILED, List.of(), Optional.empty());
+
         ReassignmentProgress progress;
         Duration took;
         context.control().reportStallsTo(context.reporter()::reportStall);
@@ -186,35 +194,48 @@ final class ReassignmentRun {
         return new ReassignmentResult(
                 end.outcome(),
                 progress,
-                UnfinishedMoves.of(table),
-                facts,
+                UnfinishedMoves.of(table, context.reporter().writes()),
+                new ReassignmentResult.Effects(
+                        changed(), facts, context.reporter().unverified()),
                 new ReassignmentResult.Cleanup(end.owed(), takeover.pending()),
-                end.failure(),
+                end.publicFailure(),
                 context.reporter().timeline(),
                 took);
+    }
+
+    /** Returns the failure of the ended run before its translation, so that a durability run can add its own warning. */
+    Optional<RuntimeException> failure() {
+        return end.failure();
+    }
+
+    private Changed changed() {
+        boolean keepsCordon = cordons.all().stream()
+                .anyMatch(broker -> cordons.isOwn(broker)
+                        && (end.outcome() == Outcome.DETACHED
+                                || (end.outcome() == Outcome.COMPLETED && emptied.contains(broker))));
+        boolean hasStarted = !context.reporter().writes().isEmpty() || journalAtStart.isResumable() || hasAdopted;
+        boolean isUndone = table.isRollback() && end.outcome() == Outcome.CANCELLED && !logDirs.hasPlacedAny();
+        return end.changed(
+                keepsCordon || (hasStarted && !isUndone), context.reporter().writes());
     }
 
     private Ending runAndCleanUp() {
         try {
             Outcome outcome;
-            Optional<KafkaOperationException> failure = Optional.empty();
+            Optional<RuntimeException> failure = Optional.empty();
             try {
                 outcome = carryOut();
                 if (outcome == Outcome.DETACHED) {
                     CallerRequests.journal(context);
                 }
-            } catch (JournalOwnershipException | ClaimException e) {
+            } catch (JournalInUseException | ClaimException e) {
                 // If the run has given up on a failed login, report that as the cause. Otherwise rethrow to the
                 // handlers below.
-                return endAfterFailedLogin(context.control()
-                        .logins()
-                        .givenUpReason()
-                        .map(Reasons::carry)
-                        .orElseThrow(() -> e));
+                return endAfterFailedLogin(
+                        context.control().logins().givenUpReason().orElseThrow(() -> e));
             } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
-                failure = Optional.of(OperationHaltedException.translate("running a reassignment", e));
-                Optional<String> login =
-                        context.control().logins().givenUpReason().map(Reasons::carry);
+                failure = Optional.of(HaltException.from("running a reassignment", e));
+                Optional<Reason> login = context.control().logins().givenUpReason();
                 if (login.isPresent()) {
                     return endAfterFailedLogin(login.get());
                 } else if (context.control().hasLostSight(e)) {
@@ -240,7 +261,7 @@ final class ReassignmentRun {
                 IncompleteMark.write(context, withLatecomers().requests());
             }
             return new Ending(outcome, owed, failure);
-        } catch (JournalOwnershipException e) {
+        } catch (JournalInUseException e) {
             // The run may change nothing more. The process that fenced it cleans up only if it reads the same journal.
             return new Ending(Outcome.FAILED, FencedRun.describeLeftovers(context.journal()), Optional.of(e));
         } catch (ClaimException e) {
@@ -253,14 +274,14 @@ final class ReassignmentRun {
      * Ends the run after a failed login. Nothing can be cancelled or cleaned up, so the caller's requests are journaled for the next
      * process.
      */
-    private Ending endAfterFailedLogin(String reason) {
+    private Ending endAfterFailedLogin(Reason reason) {
         CallerRequests.journalAfterFailure(context);
         return context.control().requested() == Stop.DETACH
                 ? new Ending(Outcome.DETACHED, List.of(), Optional.empty())
                 : new Ending(
                         Outcome.FAILED,
                         LEFT_RUNNING,
-                        Optional.of(new OperationHaltedException("running a reassignment", List.of(reason), null)));
+                        Optional.of(new HaltException("running a reassignment", List.of(reason))));
     }
 
     private Outcome carryOut() {
@@ -493,12 +514,14 @@ final class ReassignmentRun {
             return left.isEmpty();
         } catch (RuntimeException e) {
             facts.add("Reassignments in flight could not be cancelled, and continue in Kafka: "
-                    + (e instanceof HaltException halt ? String.join("; ", halt.reasons()) : AdminErrors.reason(e)));
+                    + (e instanceof HaltException halt
+                            ? halt.problems().stream().map(Problem::message).collect(Collectors.joining("; "))
+                            : AdminErrors.reason(e)));
             return false;
         }
     }
 
-    private List<String> cleanUp(Outcome outcome, Optional<KafkaOperationException> failure) {
+    private List<String> cleanUp(Outcome outcome, Optional<RuntimeException> failure) {
         Set<Integer> retired = outcome == Outcome.COMPLETED ? emptied : Set.of();
         Cleanup cleanup = new Cleanup(context, this::online, retired, uncancelled);
         List<String> pending = switch (outcome) {
@@ -511,7 +534,10 @@ final class ReassignmentRun {
         if (outcome != Outcome.DETACHED
                 && outcome != Outcome.COMPLETED
                 && !cordons.all().isEmpty()) {
-            OrderRestoration.afterLiftingCordons(context, withLatecomers(), failure);
+            OrderRestoration.afterLiftingCordons(
+                    context,
+                    withLatecomers(),
+                    failure.map(error -> HaltException.translate("running a reassignment", error)));
         }
         cordons.all().stream()
                 .filter(broker -> outcome == Outcome.DETACHED || retired.contains(broker) || !cordons.isOwn(broker))

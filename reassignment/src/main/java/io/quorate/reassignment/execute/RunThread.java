@@ -1,75 +1,44 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.execute;
 
-import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.run.RunHandle;
+import io.quorate.internal.text.Text;
 import io.quorate.reassignment.internal.run.RunClaims;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
-/**
- * Starts the daemon thread of a reassignment or durability run, and waits for its result. The executors start it, and the executions that
- * they return wait for it.
- */
+/** Starts the thread of a reassignment or durability run, and has the waits that only these two kinds of run share. */
 final class RunThread {
-    private static final Duration DETACH_LIMIT = Duration.ofMinutes(2);
-
     /** How long {@code cancel()} waits for the journal. */
     private static final Duration JOURNAL_LIMIT = Duration.ofSeconds(5);
 
     /** The same in the run's listener, where the run cannot cancel its copies meanwhile. */
     private static final Duration LISTENER_JOURNAL_LIMIT = Duration.ofMillis(500);
 
-    /** The result that the current thread is to produce, if it is the thread of a run. */
-    private static final ThreadLocal<CompletableFuture<?>> OWN = new ThreadLocal<>();
-
     private RunThread() {}
 
-    /** Returns the result to come. The claims are released before that completes. */
-    static <R> CompletableFuture<R> start(String name, RunClaims claims, Supplier<R> run) {
-        CompletableFuture<R> completion = new CompletableFuture<>();
-        startDaemon(name, () -> {
-            OWN.set(completion);
-            try {
-                R result;
-                try (claims) {
-                    result = run.get();
-                }
-                completion.complete(result);
-            } catch (Throwable e) {
-                completion.completeExceptionally(e);
-                throw e;
+    /** Starts the run. The claims are released before its result is there. */
+    static <R> RunHandle<R> start(String name, RunClaims claims, Supplier<R> run) {
+        return RunHandle.start(name, () -> {
+            try (claims) {
+                return run.get();
             }
         });
-        return completion;
-    }
-
-    static void startDaemon(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        thread.start();
-    }
-
-    /** Whether the current thread is that of the run with this result, as it is in the run's listener. */
-    @SuppressWarnings("ReferenceEquality") // a future is equal only to itself
-    static boolean isCurrent(CompletableFuture<?> completion) {
-        return completion == OWN.get();
     }
 
     /**
-     * Waits briefly until the cancellation of the run with this result is journaled, and warns if it is not. It also waits on an interrupted
-     * thread, as at a shutdown. The run's own thread does not wait again if its listener repeats the request.
+     * Waits briefly until the cancellation of the run is journaled, and warns if it is not. It also waits on an interrupted thread, as at a
+     * shutdown. The run's own thread does not wait again if its listener repeats the request.
      */
-    static void awaitJournaled(CompletableFuture<?> recorded, CompletableFuture<?> completion, boolean isRepeated) {
-        if (isCurrent(completion) && isRepeated) {
+    static void awaitJournaled(CompletableFuture<?> recorded, RunHandle<?> run, boolean isRepeated) {
+        if (run.isOwnThread() && isRepeated) {
             return;
         }
-        Duration limit = isCurrent(completion) ? LISTENER_JOURNAL_LIMIT : JOURNAL_LIMIT;
+        Duration limit = run.isOwnThread() ? LISTENER_JOURNAL_LIMIT : JOURNAL_LIMIT;
         try {
             recorded.copy().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).join();
         } catch (CompletionException e) {
@@ -81,31 +50,12 @@ final class RunThread {
         }
     }
 
-    /** Waits until a run that was told to detach has ended and freed its journal. A run cannot wait for itself. */
-    static void awaitDetached(CompletableFuture<?> completion) {
-        try {
-            if (!isCurrent(completion)) {
-                completion.get(DETACH_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            LoggerFactory.getLogger(RunThread.class)
-                    .warn("The closed run may still hold the journal; await it before you start another", e);
-        }
-    }
-
     /** Waits for the end of a run; {@code what} and {@code progress} are for the messages. */
-    static <R> R await(CompletableFuture<R> completion, Duration timeout, String what, Supplier<String> progress) {
-        try {
-            return completion.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException _) {
-            throw new StillRunningException(timeout, progress.get());
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new OperationInterruptedException(what);
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("The thread of " + what + " ended with an unexpected error", e.getCause());
-        }
+    static <R> R await(RunHandle<R> run, Duration timeout, String what, Supplier<String> progress) {
+        return run.await(
+                timeout,
+                what,
+                () -> "Still running after " + Text.duration(timeout) + ": " + progress.get()
+                        + ". The run continues. Call await() to keep waiting, or cancel() to stop in a consistent state.");
     }
 }

@@ -38,7 +38,10 @@ final class SharedSession implements JournalSession {
     CompletableFuture<Void> recordCancellation(PhaseEntered phase) {
         cancellation = phase;
         if (!recorded.isDone()) {
-            RunThread.startDaemon("quorate-cancellation-" + clusterId(), () -> locked(this::tryToWriteCancellation));
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("quorate-cancellation-" + clusterId())
+                    .start(() -> locked(this::tryToWriteCancellation));
         }
         return recorded;
     }

@@ -5,12 +5,15 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.planning.ClusterMismatch;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.reassignment.internal.admission.Preflight;
 import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.moves.Adoption;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.run.ClusterGateway;
+import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.ReceiverGuard;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.internal.run.RunHistory;
@@ -47,22 +50,21 @@ record StartCheck(
     record Result(
             String planId,
             MoveTable table,
-            List<String> problems,
+            List<Problem> problems,
             Map<ConfigResource, Map<String, String>> throttles) {}
 
     static void refuseProblems(ReassignmentPlan plan) {
         if (!plan.problems().isEmpty()) {
             // Unread state is listed first, because it is the cause: a hidden topic also looks missing.
-            throw new PlanRejectedException(plan.problems().stream()
+            throw HaltException.rejectedPlan(plan.problems().stream()
                     .sorted(Comparator.comparing(problem -> !(problem instanceof PlanProblem.NotSeen)))
-                    .map(PlanProblem::describe)
                     .toList());
         }
     }
 
     static void refuseOtherCluster(String clusterId, ClusterState state) {
         ClusterMismatch.find(clusterId, state.clusterId()).ifPresent(reason -> {
-            throw new StalePlanException(List.of(reason));
+            throw HaltException.refusedStalePlan(List.of(reason));
         });
     }
 
@@ -71,13 +73,13 @@ record StartCheck(
             String planId,
             ClusterState state,
             RunControl control,
-            List<String> problemsUnlessResumed) {
-        List<String> problems = new ArrayList<>(problemsUnlessResumed);
+            List<Problem> problemsUnlessResumed) {
+        List<Problem> problems = new ArrayList<>(problemsUnlessResumed);
         problems.addAll(Preflight.problems(plan, state));
         if (plan.request().goal().requiresAllTopicsVisible()) {
             plan.request()
                     .omittedTopics(control.retryOnce(gateway::topicVisibility))
-                    .ifPresent(gap -> problems.add(gap.cause()));
+                    .ifPresent(gap -> problems.add(gap.withMessage(gap.cause())));
         }
         Optional<RunHistory> history = leftovers.resumable(plan.clusterId(), planId);
         if (history.isEmpty()) {
@@ -99,8 +101,7 @@ record StartCheck(
                 .filter(found -> !own.containsKey(found))
                 .toList();
         if (foreign == ForeignReassignments.REFUSE) {
-            Preflight.conflict(table, others)
-                    .ifPresent(conflict -> problems.add(Reasons.typed(conflict, ReassignmentInProgressException::new)));
+            Preflight.conflict(table, others).ifPresent(conflict -> problems.add(inProgress(conflict)));
         }
         // Reassignments of partitions that the run does not move can still conflict with its throttle.
         var unrelated = others.stream()
@@ -108,9 +109,8 @@ record StartCheck(
                 .toList();
         if (throttled && !unrelated.isEmpty()) {
             control.retryOnce(() -> ThrottleConflict.find(throttles, plan.moves(), unrelated, state.onlineBrokers()))
-                    .ifPresent(conflict -> problems.add(Reasons.typed(
-                            conflict + " Wait for it to finish, and plan again.",
-                            ReassignmentInProgressException::new)));
+                    .ifPresent(
+                            conflict -> problems.add(inProgress(conflict + " Wait for it to finish, and plan again.")));
         }
         refuseUnlessResumed(history, problems);
         if (history.isEmpty()) {
@@ -141,9 +141,13 @@ record StartCheck(
         return control.retryOnce(() -> throttles.read(resources)).found();
     }
 
-    private static void refuseUnlessResumed(Optional<RunHistory> history, List<String> problems) {
+    private static void refuseUnlessResumed(Optional<RunHistory> history, List<Problem> problems) {
         if (!problems.isEmpty() && history.isEmpty()) {
-            throw new PlanRejectedException(problems);
+            throw HaltException.rejectedPlan(problems);
         }
+    }
+
+    private static Problem inProgress(String conflict) {
+        return Reason.of(ReassignmentInProgressException.class, new Subject.Cluster(), conflict);
     }
 }

@@ -5,6 +5,7 @@ import io.quorate.internal.text.Text;
 import io.quorate.reassignment.execute.ReassignmentResult.Unfinished;
 import io.quorate.reassignment.internal.ending.Leftovers;
 import io.quorate.reassignment.internal.moves.MoveTable;
+import io.quorate.reassignment.internal.run.Writes;
 import io.quorate.reassignment.progress.MoveState;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,11 +50,15 @@ final class UnfinishedMoves {
                                 + " they have moved since, reassign these partitions: " + Text.list(remedies));
     }
 
-    static List<Unfinished> of(MoveTable table) {
+    static List<Unfinished> of(MoveTable table, Writes writes) {
         return IntStream.range(0, table.size())
                 .filter(move -> table.state(move) != MoveState.DONE)
                 .limit(MOST_UNFINISHED)
-                .mapToObj(move -> new Unfinished(table.partition(move), table.state(move), table.detail(move)))
+                .mapToObj(move -> new Unfinished(
+                        table.partition(move),
+                        table.state(move),
+                        table.detail(move),
+                        writes.refusalOf(table.partition(move)).filter(_ -> table.state(move) == MoveState.REFUSED)))
                 .toList();
     }
 }

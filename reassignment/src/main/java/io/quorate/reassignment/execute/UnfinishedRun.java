@@ -3,13 +3,13 @@ package io.quorate.reassignment.execute;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Partition;
+import io.quorate.error.JournalException;
 import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.moves.RequestLog;
 import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.internal.run.RunHistory;
-import io.quorate.reassignment.journal.JournalException;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.journal.ReassignmentJournal;

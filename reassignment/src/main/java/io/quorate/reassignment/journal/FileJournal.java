@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.journal;
 
+import io.quorate.error.JournalException;
+import io.quorate.error.JournalInUseException;
 import io.quorate.internal.file.FileLease;
 import io.quorate.internal.file.JournalFile;
 import java.io.IOException;
@@ -26,7 +28,7 @@ import java.util.function.Consumer;
  * <p>A lock on the file {@code lock} makes one process at a time the owner of a cluster's journal. The lock is released when the process
  * exits or is killed. The directory must be on a local disk, or on a file system whose locks can be relied on.
  *
- * <p>Thread-safe. Opening a cluster's journal while it is already open throws {@link JournalOwnershipException}.
+ * <p>Thread-safe. Opening a cluster's journal while it is already open throws {@link JournalInUseException}.
  */
 public final class FileJournal implements ReassignmentJournal {
     private static final String SUFFIX = ".journal";
@@ -54,7 +56,7 @@ public final class FileJournal implements ReassignmentJournal {
         try {
             return new FileSession(JournalFile.open(file, "plan " + planId, JournalException::new), clusterId, planId);
         } catch (FileLease.HeldException e) {
-            throw new JournalOwnershipException(
+            throw new JournalInUseException(
                     "Could not open the journal of cluster " + clusterId + " for plan " + planId + ": "
                             + e.getMessage(),
                     e);

@@ -3,6 +3,7 @@ package io.quorate.reassignment.journal;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
+import io.quorate.error.JournalException;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.json.JsonWriter;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.journal;
 
+import io.quorate.error.JournalException;
 import org.jspecify.annotations.Nullable;
 
 /** The key of a record in a topic: unique, so that compaction drops nothing. */

@@ -2,6 +2,7 @@
 package io.quorate.reassignment.journal;
 
 import io.quorate.cluster.Claim;
+import io.quorate.error.JournalInUseException;
 import io.quorate.internal.claim.ClaimLog;
 import io.quorate.internal.claim.Lease;
 import io.quorate.internal.file.FileLease;
@@ -34,7 +35,7 @@ record JournalOwner(ClaimLog log, Lease lease) implements AutoCloseable {
                             last -> last.lease().isPresent() || !earlier.containsAll(last.rivals()))
                     .last();
             Lease lease = attempt.lease()
-                    .orElseThrow(() -> new JournalOwnershipException(
+                    .orElseThrow(() -> new JournalInUseException(
                             "Could not open the journal of cluster " + clusterId + " for plan " + planId + ": "
                                     + attempt.rivals().getFirst().holder() + " is running "
                                     + attempt.rivals().getFirst().purpose()

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.journal;
 
+import io.quorate.error.JournalException;
+import io.quorate.error.JournalInUseException;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -30,7 +32,7 @@ public interface JournalSession extends AutoCloseable {
      * partial record.
      *
      * @param records the records, in order
-     * @throws JournalOwnershipException if another run has become the owner. The caller must stop changing the cluster
+     * @throws JournalInUseException if another run has become the owner. The caller must stop changing the cluster
      * @throws JournalException if the write failed or its outcome is unknown. The caller must not take the action that the records describe
      */
     void append(List<? extends JournalRecord> records);
@@ -59,7 +61,7 @@ public interface JournalSession extends AutoCloseable {
      * should usually avoid remote calls. The default implementation does nothing, which is enough if a live process can never lose
      * ownership.
      *
-     * @throws JournalOwnershipException if another run has become the owner
+     * @throws JournalInUseException if another run has become the owner
      * @throws JournalException if the owner cannot be determined
      */
     default void requireOwnership() {}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.journal;
 
+import io.quorate.error.JournalInUseException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.function.Consumer;
  * A journal that keeps the state of reassignments in memory. If the process crashes, the record of the original replica assignments and
  * throttle configs is lost. Use this journal for tests and for reassignments that an operator supervises.
  *
- * <p>Thread-safe. Opening a cluster's journal while it is already open throws {@link JournalOwnershipException}.
+ * <p>Thread-safe. Opening a cluster's journal while it is already open throws {@link JournalInUseException}.
  */
 public final class MemoryJournal implements ReassignmentJournal {
     private final Map<String, Map<String, List<JournalRecord>>> clusters = new LinkedHashMap<>();
@@ -24,7 +25,7 @@ public final class MemoryJournal implements ReassignmentJournal {
     public synchronized JournalSession open(String clusterId, String planId) {
         Session owner = owners.get(clusterId);
         if (owner != null) {
-            throw new JournalOwnershipException(
+            throw new JournalInUseException(
                     "Could not open the journal of cluster " + clusterId + " for plan " + planId + ": plan "
                             + owner.planId() + " is running in this process. Wait for it to finish, or close it.",
                     null);

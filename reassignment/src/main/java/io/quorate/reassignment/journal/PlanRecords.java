@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.journal;
 
+import io.quorate.error.JournalException;
+import io.quorate.error.JournalInUseException;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReplicaMap;
@@ -40,7 +42,7 @@ public final class PlanRecords {
      * @param at when the run begins
      * @param stored the details that another process needs to resume the plan, which {@link JournalState#storedPlan()} will return
      * @throws JournalException if the plan could not be written completely; see {@link JournalState#isWhole()}
-     * @throws JournalOwnershipException if another run has taken over the journal
+     * @throws JournalInUseException if another run has taken over the journal
      */
     public static void write(JournalSession session, ReassignmentPlan plan, Instant at, String stored) {
         Map<String, Uuid> topicIds = new HashMap<>();

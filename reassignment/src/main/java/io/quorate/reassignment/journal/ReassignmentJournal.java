@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.journal;
 
+import io.quorate.error.JournalException;
+import io.quorate.error.JournalInUseException;
 import java.util.List;
 
 /**
@@ -17,7 +19,7 @@ public interface ReassignmentJournal {
      * @param clusterId the cluster
      * @param planId the plan, for example from {@link PlanId}
      * @return a session to read and append records; the caller closes it
-     * @throws JournalOwnershipException if another run owns the journal and cannot be fenced. If this call takes over the journal by
+     * @throws JournalInUseException if another run owns the journal and cannot be fenced. If this call takes over the journal by
      *     fencing the earlier owner, that owner gets this exception at its next {@link JournalSession#append}
      * @throws JournalException if the journal cannot be read or written
      */

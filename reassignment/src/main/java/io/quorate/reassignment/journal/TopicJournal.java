@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.journal;
 
+import io.quorate.error.JournalException;
+import io.quorate.error.JournalInUseException;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.claim.Lease;
 import io.quorate.reassignment.durability.DurabilityPolicy;
@@ -22,7 +24,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>One process at a time owns a cluster's journal. Ownership is a {@linkplain Builder#lease(Duration) lease}, which expires unless the
  * owner renews it by writing to the topic. A second process that opens the journal waits for the lease to expire, and gets a
- * {@link JournalOwnershipException} if the lease is renewed. If the lease expires, the second process takes over and fences the earlier
+ * {@link JournalInUseException} if the lease is renewed. If the lease expires, the second process takes over and fences the earlier
  * owner's transactional producer. The {@code transactional.id} is {@code quorate-reassignment-} followed by the id of the cluster whose
  * partitions are reassigned. If the earlier owner was paused rather than terminated, it detects the takeover before its next write. An
  * owner that runs a Quorate version from 2026-12-26 or earlier (see the changelog) writes no lease, so a second process fences it without

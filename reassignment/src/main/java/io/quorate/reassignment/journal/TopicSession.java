@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.journal;
 
+import io.quorate.error.JournalException;
+import io.quorate.error.JournalInUseException;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.admin.ClusterPin;
 import java.time.Duration;
@@ -175,8 +177,8 @@ final class TopicSession implements JournalSession {
         }
     }
 
-    private JournalOwnershipException ownershipLost(@Nullable KafkaException cause) {
-        return new JournalOwnershipException(
+    private JournalInUseException ownershipLost(@Nullable KafkaException cause) {
+        return new JournalInUseException(
                 "Could not write to the journal of cluster " + clusterId + " for plan " + planId
                         + ": another process has taken it over or has opened a journal for this cluster in another topic, or this"
                         + " process stalled for longer than transaction.timeout.ms during a write. This run must stop without"

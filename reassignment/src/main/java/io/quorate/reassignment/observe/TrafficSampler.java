@@ -15,6 +15,7 @@ import io.quorate.internal.unit.Durations;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
+import io.quorate.problem.Subject;
 import io.quorate.reassignment.plan.TrafficRates;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -153,11 +154,13 @@ public final class TrafficSampler {
 
         Map<TopicPartition, End> ends = new HashMap<>();
         Map<Integer, Map<TopicPartition, Long>> sizes = new HashMap<>();
-        List<Gap> gaps = endReplies.forEachValueCollectingGaps(partition -> "offsets of " + partition, ends::put);
-        sizeGaps.addAll(sizeReplies.forEachValueCollectingGaps(broker -> "log dirs of broker " + broker, sizes::put));
+        List<Gap> gaps = endReplies.forEachValueCollectingGaps(
+                partition -> new Subject.Part("offsets", new Subject.Partition(partition)), ends::put);
+        sizeGaps.addAll(sizeReplies.forEachValueCollectingGaps(
+                broker -> new Subject.Part("log dirs", new Subject.Broker(broker)), sizes::put));
         Map<TopicPartition, LogReading> logs = new HashMap<>();
         gaps.addAll(startReplies.forEachValueCollectingGaps(
-                partition -> "offsets of " + partition, (partition, start) -> {
+                partition -> new Subject.Part("offsets", new Subject.Partition(partition)), (partition, start) -> {
                     End end = ends.get(partition);
                     if (end != null) {
                         int leader = leaderOf.getOrDefault(partition, Partition.NO_LEADER);

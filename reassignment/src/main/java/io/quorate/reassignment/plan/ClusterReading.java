@@ -11,8 +11,9 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.planning.ClaimWarning;
 import io.quorate.internal.remedy.DiskRemedies;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.HasProblems;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.plan.internal.bugs.KafkaBugWarnings;
 import io.quorate.reassignment.plan.internal.bugs.StrayReplicas;
 import io.quorate.reassignment.plan.internal.placement.Placement;
@@ -95,12 +96,10 @@ final class ClusterReading {
             problems.add(notObservedProblem(
                     "the ongoing reassignments", state.reassignments().gaps()));
         }
-        state.replicaGap()
-                .ifPresent(gap ->
-                        problems.add(new PlanProblem.NotSeen(gap.subject().text(), gap.cause())));
+        state.replicaGap().ifPresent(gap -> problems.add(notSeen(gap.subject().text(), gap.cause(), List.of(gap))));
         if (request.goal().requiresAllTopicsVisible()) {
             request.omittedTopics(state.topicVisibility())
-                    .ifPresent(gap -> problems.add(new PlanProblem.NotSeen("all topics", gap.cause())));
+                    .ifPresent(gap -> problems.add(notSeen("all topics", gap.cause(), List.of(gap))));
         }
         if (PlacementTask.mayCopyReplicas(request) && hasNoLogDirData(state)) {
             problems.add(notObservedProblem(
@@ -113,11 +112,11 @@ final class ClusterReading {
                     .filter(topic -> state.minInSyncReplicas(topic).isEmpty())
                     .toList();
             if (!unread.isEmpty()) {
-                problems.add(new PlanProblem.NotSeen(
+                problems.add(notSeen(
                         "min.insync.replicas of " + Text.list(unread, 3),
-                        Reasons.concat(
-                                "a replication factor below it would block producers. ",
-                                describeGapsWithRemedy(state.topicConfigs().gaps()))));
+                        "a replication factor below it would block producers. "
+                                + describeGapsWithRemedy(state.topicConfigs().gaps()),
+                        state.topicConfigs().gaps()));
             }
         }
         return problems;
@@ -139,14 +138,14 @@ final class ClusterReading {
         List<PlanWarning> warnings = new ArrayList<>();
         List<PlanProblem> problems = new ArrayList<>(StuckMoves.findProblems(plan, state));
         request.omittedTopics(state.topicVisibility())
-                .ifPresent(gap -> warnings.add(new PlanWarning(
+                .ifPresent(gap -> warnings.add(PlanWarning.unverified(
                         PlanWarning.Kind.BALANCE,
-                        "This plan is partial, and covers visible topics only: " + gap.cause())));
+                        gap.withMessage("This plan is partial, and covers visible topics only: " + gap.cause()))));
         // A topic that the planner did not find may only be hidden from the principal.
         if (plan.problems().stream().anyMatch(PlanProblem.UnknownPartition.class::isInstance)) {
             state.topicVisibility()
                     .gap()
-                    .ifPresent(gap -> problems.add(new PlanProblem.NotSeen("all topics", gap.cause())));
+                    .ifPresent(gap -> problems.add(notSeen("all topics", gap.cause(), List.of(gap))));
         }
         if (PlacementTask.mayCopyReplicas(request) && !state.logDirs().isComplete()) {
             PlanProblem unread = notObservedProblem(
@@ -160,7 +159,7 @@ final class ClusterReading {
                     || (plan.isEmpty() && request.movement() != MovementPolicy.FORCED_ONLY)) {
                 problems.add(unread);
             } else {
-                warnings.add(new PlanWarning(PlanWarning.Kind.SIZES, unread.describe()));
+                warnings.add(PlanWarning.unverified(PlanWarning.Kind.SIZES, unread));
             }
         }
         warnings.addAll(InFlightNotes.collectWarnings(plan, state));
@@ -170,7 +169,10 @@ final class ClusterReading {
             ClaimWarning.describeClaimObstacle(
                             state, claim -> brokers.stream().anyMatch(claim::covers), "The run is refused")
                     .filter(_ -> !brokers.isEmpty())
-                    .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.CLAIMED, text)));
+                    .ifPresent(text -> warnings.add(new PlanWarning(
+                            PlanWarning.Kind.CLAIMED,
+                            text,
+                            state.claims().gaps().stream().findFirst().map(gap -> gap.withMessage(text)))));
         }
         ReassignmentPlan planWithElections = ElectionForecast.addTo(plan, state);
         Supplier<Stream<Handover>> handovers = () -> Handover.forMovesAndElections(
@@ -181,7 +183,7 @@ final class ClusterReading {
         for (var found :
                 ReceiverRetention.findDifferences(state, handovers, request.dataLossAllowedOn(), oldestRecords)) {
             if (found.refuses()) {
-                problems.add(new PlanProblem.UnusableBroker(found.broker(), found.reason()));
+                problems.add(found.toProblem());
             } else {
                 warnings.add(new PlanWarning(PlanWarning.Kind.RECEIVER_SETTINGS, found.describe()));
             }
@@ -211,17 +213,21 @@ final class ClusterReading {
     }
 
     private static PlanProblem notObservedProblem(String section, List<Gap> gaps) {
-        return new PlanProblem.NotSeen(section, describeGapsWithRemedy(gaps));
+        return notSeen(section, describeGapsWithRemedy(gaps), gaps);
+    }
+
+    private static PlanProblem notSeen(String section, String reason, List<Gap> gaps) {
+        HasProblems causes = () -> gaps;
+        return causes.decisiveProblem()
+                .map(cause -> new PlanProblem.NotSeen(section, reason, cause.kind(), cause.errorType()))
+                .orElseGet(() -> new PlanProblem.NotSeen(section, reason, Problem.Kind.FAILED));
     }
 
     private static String describeGapsWithRemedy(List<Gap> gaps) {
-        String text = (gaps.isEmpty()
-                        ? ""
-                        : Text.list(gaps.stream().map(Gap::describe).toList(), 3) + ". ")
+        return (gaps.isEmpty() ? "" : Text.list(gaps.stream().map(Gap::describe).toList(), 3) + ". ")
                 + (gaps.stream().anyMatch(gap -> gap.category() == Gap.Category.UNSUPPORTED)
                         ? "The cluster does not support this, so the goal cannot be planned."
                         : "Observe the cluster again, with a principal that is allowed to read it.");
-        return Reasons.from(text, gaps.stream().map(Gap::cause));
     }
 
     private ReplicaMap buildReplicaMap() {

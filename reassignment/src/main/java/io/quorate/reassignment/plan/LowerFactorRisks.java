@@ -3,6 +3,7 @@ package io.quorate.reassignment.plan;
 
 import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.plan.internal.placement.Placement;
 import io.quorate.reassignment.plan.internal.placement.ReplicaHealth;
 import java.util.Arrays;
@@ -36,7 +37,8 @@ final class LowerFactorRisks {
                 "which replica of " + describe(before, atRisk) + " has all records",
                 "none is in sync, and the lower replication factor would drop an offline replica that may be the last complete one."
                         + " Start the offline brokers first, or pin such partitions to leave them as they are. "
-                        + LostNodeRemedies.ELECT_UNCLEANLY);
+                        + LostNodeRemedies.ELECT_UNCLEANLY,
+                Problem.Kind.UNSAFE);
         return Placement.failed(before, List.of(), List.of(problem));
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Subject;
@@ -9,26 +8,12 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** A reason why the planner found no valid plan for a request to reassign replicas. */
 public sealed interface PlanProblem extends Problem {
     /** {@return the problem and its remedy, in one or two sentences} */
     String describe();
-
-    @Override
-    default Kind kind() {
-        return Reasons.toProblem(subject(), describe()).kind(); // BRIDGE
-    }
-
-    @Override
-    default Subject subject() {
-        return new Subject.Cluster(); // BRIDGE
-    }
-
-    @Override
-    default Optional<Class<? extends Throwable>> errorType() {
-        return Reasons.toProblem(subject(), describe()).errorType(); // BRIDGE
-    }
 
     @Override
     default String message() {
@@ -46,25 +31,59 @@ public sealed interface PlanProblem extends Problem {
      *
      * @param broker the node id
      * @param reason the cause and the remedy
+     * @param kind {@code NEEDS_CONSENT} if the broker would delete records, which {@code allowDataLossOn} accepts; otherwise {@code INVALID}
      */
-    record UnusableBroker(int broker, String reason) implements PlanProblem {
+    record UnusableBroker(int broker, String reason, Kind kind) implements PlanProblem {
+        /**
+         * Creates a problem of the kind {@code INVALID}.
+         *
+         * @param broker the node id
+         * @param reason the cause and the remedy
+         */
+        public UnusableBroker(int broker, String reason) {
+            this(broker, reason, Kind.INVALID);
+        }
+
+        @Override
+        public Subject subject() {
+            return new Subject.Broker(broker);
+        }
+
+        @Override
+        public Optional<Class<? extends Throwable>> errorType() {
+            return kind == Kind.INVALID ? Optional.of(InvalidReplicaAssignmentException.class) : Optional.empty();
+        }
+
         @Override
         public String describe() {
-            return Reasons.typed(
-                    Reasons.concat("Broker " + broker + ": ", reason), InvalidReplicaAssignmentException::new);
+            return "Broker " + broker + ": " + reason;
         }
     }
 
     /**
      * The request names a topic or a partition that the cluster does not have.
      *
-     * @param name the topic or partition
+     * @param subject the topic or partition
      * @param reason the cause and the remedy
+     * @param kind {@code NOT_FOUND}, or {@code INVALID} if the partition exists, but the request may not name it in this way
      */
-    record UnknownPartition(String name, String reason) implements PlanProblem {
+    record UnknownPartition(Subject subject, String reason, Kind kind) implements PlanProblem {
+        /** {@return the name of the topic or partition} */
+        public String name() {
+            return subject instanceof Subject.Topic topic ? topic.name() : subject.text();
+        }
+
+        @Override
+        public Optional<Class<? extends Throwable>> errorType() {
+            return Optional.of(
+                    kind == Kind.NOT_FOUND
+                            ? UnknownTopicOrPartitionException.class
+                            : InvalidReplicaAssignmentException.class);
+        }
+
         @Override
         public String describe() {
-            return Reasons.typed(Reasons.concat(name, ": ", reason), InvalidReplicaAssignmentException::new);
+            return name() + ": " + reason;
         }
     }
 
@@ -77,13 +96,26 @@ public sealed interface PlanProblem extends Problem {
      */
     record TooFewBrokers(String topic, int replicationFactor, int brokers) implements PlanProblem {
         @Override
+        public Kind kind() {
+            return Kind.INVALID;
+        }
+
+        @Override
+        public Subject subject() {
+            return new Subject.Topic(topic);
+        }
+
+        @Override
+        public Optional<Class<? extends Throwable>> errorType() {
+            return Optional.of(InvalidReplicationFactorException.class);
+        }
+
+        @Override
         public String describe() {
-            return Reasons.typed(
-                    "Topic " + topic + " needs " + Text.count(replicationFactor, "replica")
-                            + " per partition, but only "
-                            + Text.count(brokers, "broker is", "brokers are")
-                            + " eligible. Start offline brokers, add or name more brokers, exclude fewer, or lower the replication factor.",
-                    InvalidReplicationFactorException::new);
+            return "Topic " + topic + " needs " + Text.count(replicationFactor, "replica")
+                    + " per partition, but only "
+                    + Text.count(brokers, "broker is", "brokers are")
+                    + " eligible. Start offline brokers, add or name more brokers, exclude fewer, or lower the replication factor.";
         }
     }
 
@@ -98,6 +130,16 @@ public sealed interface PlanProblem extends Problem {
         /** Copies the partitions. */
         public RacksNotSpread {
             partitions = List.copyOf(partitions);
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.UNSAFE;
+        }
+
+        @Override
+        public Subject subject() {
+            return new Subject.Cluster();
         }
 
         @Override
@@ -117,6 +159,16 @@ public sealed interface PlanProblem extends Problem {
      */
     record NoRoom(int broker, String reason) implements PlanProblem {
         @Override
+        public Kind kind() {
+            return Kind.UNSAFE;
+        }
+
+        @Override
+        public Subject subject() {
+            return broker < 0 ? new Subject.Cluster() : new Subject.Broker(broker);
+        }
+
+        @Override
         public String describe() {
             return (broker < 0
                             ? "No broker has enough capacity: "
@@ -134,6 +186,16 @@ public sealed interface PlanProblem extends Problem {
      */
     record BelowMinIsr(String topic, int replicationFactor, int minInSyncReplicas) implements PlanProblem {
         @Override
+        public Kind kind() {
+            return Kind.UNSAFE;
+        }
+
+        @Override
+        public Subject subject() {
+            return new Subject.Topic(topic);
+        }
+
+        @Override
         public String describe() {
             return "Topic " + topic + " would have " + Text.count(replicationFactor, "replica")
                     + " per partition, but its min.insync.replicas is " + minInSyncReplicas
@@ -146,11 +208,30 @@ public sealed interface PlanProblem extends Problem {
      *
      * @param section the missing information
      * @param reason the cause and the remedy
+     * @param kind why it is missing
+     * @param errorType the type of the error that prevented the read, if there was one
      */
-    record NotSeen(String section, String reason) implements PlanProblem {
+    record NotSeen(String section, String reason, Kind kind, Optional<Class<? extends Throwable>> errorType)
+            implements PlanProblem {
+        /**
+         * Creates a problem for which no read has failed.
+         *
+         * @param section the missing information
+         * @param reason the cause and the remedy
+         * @param kind why it is missing
+         */
+        public NotSeen(String section, String reason, Kind kind) {
+            this(section, reason, kind, Optional.empty());
+        }
+
+        @Override
+        public Subject subject() {
+            return new Subject.Other(section);
+        }
+
         @Override
         public String describe() {
-            return Reasons.from("Could not read " + section + ": " + reason, reason);
+            return "Could not read " + section + ": " + reason;
         }
     }
 }

@@ -2,14 +2,31 @@
 package io.quorate.reassignment.plan;
 
 import io.quorate.problem.Finding;
+import io.quorate.problem.Problem;
+import java.util.Optional;
 
 /**
  * A warning to review before executing a reassignment plan.
  *
  * @param kind the category
  * @param text one or two sentences that give the values involved and the remedy
+ * @param unverified what planning could not read, if the warning is about that
  */
-public record PlanWarning(Kind kind, String text) implements Finding {
+public record PlanWarning(Kind kind, String text, Optional<Problem> unverified) implements Finding {
+    /**
+     * Creates a warning about something that was checked.
+     *
+     * @param kind what the warning is about
+     * @param text the warning
+     */
+    public PlanWarning(Kind kind, String text) {
+        this(kind, text, Optional.empty());
+    }
+
+    static PlanWarning unverified(Kind kind, Problem problem) {
+        return new PlanWarning(kind, problem.message(), Optional.of(problem));
+    }
+
     /** What a warning is about. */
     public enum Kind {
         /** Partitions are not spread over racks. */

@@ -6,10 +6,13 @@ import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.text.ReadableTimes;
 import io.quorate.problem.Finding;
+import io.quorate.problem.HasProblems;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.plan.internal.stored.StoredMoves;
 import io.quorate.reassignment.plan.internal.verify.PlanVerifier;
 import io.quorate.result.AbstractPlan;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -177,6 +180,22 @@ public final class ReassignmentPlan extends AbstractPlan {
     /** {@return why there is no valid plan; empty if the plan is valid} */
     public List<PlanProblem> problems() {
         return explanation.problems();
+    }
+
+    /** {@return the problem to act on} Unread state comes first, because it is the cause: a hidden topic also looks missing. */
+    @Override
+    public Optional<Problem> decisiveProblem() {
+        HasProblems unreadFirst = () -> problems().stream()
+                .sorted(Comparator.comparing(problem -> !(problem instanceof PlanProblem.NotSeen)))
+                .toList();
+        return unreadFirst.decisiveProblem();
+    }
+
+    @Override
+    public List<Problem> unverified() {
+        return warnings().stream()
+                .flatMap(warning -> warning.unverified().stream())
+                .toList();
     }
 
     /** {@return whether the plan has no moves and no {@link #elections()}} */

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan;
 
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.reassignment.plan.ReassignmentGoal.AddBrokers;
 import io.quorate.reassignment.plan.ReassignmentGoal.BalanceLeaders;
 import io.quorate.reassignment.plan.ReassignmentGoal.ChangeReplicationFactor;
@@ -26,7 +27,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * Finds problems of a request that show without placing anything, such as unknown brokers or topics, a named receiver that cannot
@@ -70,10 +70,9 @@ final class RequestCheck {
                 Set<String> unknown = new TreeSet<>(move.topics());
                 cluster.topics().forEach(topic -> unknown.remove(topic.name()));
                 unknown.forEach(topic -> problems.add(new PlanProblem.UnknownPartition(
-                        topic,
-                        Reasons.typed(
-                                "cannot move the topic, because it does not exist.",
-                                UnknownTopicOrPartitionException::new))));
+                        new Subject.Topic(topic),
+                        "cannot move the topic, because it does not exist.",
+                        Problem.Kind.NOT_FOUND)));
             }
             // TargetPlacement checks an explicit target. The other goals name no broker and no topic.
             case Rebalance _,
@@ -132,7 +131,7 @@ final class RequestCheck {
         Optional<TrafficRates> rates = request.traffic();
         if (rates.isEmpty() && request.strategy() == PlacementStrategy.TRAFFIC_ONLY) {
             problems.add(new PlanProblem.NotSeen(
-                    "the traffic", "TRAFFIC_ONLY needs rates. Set traffic(...) on the request."));
+                    "the traffic", "TRAFFIC_ONLY needs rates. Set traffic(...) on the request.", Problem.Kind.INVALID));
         }
         if (rates.isPresent()
                 && cluster.partitionCount() > 0
@@ -142,7 +141,8 @@ final class RequestCheck {
             problems.add(new PlanProblem.NotSeen(
                     "the traffic",
                     "no rate matches a partition of this cluster ("
-                            + Text.count(rates.get().rates().size(), "rate") + " given). Check their source."));
+                            + Text.count(rates.get().rates().size(), "rate") + " given). Check their source.",
+                    Problem.Kind.INVALID));
         }
     }
 
@@ -185,10 +185,9 @@ final class RequestCheck {
         }
         for (String topic : unknown) {
             problems.add(new PlanProblem.UnknownPartition(
-                    topic,
-                    Reasons.typed(
-                            "cannot change the replication factor, because the topic does not exist.",
-                            UnknownTopicOrPartitionException::new)));
+                    new Subject.Topic(topic),
+                    "cannot change the replication factor, because the topic does not exist.",
+                    Problem.Kind.NOT_FOUND));
         }
     }
 

@@ -91,8 +91,17 @@ public record ReassignmentProgress(
 
     /** {@return the progress as human-readable text} */
     public String describe() {
+        return describe(phase == ReassignmentPhase.GOING_BACK);
+    }
+
+    /**
+     * {@return the same line for a run whose direction is known} The phase of a run that has ended does not tell it.
+     *
+     * @param isRollback whether the moves that are done were rolled back
+     */
+    public String describe(boolean isRollback) {
         return phase.describe() + ": " + count(MoveState.DONE) + " of " + total()
-                + (phase == ReassignmentPhase.GOING_BACK ? " moves rolled back, " : " moves done, ")
+                + (isRollback ? " moves rolled back, " : " moves done, ")
                 + count(MoveState.IN_FLIGHT)
                 + " in flight, " + Math.round(Math.floor(fraction() * 100)) + " %, "
                 + Math.round(copied.bytesPerSecond() / 1024 / 102.4) / 10.0 + " MiB/s"

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.throttle;
 
+import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.VisibleConfigWrites;
 import io.quorate.internal.context.FeatureContext;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -56,7 +60,7 @@ public final class AdminThrottleGateway implements ThrottleGateway {
     public Reading read(Collection<ConfigResource> resources) {
         var replies = configs.describe(resources, resource -> resource, AdminThrottleGateway::ownThrottleConfigs);
         Map<ConfigResource, Map<String, String>> found = new HashMap<>();
-        replies.forEachValueCollectingGaps(Texts::name, found::put);
+        replies.forEachValueCollectingGaps(Texts::subject, found::put);
         return new Reading(found, replies.failures());
     }
 
@@ -135,7 +139,7 @@ public final class AdminThrottleGateway implements ThrottleGateway {
                 && failed.size() == changes.size()
                 && failed.values().stream()
                         .allMatch(error -> AdminErrors.classify(error) == AdminErrors.Kind.UNSUPPORTED)) {
-            throw new ThrottleUnsupportedException(failed.values().iterator().next());
+            throw unsupported(failed.values().iterator().next());
         }
         return failed;
     }
@@ -157,5 +161,17 @@ public final class AdminThrottleGateway implements ThrottleGateway {
                         + ". List fewer replicas, or all of them as *.");
             }
         });
+    }
+
+    /** Returns the refusal of brokers that are older than Kafka 2.3. */
+    static KafkaOperationException unsupported(KafkaException cause) {
+        String message =
+                "Cannot set a replication throttle: the brokers do not support incremental config changes (KIP-339,"
+                        + " Kafka 2.3), and a full replacement could overwrite changes by other clients. Upgrade the brokers,"
+                        + " or run without a throttle.";
+        return new KafkaOperationException(
+                message,
+                List.of(Reason.causedBy(cause, new Subject.Cluster(), message).withKind(Problem.Kind.UNSUPPORTED)),
+                cause);
     }
 }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.throttle;
 
+import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.throttle.HeldRate.Rates;
@@ -39,6 +41,8 @@ final class LeaseChange {
     private final Set<ConfigResource> untouched = new HashSet<>();
 
     private boolean hasRateRecord;
+
+    private boolean hasWritten;
 
     LeaseChange(ThrottleGateway gateway, JournalSession journal) {
         this.gateway = gateway;
@@ -107,11 +111,18 @@ final class LeaseChange {
                             .filter(config -> untouched.contains(config.resource()))
                             .toList());
             return failed;
-        } catch (ThrottleUnsupportedException e) {
-            // Nothing was changed, so nothing is owed.
-            journalRestored(journal, firstWrites);
+        } catch (KafkaOperationException e) {
+            // Brokers that do not support the request have changed nothing, so nothing is owed.
+            if (e.problems().stream().allMatch(problem -> problem.kind() == Problem.Kind.UNSUPPORTED)) {
+                journalRestored(journal, firstWrites);
+            }
             throw e;
         }
+    }
+
+    /** Whether Kafka has accepted a write. */
+    boolean hasWritten() {
+        return hasWritten;
     }
 
     private Map<ConfigResource, KafkaException> alter() {
@@ -132,6 +143,7 @@ final class LeaseChange {
         round.keySet().removeAll(failed.keySet());
         if (!round.isEmpty()) {
             failed.putAll(gateway.alter(round));
+            hasWritten |= !failed.keySet().containsAll(round.keySet());
         }
     }
 

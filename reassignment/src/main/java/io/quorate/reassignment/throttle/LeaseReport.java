@@ -2,6 +2,9 @@
 package io.quorate.reassignment.throttle;
 
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.remedy.LostNodeRemedies;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,16 +19,26 @@ import org.apache.kafka.common.config.ConfigResource;
  */
 final class LeaseReport {
 
-    private Map<ConfigResource, String> previouslyMissing = new LinkedHashMap<>();
-    private Map<ConfigResource, String> missing = new LinkedHashMap<>();
+    private Map<ConfigResource, Problem> previouslyMissing = new LinkedHashMap<>();
+    private Map<ConfigResource, Problem> missing = new LinkedHashMap<>();
     private List<ThrottleEvent> events = new ArrayList<>();
+    private boolean hasWritten;
 
-    void addMissing(ConfigResource resource, String why) {
-        missing.put(resource, why);
+    /** No request is sent to such a broker, so its problem is the only one without an error. */
+    void addOfflineBroker(ConfigResource resource) {
+        missing.put(
+                resource,
+                Reason.of(Problem.Kind.UNREACHABLE, Texts.subject(resource), LostNodeRemedies.BROKER_OFFLINE));
     }
 
-    void addMissing(Map<ConfigResource, KafkaException> failed) {
-        failed.forEach((resource, error) -> missing.put(resource, AdminErrors.reason(error)));
+    void addFailedRead(ConfigResource resource, KafkaException error) {
+        missing.put(resource, AdminErrors.problem(Texts.subject(resource), error));
+    }
+
+    void addWrites(LeaseChange change, Map<ConfigResource, KafkaException> failed) {
+        hasWritten |= change.hasWritten();
+        failed.forEach(
+                (resource, error) -> missing.put(resource, AdminErrors.writeProblem(Texts.subject(resource), error)));
     }
 
     void addEvent(ThrottleEvent event) {
@@ -39,13 +52,14 @@ final class LeaseReport {
     ThrottleStatus takeStatus(Predicate<ConfigResource> isOffline) {
         missing.forEach((resource, why) -> {
             if (!previouslyMissing.containsKey(resource)) {
-                events.add(new ThrottleEvent.Failed(resource, why));
+                events.add(new ThrottleEvent.Failed(resource, why.message()));
             }
         });
         previouslyMissing.keySet().stream()
                 .filter(resource -> !missing.containsKey(resource) && !isOffline.test(resource))
                 .forEach(resource -> events.add(new ThrottleEvent.Recovered(resource)));
-        ThrottleStatus status = new ThrottleStatus(missing, events);
+        ThrottleStatus status = new ThrottleStatus(missing, events, hasWritten);
+        hasWritten = false;
         previouslyMissing = missing;
         missing = new LinkedHashMap<>();
         events = new ArrayList<>();

@@ -74,7 +74,7 @@ public interface ThrottleGateway {
      * @return the resources whose change was refused or got no answer, and why; a broker that is down does not keep the others from being
      *     changed
      * @throws IllegalArgumentException if a value is longer than {@link #LONGEST_VALUE} bytes; nothing was changed
-     * @throws ThrottleUnsupportedException if the brokers are older than Kafka 2.3; nothing was changed
+     * @throws io.quorate.error.KafkaOperationException if the brokers are older than Kafka 2.3; nothing was changed
      */
     Map<ConfigResource, KafkaException> alter(Map<ConfigResource, Map<String, ConfigChange>> changes);
 

@@ -8,16 +8,17 @@ import io.quorate.cluster.Claim;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.OngoingReassignment;
-import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.facade.FeatureContexts;
 import io.quorate.internal.remedy.LostNodeRemedies;
-import io.quorate.internal.text.Reasons;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.ReassignmentJournal;
 import java.util.ArrayList;
@@ -90,7 +91,7 @@ public final class ThrottleJanitor {
         for (Broker broker : state.brokers().orElse(List.of())) {
             if (!online.contains(broker.nodeId())) {
                 gaps.add(new Gap(
-                        "throttle of broker " + broker.nodeId(),
+                        new Subject.Part("throttle", new Subject.Broker(broker.nodeId())),
                         Gap.Category.UNREACHABLE,
                         LostNodeRemedies.BROKER_OFFLINE + ". " + LostNodeRemedies.REMOVE_BROKER));
             }
@@ -99,7 +100,9 @@ public final class ThrottleJanitor {
         List<Claim> working = state.claims().orElse(List.of()).stream()
                 .filter(claim -> claim.role().isEmpty())
                 .toList();
-        working.forEach(claim -> gaps.add(new Gap("throttles", Gap.Category.NOT_ASKED, claim.describe())));
+        working.forEach(claim -> gaps.add(new Gap(
+                Gap.Category.NOT_ASKED,
+                Reason.of(Problem.Kind.CONFLICT, new Subject.Other("throttles"), claim.describe()))));
         List<Gap> unread = state.claims().gaps().stream()
                 .filter(gap -> gap.category() != Gap.Category.NOT_ASKED)
                 .toList();
@@ -110,7 +113,8 @@ public final class ThrottleJanitor {
         List<OngoingReassignment> ongoing = state.reassignments().orElse(List.of());
         ThrottleGateway.Reading reading = gateway.read(resources(state));
         reading.failed()
-                .forEach((resource, error) -> gaps.add(AdminErrors.gap("throttle of " + Texts.name(resource), error)));
+                .forEach((resource, error) ->
+                        gaps.add(AdminErrors.gap(new Subject.Part("throttle", Texts.subject(resource)), error)));
         return ThrottleReport.of(reading.found(), ongoing, movingLogDirs(online, reading.found(), gaps), gaps);
     }
 
@@ -123,12 +127,13 @@ public final class ThrottleJanitor {
         Set<Integer> moving = new HashSet<>(online);
         if (found.values().stream().anyMatch(values -> values.containsKey(ThrottleGateway.LOG_DIR_RATE))) {
             var replies = context.calls().replicas().describeLogDirs(online, dirs -> dirs);
-            gaps.addAll(replies.forEachValueCollectingGaps(id -> "log dirs of broker " + id, (id, dirs) -> {
-                var replicas = dirs.values().stream().flatMap(dir -> dir.replicaInfos().values().stream());
-                if (replicas.noneMatch(ReplicaInfo::isFuture)) {
-                    moving.remove(id);
-                }
-            }));
+            gaps.addAll(replies.forEachValueCollectingGaps(
+                    id -> new Subject.Part("log dirs", new Subject.Broker(id)), (id, dirs) -> {
+                        var replicas = dirs.values().stream().flatMap(dir -> dir.replicaInfos().values().stream());
+                        if (replicas.noneMatch(ReplicaInfo::isFuture)) {
+                            moving.remove(id);
+                        }
+                    }));
         }
         return moving;
     }
@@ -151,7 +156,7 @@ public final class ThrottleJanitor {
      *
      * @param agreed the throttles to remove, from a {@link #observe() report}
      * @return the throttles that were removed and those that were kept
-     * @throws ThrottleUnsupportedException if the brokers are older than Kafka 2.3; nothing was changed
+     * @throws io.quorate.error.KafkaOperationException if the brokers are older than Kafka 2.3; nothing was changed
      */
     public ThrottleSweep sweep(Collection<LeftThrottle> agreed) {
         ThrottleReport report = observe();
@@ -160,7 +165,7 @@ public final class ThrottleJanitor {
                 .limit(3)
                 .map(gap -> "; " + gap.describe())
                 .collect(Collectors.joining());
-        Map<LeftThrottle, String> kept = new LinkedHashMap<>();
+        Map<LeftThrottle, Problem> kept = new LinkedHashMap<>();
         List<LeftThrottle> removed = new ArrayList<>();
         Map<ConfigResource, Map<String, ConfigChange>> changes = new HashMap<>();
         for (LeftThrottle left : agreed) {
@@ -168,12 +173,16 @@ public final class ThrottleJanitor {
                 removed.add(left);
                 changes.computeIfAbsent(left.resource(), _ -> new HashMap<>()).put(left.key(), change(left));
             } else {
-                String reason = Reasons.from(
-                        "it has changed since it was reported, or could not be read again" + gaps,
+                String reason = "it has changed since it was reported, or could not be read again" + gaps;
+                Subject subject = Texts.subject(left.resource());
+                kept.put(
+                        left,
                         report.gaps().stream()
-                                .filter(gap -> gap.category() != Gap.Category.UNSUPPORTED)
-                                .map(Gap::cause));
-                kept.put(left, Reasons.typed(reason, OutdatedPlanException::new));
+                                .filter(gap -> gap.category() != Gap.Category.UNSUPPORTED
+                                        && gap.errorType().isPresent())
+                                .findFirst()
+                                .map(gap -> gap.withMessage(reason).about(subject))
+                                .orElseGet(() -> Reason.outdated(subject, reason)));
             }
         }
         Map<ConfigResource, KafkaException> failed = AdminCalls.writeAndRecheck(
@@ -187,7 +196,7 @@ public final class ThrottleJanitor {
         removed.removeIf(left -> {
             KafkaException error = failed.get(left.resource());
             if (error != null) {
-                kept.put(left, AdminErrors.reason(error));
+                kept.put(left, AdminErrors.writeProblem(Texts.subject(left.resource()), error));
             }
             return error != null;
         });
@@ -228,7 +237,7 @@ public final class ThrottleJanitor {
      *
      * @param journal the journal with the original values
      * @return the status by plan id; empty if no cleanup is pending
-     * @throws io.quorate.reassignment.journal.JournalOwnershipException if a run is still using the journal; nothing was changed
+     * @throws io.quorate.error.JournalInUseException if a run is still using the journal; nothing was changed
      */
     public Map<String, ThrottleStatus> restore(ReassignmentJournal journal) {
         ClusterState state = observeCluster(Set.of());
@@ -237,9 +246,11 @@ public final class ThrottleJanitor {
             try (JournalSession session = journal.open(state.clusterId(), plan)) {
                 ThrottleStatus status = ThrottleLease.restore(gateway, session, state.onlineBrokers());
                 // A second attempt reads again, so one lost request or response does not fail the restore.
+                ThrottleStatus last =
+                        status.isComplete() ? status : ThrottleLease.restore(gateway, session, state.onlineBrokers());
                 restored.put(
                         plan,
-                        status.isComplete() ? status : ThrottleLease.restore(gateway, session, state.onlineBrokers()));
+                        new ThrottleStatus(last.missing(), last.events(), status.hasWritten() || last.hasWritten()));
             }
         }
         return restored;

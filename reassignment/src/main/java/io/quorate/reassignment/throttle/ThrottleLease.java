@@ -2,10 +2,9 @@
 package io.quorate.reassignment.throttle;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.error.JournalException;
+import io.quorate.error.JournalInUseException;
 import io.quorate.internal.admin.AdminErrors;
-import io.quorate.internal.remedy.LostNodeRemedies;
-import io.quorate.reassignment.journal.JournalException;
-import io.quorate.reassignment.journal.JournalOwnershipException;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.throttle.HeldRate.Rates;
 import io.quorate.reassignment.throttle.ThrottleGateway.Reading;
@@ -101,8 +100,8 @@ public final class ThrottleLease {
      * @param onlineBrokers the brokers that are alive; other brokers are skipped, and get their rate when they are back
      * @return the throttle status. Submit a move only if {@link ThrottleStatus#covers} confirms that the move is throttled
      * @throws JournalException if an original value could not be written to the journal; that config was not changed
-     * @throws JournalOwnershipException if another reassignment has taken over the journal; nothing was changed
-     * @throws ThrottleUnsupportedException if the brokers are older than Kafka 2.3; nothing was changed
+     * @throws JournalInUseException if another reassignment has taken over the journal; nothing was changed
+     * @throws io.quorate.error.KafkaOperationException if the brokers are older than Kafka 2.3; nothing was changed
      */
     @CanIgnoreReturnValue
     public synchronized ThrottleStatus renew(Collection<InFlightMove> moves, Set<Integer> onlineBrokers) {
@@ -146,7 +145,7 @@ public final class ThrottleLease {
         configs.markRatesNeeded(ThrottledReplicas.brokers(moves), movingLogDirs);
         reading.found().forEach((resource, current) -> addNeededWrites(resource, current, change));
         handleFailedReads(reading, listed.keySet());
-        report.addMissing(change.apply());
+        report.addWrites(change, change.apply());
         return report.takeStatus(this::isOffline);
     }
 
@@ -174,7 +173,7 @@ public final class ThrottleLease {
             if (AdminErrors.classify(error) == AdminErrors.Kind.NOT_FOUND && !needed.contains(resource.name())) {
                 LeaseChange.journalRestored(journal, configs.owed(resource));
             } else {
-                report.addMissing(Map.of(resource, error));
+                report.addFailedRead(resource, error);
                 configs.of(resource).forEach(HeldConfig::recordFailedRead);
             }
         });
@@ -188,7 +187,7 @@ public final class ThrottleLease {
         List<ConfigResource> reachable = new ArrayList<>();
         for (ConfigResource resource : resources) {
             if (isOffline(resource)) {
-                report.addMissing(resource, LostNodeRemedies.BROKER_OFFLINE);
+                report.addOfflineBroker(resource);
             } else {
                 reachable.add(resource);
             }
@@ -227,7 +226,7 @@ public final class ThrottleLease {
      */
     public synchronized ThrottleStatus changeRate(DataRate rate) {
         rates.change(requireAtLeast(lowest, rate));
-        return taken ? renew() : new ThrottleStatus(Map.of(), List.of());
+        return taken ? renew() : new ThrottleStatus(Map.of(), List.of(), false);
     }
 
     /**
@@ -283,7 +282,7 @@ public final class ThrottleLease {
         });
         handleFailedReads(reading, Set.of());
         Map<ConfigResource, KafkaException> failed = change.apply();
-        report.addMissing(failed);
+        report.addWrites(change, failed);
         restored.removeIf(config -> failed.containsKey(config.resource()));
         restored.stream()
                 .filter(HeldConfig::isChangedByOthers)

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.throttle;
 
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
 import io.quorate.result.OperationResult;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,8 +15,9 @@ import org.apache.kafka.common.config.ConfigResource;
  *
  * @param missing the topics and brokers whose throttle configs lack their expected values, each with the reason
  * @param events what happened, in order
+ * @param hasWritten whether Kafka has accepted a change of a config
  */
-public record ThrottleStatus(Map<ConfigResource, String> missing, List<ThrottleEvent> events)
+public record ThrottleStatus(Map<ConfigResource, Problem> missing, List<ThrottleEvent> events, boolean hasWritten)
         implements OperationResult {
     /** Copies the collections. */
     public ThrottleStatus {
@@ -54,13 +56,25 @@ public record ThrottleStatus(Map<ConfigResource, String> missing, List<ThrottleE
     }
 
     @Override
+    public List<Problem> problems() {
+        return missing.values().stream()
+                .sorted(Comparator.comparing(problem -> problem.subject().text()))
+                .toList();
+    }
+
+    @Override
+    public Changed changed() {
+        return Changed.of(hasWritten ? 1 : 0, problems());
+    }
+
+    @Override
     public String describe() {
-        String text = isComplete()
+        return isComplete()
                 ? "All throttle configs have their expected values."
                 : missing.entrySet().stream()
-                        .map(entry -> "Throttle of " + Texts.name(entry.getKey()) + " not updated: " + entry.getValue())
+                        .map(entry -> "Throttle of " + Texts.name(entry.getKey()) + " not updated: "
+                                + entry.getValue().message())
                         .sorted()
                         .collect(Collectors.joining("\n"));
-        return Reasons.from(text, missing.values().stream());
     }
 }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.throttle;
 
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
 import io.quorate.result.OperationResult;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -13,7 +14,7 @@ import java.util.stream.Collectors;
  * @param removed the throttles that were removed
  * @param kept the throttles that remain, each with the reason why it was not removed
  */
-public record ThrottleSweep(List<LeftThrottle> removed, Map<LeftThrottle, String> kept) implements OperationResult {
+public record ThrottleSweep(List<LeftThrottle> removed, Map<LeftThrottle, Problem> kept) implements OperationResult {
     /** Copies the collections. */
     public ThrottleSweep {
         removed = List.copyOf(removed);
@@ -26,13 +27,25 @@ public record ThrottleSweep(List<LeftThrottle> removed, Map<LeftThrottle, String
     }
 
     @Override
+    public List<Problem> problems() {
+        return kept.values().stream()
+                .sorted(Comparator.comparing(problem -> problem.subject().text()))
+                .toList();
+    }
+
+    @Override
+    public Changed changed() {
+        return Changed.of(removed.size(), problems());
+    }
+
+    @Override
     public String describe() {
-        String text = "Throttle configs removed: " + removed.size()
+        return "Throttle configs removed: " + removed.size()
                 + kept.entrySet().stream()
                         .map(entry -> "\nNot removed: " + entry.getKey().key() + " of "
-                                + Texts.name(entry.getKey().resource()) + ": " + entry.getValue())
+                                + Texts.name(entry.getKey().resource()) + ": "
+                                + entry.getValue().message())
                         .sorted()
                         .collect(Collectors.joining());
-        return Reasons.from(text, kept.values().stream());
     }
 }

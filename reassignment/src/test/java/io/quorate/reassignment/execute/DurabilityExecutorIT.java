@@ -143,7 +143,9 @@ class DurabilityExecutorIT {
                     .retire(Set.of(retired))
                     .build();
             awaitSteps(cluster, fewer, List.of("ForgetNode"));
-            assertThat(run(cluster, fewer).throwIfFailed().describe()).contains("2 voters");
+            DurabilityResult shrunk = run(cluster, fewer);
+            assertThat(shrunk.failure()).isEmpty();
+            assertThat(shrunk.describe()).contains("2 voters");
         }
     }
 

@@ -9,6 +9,7 @@ import io.quorate.cluster.Partition;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.observe.ClusterCondition;
 import io.quorate.observe.ClusterConditions;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.Everywhere;
 import io.quorate.reassignment.Reassignments;
 import io.quorate.reassignment.durability.DurabilityAdvice.StaticQuorum;
@@ -147,7 +148,7 @@ public abstract class DurabilityRefusalCases {
 
         assertThat(result.outcome()).isEqualTo(Outcome.FAILED);
         assertThat(result.failure().orElseThrow())
-                .isInstanceOf(StalePlanException.class)
+                .satisfies(Failures.halted(Problem.Kind.OUTDATED))
                 .hasMessageContaining("topic again was deleted");
         assertThat(replicas("again").values())
                 .allSatisfy(found -> assertThat(found).hasSize(1));

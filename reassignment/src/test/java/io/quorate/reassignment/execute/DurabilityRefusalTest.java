@@ -19,6 +19,8 @@ import io.quorate.cluster.QuorumReplica;
 import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.error.OutdatedPlanException;
+import io.quorate.error.RefusedException;
+import io.quorate.error.StillRunningException;
 import io.quorate.internal.planning.ClusterMismatch;
 import io.quorate.problem.Problem;
 import io.quorate.reassignment.durability.DurabilityPlan;
@@ -169,7 +171,7 @@ class DurabilityRefusalTest {
 
         three.change(withTopic(dead, "later", List.of(1)));
         assertThatThrownBy(executor::resume)
-                .isInstanceOf(StalePlanException.class)
+                .satisfies(Failures.refused(Problem.Kind.OUTDATED))
                 .hasMessageContaining("later-0")
                 .hasMessageNotContaining("orders");
         three.change(dead);
@@ -187,15 +189,14 @@ class DurabilityRefusalTest {
 
         assertThat(result.outcome()).isEqualTo(Outcome.FAILED);
         assertThat(result.failure().orElseThrow())
-                .isInstanceOf(OperationHaltedException.class)
+                .satisfies(Failures.halted(Problem.Kind.FAILED))
                 .hasMessageContaining("No progress for 60 s")
                 .hasMessageContaining("orders-0 is waiting for broker 2, which is offline");
-        assertThat(((OperationHaltedException) result.failure().orElseThrow()).reasons())
-                .hasSizeGreaterThan(1);
+        assertThat(result.problems()).hasSizeGreaterThan(1);
         assertThat(result.isSuccess()).isFalse();
         assertThat(result.describe()).contains("FAILED after", "[FAIL] replication factor 3");
         assertThat(result.toJson()).contains("\"outcome\": \"FAILED\"", "\"met\": false");
-        assertThatThrownBy(result::throwIfFailed).isInstanceOf(OperationHaltedException.class);
+        assertThatThrownBy(result::requireSuccess).satisfies(Failures.halted(Problem.Kind.FAILED));
     }
 
     @Test
@@ -274,11 +275,11 @@ class DurabilityRefusalTest {
 
         assertThatThrownBy(() -> executor.start(refused))
                 .isInstanceOfSatisfying(
-                        PlanRejectedException.class,
-                        e -> assertThat(e.problems()).map(Problem::message).containsExactly(refused.describe()))
+                        RefusedException.class, e -> assertThat(e.problems()).isEqualTo(refused.problems()))
+                .hasMessageEndingWith(refused.describe())
                 .hasMessageContaining("Start 1 more");
         assertThatThrownBy(() -> executor.start(foreign))
-                .isInstanceOf(StalePlanException.class)
+                .satisfies(Failures.refused(Problem.Kind.OUTDATED))
                 .hasMessageContaining(
                         ClusterMismatch.find("elsewhere", "cluster").orElseThrow())
                 .hasCauseInstanceOf(OutdatedPlanException.class);
@@ -337,10 +338,10 @@ class DurabilityRefusalTest {
                         .topicVisibility(TopicVisibility.partial(Set.of("ledger")))
                         .build());
 
-        assertThatThrownBy(result::throwIfFailed).hasMessageContaining("hidden topics (ledger)");
+        assertThatThrownBy(result::requireSuccess).hasMessageContaining("hidden topics (ledger)");
         assertThat(cluster.minIsrWrites()).isZero();
         assertThatThrownBy(() -> executor(event -> {}).start(earlier))
-                .isInstanceOf(PlanRejectedException.class)
+                .satisfies(Failures.refused(Problem.Kind.DENIED))
                 .hasMessageContaining("hidden topics (ledger)");
     }
 
@@ -348,8 +349,12 @@ class DurabilityRefusalTest {
     void aStaticQuorumIsNeitherAFailureNorASuccess() {
         cluster.change(States.withKraftVersion(cluster.truth(), 0));
 
-        assertThat(run(step -> false, state -> state).throwIfFailed().isSuccess())
-                .isFalse();
+        DurabilityResult result = run(step -> false, state -> state);
+
+        assertThat(result.failure()).isEmpty();
+        assertThat(result.checklist()).isPresent();
+        assertThat(result.isSuccess()).isFalse();
+        assertThat(result.problems()).hasSize(1);
     }
 
     private void assertStale(Predicate<DurabilityStep> at, UnaryOperator<ClusterState> change, String message) {
@@ -357,11 +362,10 @@ class DurabilityRefusalTest {
 
         assertThat(result.outcome()).isEqualTo(Outcome.FAILED);
         assertThat(result.failure().orElseThrow())
-                .isInstanceOf(StalePlanException.class)
+                .satisfies(Failures.halted(Problem.Kind.OUTDATED))
                 .hasMessageContaining(message)
                 .hasMessageContaining("Plan again");
-        assertThat(((StalePlanException) result.failure().orElseThrow()).changes())
-                .hasSize(1);
+        assertThat(result.problems()).hasSize(1);
     }
 
     /** Runs, and changes the cluster when the first step of a kind begins. */

@@ -11,6 +11,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.QuorumReplica;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
@@ -19,6 +20,7 @@ import io.quorate.reassignment.execute.DurabilityResult.Outcome;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.plan.States;
 import io.quorate.reassignment.progress.DurabilityEvent;
+import io.quorate.result.OperationResult;
 import io.quorate.time.ManualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +47,9 @@ class DurabilityRunTest {
         DurabilityResult result = run(cluster, new RunControl(time(), Duration.ofMinutes(1), Duration.ofMillis(250)));
 
         assertThat(result.isSuccess()).as(result.describe()).isTrue();
-        assertThat(result.throwIfFailed().outcome()).isEqualTo(Outcome.COMPLETED);
+        assertThat(result.failure()).isEmpty();
+        assertThat(result.outcome()).isEqualTo(Outcome.COMPLETED);
+        assertThat(result.changed()).isEqualTo(OperationResult.Changed.ALL);
         assertThat(result.took()).isPositive();
         assertThat(plan(cluster).isEmpty()).isTrue();
         assertThat(events.getFirst().describe()).isEqualTo("step 1 of 12: Wait for brokers 2 and 3 to be online");
@@ -129,7 +133,7 @@ class DurabilityRunTest {
 
         assertThat(cluster.truth().minInSyncReplicas("late")).hasValue(1);
         assertThat(result.failure().orElseThrow())
-                .isInstanceOf(StalePlanException.class)
+                .satisfies(Failures.halted(Problem.Kind.OUTDATED))
                 .hasMessageContaining("topic late has too few replicas");
         finishes(cluster, "a late topic");
     }

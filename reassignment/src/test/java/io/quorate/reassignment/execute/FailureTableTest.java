@@ -4,14 +4,16 @@ package io.quorate.reassignment.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.error.JournalInUseException;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.execute.PartitionModel.Rules;
 import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
-import io.quorate.reassignment.journal.JournalOwnershipException;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.PartitionProgress;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import io.quorate.reassignment.throttle.ThrottleGateway;
+import io.quorate.result.OperationResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -92,9 +94,41 @@ class FailureTableTest {
         cluster.kill(4);
 
         assertThatThrownBy(() -> rig.run(cluster, plan))
-                .isInstanceOf(PlanRejectedException.class)
+                .satisfies(Failures.refused(Problem.Kind.UNREACHABLE))
                 .hasMessageContaining("Broker 4 is offline, but would receive 1 replica");
         assertThat(cluster.submitted()).isZero();
+    }
+
+    @Test
+    void aCompletedRunHasChangedAllAndItsRepetitionNothing() {
+        ReassignmentPlan plan = plan(Map.of(ORDERS_0, List.of(1, 2, 4)));
+
+        ReassignmentResult first = rig.run(cluster, plan);
+
+        assertThat(first.problems()).isEmpty();
+        assertThat(first.changed()).isEqualTo(OperationResult.Changed.ALL);
+        assertThat(rig.run(cluster, plan).changed()).isEqualTo(OperationResult.Changed.NOTHING);
+    }
+
+    @Test
+    void aRunThatWasRolledBackHasChangedNothing() {
+        rig.atFirstFlight(rig::cancel);
+
+        ReassignmentResult result = rig.run(cluster, plan(Map.of(ORDERS_0, List.of(1, 2, 4))));
+
+        assertThat(cluster.submitted()).isPositive();
+        assertThat(result.changed()).isEqualTo(OperationResult.Changed.NOTHING);
+        assertThat(result.problems()).map(Problem::kind).containsExactly(Problem.Kind.FAILED);
+    }
+
+    @Test
+    void aRunThatLeavesACopyInFlightHasChangedAPart() {
+        rig.atFirstFlight(rig::detach);
+
+        ReassignmentResult result = rig.run(cluster, plan(Map.of(ORDERS_0, List.of(1, 2, 4))));
+
+        assertThat(cluster.ongoing()).isNotEmpty();
+        assertThat(result.changed()).isEqualTo(OperationResult.Changed.PART);
     }
 
     @Test
@@ -278,7 +312,7 @@ class FailureTableTest {
         rig.atFirstFlight(() -> {
             try {
                 new Rig(rig.journal).run(cluster, plan(Map.of(ORDERS_1, List.of(2, 3, 5))));
-            } catch (JournalOwnershipException e) {
+            } catch (JournalInUseException e) {
                 refused.add(e);
             }
         });

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.cluster.ClusterState;
 import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.planning.ClusterMismatch;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentPlanner;
@@ -14,6 +15,7 @@ import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.States;
 import io.quorate.reassignment.plan.TargetReplicas;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ForeignPlanTest {
@@ -29,10 +31,20 @@ class ForeignPlanTest {
                 .build();
 
         assertThatThrownBy(() -> executor.start(foreign))
-                .isInstanceOf(StalePlanException.class)
+                .satisfies(Failures.refused(Problem.Kind.OUTDATED))
                 .hasMessageContaining(
                         ClusterMismatch.find("elsewhere", state.clusterId()).orElseThrow())
                 .hasCauseInstanceOf(OutdatedPlanException.class);
         assertThat(cluster.writes()).isZero();
+    }
+
+    @Test
+    void emptyingTheOnlyBrokerIsInvalid() {
+        ClusterState state = States.withTopic(States.cluster(1), "orders", List.of(List.of(1)));
+
+        ReassignmentPlan plan =
+                ReassignmentPlanner.plan(state, ReassignmentRequest.of(new ReassignmentGoal.Decommission(Set.of(1))));
+
+        assertThat(plan.decisiveProblem().map(Problem::kind)).contains(Problem.Kind.INVALID);
     }
 }

@@ -4,6 +4,7 @@ package io.quorate.reassignment.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.error.RefusedException;
 import io.quorate.reassignment.execute.PartitionModel.Rules;
 import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
 import io.quorate.reassignment.plan.ReassignmentGoal;
@@ -120,7 +121,7 @@ class GoalReachedTest {
         rig.atFirstFlight(() -> {
             try {
                 new Rig().run(cluster, second);
-            } catch (PlanRejectedException e) {
+            } catch (RefusedException e) {
                 e.problems().forEach(problem -> refusals.add(problem.message()));
             }
         });

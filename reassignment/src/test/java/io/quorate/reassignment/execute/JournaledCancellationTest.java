@@ -4,13 +4,13 @@ package io.quorate.reassignment.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.error.JournalException;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
 import io.quorate.reassignment.execute.PartitionModel.Rules;
 import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
 import io.quorate.reassignment.journal.InterceptedSession;
-import io.quorate.reassignment.journal.JournalException;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.ReassignmentJournal;
@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
@@ -88,7 +89,10 @@ class JournaledCancellationTest {
         AtomicBoolean hanging = new AtomicBoolean();
         rig.with(builder -> builder.journal(beforeEachWrite(records -> {
             if (hanging.get()) {
-                RunThread.await(copyCancelled, PATIENCE, "the test", () -> "the copy goes on");
+                copyCancelled
+                        .copy()
+                        .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                        .join();
             }
         })));
         cluster.under(() -> {

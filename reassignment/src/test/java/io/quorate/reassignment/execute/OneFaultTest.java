@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.error.KafkaOperationException;
 import io.quorate.reassignment.execute.PartitionModel.Rules;
 import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
 import io.quorate.reassignment.plan.ReassignmentGoal;
@@ -113,7 +114,7 @@ class OneFaultTest {
                 ReassignmentResult result = run.with(call, CallFault.before(CallFault.denial()));
                 text = result.describe();
                 assertThat(result.isSuccess()).as("call %s: %s", call, text).isFalse();
-            } catch (OperationHaltedException refused) {
+            } catch (KafkaOperationException refused) {
                 text = String.valueOf(refused.getMessage());
             }
 

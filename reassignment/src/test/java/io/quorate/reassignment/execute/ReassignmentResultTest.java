@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.architecture.EqualValues;
 import io.quorate.reassignment.progress.ReassignmentPhase;
 import io.quorate.reassignment.progress.ReassignmentProgress;
+import io.quorate.result.OperationResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -62,7 +63,7 @@ class ReassignmentResultTest {
                 ReassignmentResult.Outcome.COMPLETED,
                 progress,
                 List.of(),
-                List.of(),
+                new ReassignmentResult.Effects(OperationResult.Changed.ALL, List.of(), List.of()),
                 new ReassignmentResult.Cleanup(ownCleanup, earlierCleanup),
                 Optional.empty(),
                 List.of(),

@@ -4,6 +4,8 @@ package io.quorate.reassignment.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.error.KafkaOperationException;
+import io.quorate.error.RefusedException;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.reassignment.execute.PartitionModel.Rules;
 import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
@@ -104,7 +106,7 @@ class ReassignmentRunProperties {
 
         assertThat(cluster.harms.found()).as("harms done by %s", plan.moves()).isEmpty();
         if (result.isEmpty()) {
-            assertThatThrownBy(() -> rig.run(cluster, plan)).isInstanceOf(PlanRejectedException.class);
+            assertThatThrownBy(() -> rig.run(cluster, plan)).isInstanceOf(RefusedException.class);
             assertThat(cluster.submitted()).as("requests of a refused plan").isZero();
             return;
         }
@@ -270,9 +272,9 @@ class ReassignmentRunProperties {
     private static Optional<ReassignmentResult> run(Rig rig, ControllerModel cluster, ReassignmentPlan plan) {
         try {
             return Optional.of(rig.run(cluster, plan));
-        } catch (CallFault.Killed | PlanRejectedException | ClusterObservationException _) {
+        } catch (CallFault.Killed | RefusedException | ClusterObservationException _) {
             return Optional.empty();
-        } catch (OperationHaltedException e) {
+        } catch (KafkaOperationException e) {
             assertThat(e).hasMessageContaining("starting a reassignment").hasCauseInstanceOf(KafkaException.class);
             return Optional.empty();
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
@@ -41,7 +42,7 @@ class ReceiverGuardTest {
         cluster.retentionHours.put(3, "168");
 
         assertThatThrownBy(() -> rig.run(cluster, plan))
-                .isInstanceOf(PlanRejectedException.class)
+                .satisfies(Failures.refused(Problem.Kind.NEEDS_CONSENT))
                 .hasMessageContaining(LOSS);
         assertThat(cluster.submitted()).isZero();
     }
@@ -52,7 +53,7 @@ class ReceiverGuardTest {
         cluster.unknownAges.add(ORDERS);
 
         assertThatThrownBy(() -> rig.run(cluster, Plans.observed(cluster, REPLACE)))
-                .isInstanceOf(PlanRejectedException.class)
+                .satisfies(Failures.refused(Problem.Kind.NEEDS_CONSENT))
                 .hasMessageContainingAll("The age of the records could not be read", "allowDataLossOn(Set.of(3))");
         assertThat(cluster.submitted()).isZero();
     }
@@ -205,7 +206,7 @@ class ReceiverGuardTest {
         DurabilityPlan unasked = DurabilityPlanner.targeting(policy.build()).plan(state);
 
         assertThatThrownBy(() -> executor.start(unasked))
-                .isInstanceOf(PlanRejectedException.class)
+                .satisfies(Failures.refused(Problem.Kind.NEEDS_CONSENT))
                 .hasMessageContaining(LOSS);
         assertThat(small.writes()).isZero();
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
 import io.quorate.architecture.Await;
+import io.quorate.error.RefusedException;
 import io.quorate.fixture.OldRecords;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.reassignment.Everywhere;
@@ -219,10 +220,10 @@ class ReceiverRetentionIT {
                     assertThat(plan.describe()).contains("Broker 2").contains(remedy);
                 });
         assertThatThrownBy(() -> moves.start(move))
-                .isInstanceOf(PlanRejectedException.class)
+                .isInstanceOf(RefusedException.class)
                 .hasMessageContainingAll(remedy);
         assertThatThrownBy(() -> moves.start(grow))
-                .isInstanceOf(PlanRejectedException.class)
+                .isInstanceOf(RefusedException.class)
                 .hasMessageContainingAll(remedy);
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.observe.Section;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.execute.PartitionModel.Rules;
 import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
@@ -82,8 +83,7 @@ class RestrictedClientTest {
 
         assertEndedCleanly(rig.run(cluster, plan), "not for tenants");
         assertThatThrownBy(() -> run(new ReassignmentGoal.Rebalance()))
-                .isInstanceOf(PlanRejectedException.class)
-                .hasMessageContaining("not for tenants");
+                .satisfies(Failures.refused(Problem.Kind.UNSUPPORTED)).hasMessageContaining("not for tenants");
         run(new ReassignmentGoal.EvacuateLeadership(Set.of(1))).throwIfFailed();
         assertThat(cluster.partition("orders", 0).leader).isEqualTo(2);
     }
@@ -119,7 +119,7 @@ class RestrictedClientTest {
 
             assertThat(Plans.observed(cluster, goal).describe()).contains("no valid plan", "hidden topics (ledger)");
             assertThatThrownBy(() -> rig.run(cluster, earlier))
-                    .isInstanceOf(PlanRejectedException.class)
+                    .satisfies(Failures.refused(Problem.Kind.DENIED))
                     .hasMessageContaining("hidden topics (ledger)");
         }
         assertThat(cluster.submitted()).isZero();

@@ -2,6 +2,7 @@
 package io.quorate.reassignment.execute;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.internal.run.RunHandle;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.journal.MemoryJournal;
@@ -34,6 +35,9 @@ final class Rig {
     private @Nullable RunContext running;
     private final KillingJournal killing;
 
+    /** Completes when the run ends, with null if it is killed. */
+    private CompletableFuture<ReassignmentResult> ended = new CompletableFuture<>();
+
     Rig() {
         this(new MemoryJournal());
     }
@@ -56,7 +60,13 @@ final class Rig {
     ReassignmentResult run(ControllerModel cluster, ReassignmentPlan plan) {
         ReassignmentRun prepared = executor(cluster).prepare(plan);
         running = prepared.context();
-        return prepared.run();
+        ended = new CompletableFuture<>();
+        try {
+            ended.complete(prepared.run());
+            return ended.join();
+        } finally {
+            ended.complete(null);
+        }
     }
 
     /** Resumes from the journal alone, on the run's own thread. */
@@ -66,7 +76,7 @@ final class Rig {
 
     ReassignmentExecution handle() {
         return new ReassignmentExecution(
-                "run", Objects.requireNonNull(running, "nothing runs"), new CompletableFuture<>());
+                "run", Objects.requireNonNull(running, "nothing runs"), RunHandle.start("rig", ended::join));
     }
 
     private ReassignmentExecutor executor(ControllerModel cluster) {

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.durability.DurabilityChecklist;
 import io.quorate.reassignment.execute.DurabilityResult.Outcome;
 import io.quorate.result.OperationFailedException;
+import io.quorate.result.OperationResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -15,12 +17,12 @@ import org.junit.jupiter.api.Test;
 
 class StrictCheckTest {
     @Test
-    void onlyTheStrictCheckRejectsAnUnmetChecklistOrAStoppedRun() {
+    void theStrictCheckRejectsAnUnmetChecklistOrAStoppedRun() {
         for (DurabilityResult result : List.of(
                 result(Outcome.COMPLETED, checklist(false)),
                 result(Outcome.CANCELLED, checklist(true)),
                 result(Outcome.DETACHED, Optional.empty()))) {
-            assertThat(result.throwIfFailed()).isSameAs(result);
+            assertThat(result.problems()).map(Problem::kind).containsExactly(Problem.Kind.FAILED);
             assertThatThrownBy(result::requireSuccess)
                     .isInstanceOf(OperationFailedException.class)
                     .hasMessage(result.describe());
@@ -30,10 +32,10 @@ class StrictCheckTest {
     }
 
     @Test
-    void anUnreadFinalStateFailsBothChecks() {
+    void anUnreadFinalStateIsNoSuccess() {
         DurabilityResult result = result(Outcome.COMPLETED, Optional.empty());
 
-        assertThatThrownBy(result::throwIfFailed).hasMessageContaining("could not be read");
+        assertThat(result.problems()).map(Problem::kind).containsExactly(Problem.Kind.UNREACHABLE);
         assertThatThrownBy(result::requireSuccess).hasMessageContaining("could not be read");
     }
 
@@ -43,6 +45,7 @@ class StrictCheckTest {
     }
 
     private static DurabilityResult result(Outcome outcome, Optional<DurabilityChecklist> checklist) {
-        return new DurabilityResult(outcome, checklist, Optional.empty(), Duration.ZERO);
+        return new DurabilityResult(
+                outcome, checklist, Optional.empty(), Duration.ZERO, OperationResult.Changed.NOTHING, List.of());
     }
 }

@@ -4,6 +4,7 @@ package io.quorate.reassignment.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.execute.PartitionModel.Rules;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -28,7 +29,7 @@ class UnregistrationTest {
     void keepsABrokerThatRunsOrHasReplicas() {
         assertThatThrownBy(() -> executor.unregister(4))
                 .hasMessageEndingWith("fix the cause, and repeat the call.")
-                .isInstanceOf(OperationHaltedException.class)
+                .satisfies(Failures.halted(Problem.Kind.CONFLICT))
                 .hasMessageContaining("unregistering broker 4. The broker is running; stop it first");
         cluster.online.remove(2);
         assertThatThrownBy(() -> executor.unregister(2))

@@ -4,6 +4,7 @@ package io.quorate.reassignment.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.error.JournalInUseException;
 import java.io.BufferedReader;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +25,7 @@ class FileJournalIT {
             assertThat(said.readLine()).isEqualTo("open");
 
             assertThatThrownBy(() -> FileJournal.in(directory).open("cluster", "plan"))
-                    .isInstanceOf(JournalOwnershipException.class)
+                    .isInstanceOf(JournalInUseException.class)
                     .hasMessageContaining("process " + holder.pid());
             assertThat(FileJournal.in(directory).unfinished("cluster")).containsExactly("plan");
         } finally {

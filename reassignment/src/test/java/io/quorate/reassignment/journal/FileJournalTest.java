@@ -4,6 +4,8 @@ package io.quorate.reassignment.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.error.JournalException;
+import io.quorate.error.JournalInUseException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -118,7 +120,7 @@ class FileJournalTest {
         FileJournal journal = FileJournal.in(directory);
 
         assertThatThrownBy(() -> journal.open("cluster", "other"))
-                .isInstanceOf(JournalOwnershipException.class)
+                .isInstanceOf(JournalInUseException.class)
                 .hasMessageContaining("process " + ProcessHandle.current().pid())
                 .hasMessageContaining("plan plan");
         journal.open("other", "plan").close();
@@ -128,7 +130,7 @@ class FileJournalTest {
 
         JournalSession second = journal.open("cluster", "other");
         first.close();
-        assertThatThrownBy(() -> journal.open("cluster", "third")).isInstanceOf(JournalOwnershipException.class);
+        assertThatThrownBy(() -> journal.open("cluster", "third")).isInstanceOf(JournalInUseException.class);
         second.close();
     }
 

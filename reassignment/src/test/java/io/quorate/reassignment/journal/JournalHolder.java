@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.journal;
 
+import io.quorate.error.JournalInUseException;
 import java.nio.file.Path;
 
 /** A process that owns a journal until it is killed: it says "open" when it does, and writes on. */
@@ -21,7 +22,7 @@ public final class JournalHolder {
             while (System.in.read() >= 0) {
                 session.append(Records.begun(0));
             }
-        } catch (JournalOwnershipException e) {
+        } catch (JournalInUseException e) {
             System.out.println("refused " + e.getMessage());
         }
     }

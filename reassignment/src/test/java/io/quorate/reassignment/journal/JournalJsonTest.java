@@ -4,6 +4,7 @@ package io.quorate.reassignment.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.error.JournalException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;

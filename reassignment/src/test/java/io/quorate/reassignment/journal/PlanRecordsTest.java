@@ -4,6 +4,7 @@ package io.quorate.reassignment.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.error.JournalInUseException;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.ReassignmentGoal;
@@ -84,7 +85,7 @@ class PlanRecordsTest {
         JournalSession session = journal.open("cluster", "p");
 
         assertThatThrownBy(() -> journal.open("cluster", "q"))
-                .isInstanceOf(JournalOwnershipException.class)
+                .isInstanceOf(JournalInUseException.class)
                 .hasMessageContaining("plan p");
         session.close();
         assertThatThrownBy(() -> session.append(Records.begun(1))).isInstanceOf(IllegalStateException.class);

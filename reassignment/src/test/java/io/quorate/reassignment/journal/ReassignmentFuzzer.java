@@ -3,6 +3,7 @@ package io.quorate.reassignment.journal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.error.JournalException;
 import io.quorate.reassignment.json.GeneratedAssignments;
 import io.quorate.reassignment.json.ReassignmentJsonException;
 import io.quorate.reassignment.json.TrafficCsv;

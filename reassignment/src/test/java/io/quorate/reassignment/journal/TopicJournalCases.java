@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.architecture.Await;
+import io.quorate.error.JournalInUseException;
 import io.quorate.internal.claim.ClaimLog;
 import io.quorate.testkit.cluster.TestCluster;
 import java.time.Duration;
@@ -39,14 +40,14 @@ public abstract class TopicJournalCases {
         try (JournalSession first = journal.open("fenced", "plan")) {
             first.append(Records.begun(1));
             assertThatThrownBy(() -> journal.open("fenced", "other"))
-                    .isInstanceOf(JournalOwnershipException.class)
+                    .isInstanceOf(JournalInUseException.class)
                     .hasMessageContaining("is running plan plan");
             first.requireOwnership();
             endLease(cluster(), "__quorate_reassignment", "fenced");
             try (JournalSession second = journal.open("fenced", "plan")) {
-                Await.until(() ->
-                        assertThatThrownBy(first::requireOwnership).isInstanceOf(JournalOwnershipException.class));
-                assertThatThrownBy(() -> first.append(Records.begun(2))).isInstanceOf(JournalOwnershipException.class);
+                Await.until(
+                        () -> assertThatThrownBy(first::requireOwnership).isInstanceOf(JournalInUseException.class));
+                assertThatThrownBy(() -> first.append(Records.begun(2))).isInstanceOf(JournalInUseException.class);
                 second.append(Records.begun(3));
                 assertThat(Records.read(second)).containsExactly(Records.begun(1), Records.begun(3));
             }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.architecture.Await;
+import io.quorate.error.JournalInUseException;
 import io.quorate.reassignment.Reassignments;
 import io.quorate.reassignment.durability.DurabilityPolicy;
 import io.quorate.reassignment.execute.AdmissionLimits;
@@ -137,7 +138,7 @@ class TopicJournalIT {
                     .start(plan)
                     .await(Duration.ofMinutes(1));
 
-            assertThat(result.failure()).as(result.describe()).containsInstanceOf(JournalOwnershipException.class);
+            assertThat(result.failure()).as(result.describe()).containsInstanceOf(JournalInUseException.class);
             assertThat(result.describe()).contains("the throttle of broker 1");
             Await.until(() -> assertThat(isThrottled()).isTrue());
 

@@ -3,6 +3,7 @@ package io.quorate.reassignment.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.plan.MoveReason;
 import io.quorate.reassignment.plan.PlacementBroker;
 import io.quorate.reassignment.plan.PlanProblem;
@@ -67,7 +68,7 @@ class ReassignmentReportTest {
                 new Rebalance(),
                 before(),
                 new PlanProblem.NoRoom(3, "its disk is full."),
-                new PlanProblem.NotSeen("x", "y"));
+                new PlanProblem.NotSeen("x", "y", Problem.Kind.DENIED));
 
         assertThat(report(warned).describe()).containsSubsequence("Warnings", "- t-0 stands in one rack <only>.");
         assertThat(report(warned).html())

@@ -14,6 +14,7 @@ import io.quorate.reassignment.plan.ReplicaMap;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.ReassignmentPhase;
 import io.quorate.reassignment.progress.ReassignmentProgress;
+import io.quorate.result.OperationResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -88,7 +89,10 @@ class RunReportTest {
     void ofManyUnfinishedMovesTheFirstAreNamedAndTheOthersCounted() {
         unfinished = IntStream.range(0, 25)
                 .mapToObj(partition -> new Unfinished(
-                        new TopicPartition("t", partition), MoveState.REFUSED, partition == 0 ? "why <not>" : ""))
+                        new TopicPartition("t", partition),
+                        MoveState.REFUSED,
+                        partition == 0 ? "why <not>" : "",
+                        Optional.empty()))
                 .toList();
         outcome = Outcome.INCOMPLETE;
 
@@ -176,7 +180,7 @@ class RunReportTest {
                 outcome,
                 look(4, ReassignmentPhase.ENDED, 40 * MEBIBYTE),
                 unfinished,
-                facts,
+                new ReassignmentResult.Effects(OperationResult.Changed.PART, facts, List.of()),
                 new ReassignmentResult.Cleanup(owed, List.of()),
                 failure,
                 timeline,

@@ -12,6 +12,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** The dynamic configs of a cluster, in memory, with the troubles that real ones have. */
 final class SimulatedConfigs implements ThrottleGateway {
@@ -87,7 +88,7 @@ final class SimulatedConfigs implements ThrottleGateway {
         meanwhile = () -> {};
         meddling.run();
         if (old) {
-            throw new ThrottleUnsupportedException(null);
+            throw AdminThrottleGateway.unsupported(new UnsupportedVersionException("too old"));
         }
         Map<ConfigResource, KafkaException> failed = new HashMap<>();
         changes.forEach((resource, configs) -> {

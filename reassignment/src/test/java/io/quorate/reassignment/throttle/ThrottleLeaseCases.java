@@ -15,12 +15,13 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.Quorate;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Partition;
+import io.quorate.error.JournalException;
+import io.quorate.error.JournalInUseException;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.observe.ClusterCondition;
 import io.quorate.observe.ClusterConditions;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.Everywhere;
-import io.quorate.reassignment.journal.JournalException;
-import io.quorate.reassignment.journal.JournalOwnershipException;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.MemoryJournal;
@@ -211,9 +212,9 @@ public abstract class ThrottleLeaseCases {
                 assertThat(records(elsewhere)).isEmpty();
 
                 assertThatThrownBy(() -> earlier.append(two))
-                        .isInstanceOf(JournalOwnershipException.class)
+                        .isInstanceOf(JournalInUseException.class)
                         .hasMessageContaining("another process");
-                assertThatThrownBy(() -> earlier.append(two)).isInstanceOf(JournalOwnershipException.class);
+                assertThatThrownBy(() -> earlier.append(two)).isInstanceOf(JournalInUseException.class);
 
                 later.append(two);
                 elsewhere.append(one);
@@ -389,7 +390,9 @@ public abstract class ThrottleLeaseCases {
     }
 
     private void awaitComplete(ThrottleLease lease, List<InFlightMove> moves) {
-        watch(state -> lease.renew(moves, ALL).missing().values().stream().toList());
+        watch(state -> lease.renew(moves, ALL).missing().values().stream()
+                .map(Problem::message)
+                .toList());
     }
 
     private void awaitEvent(ThrottleLease lease, List<InFlightMove> moves, Class<? extends ThrottleEvent> type) {

@@ -10,6 +10,8 @@ import static io.quorate.reassignment.throttle.ThrottleGateway.LEADER_REPLICAS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.error.KafkaOperationException;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.journal.MemoryJournal;
@@ -320,7 +322,9 @@ class ThrottleLeaseTest {
         configs.old = true;
 
         assertThatThrownBy(() -> lease.renew(List.of(move(0, List.of(1), List.of(2))), ALL))
-                .isInstanceOf(ThrottleUnsupportedException.class)
+                .isInstanceOfSatisfying(
+                        KafkaOperationException.class,
+                        e -> assertThat(e.problems()).map(Problem::kind).containsExactly(Problem.Kind.UNSUPPORTED))
                 .hasMessageContaining("2.3");
         assertThat(JournalState.of(session).throttlesOwed()).isEmpty();
     }

@@ -3,8 +3,10 @@ package io.quorate.reassignment.internal.admission;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.OngoingReassignment;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.plan.PartitionMove;
 import io.quorate.reassignment.plan.ReassignmentPlan;
@@ -22,8 +24,8 @@ import java.util.TreeMap;
 public final class Preflight {
     private Preflight() {}
 
-    public static List<String> problems(ReassignmentPlan plan, ClusterState state) {
-        List<String> problems = new ArrayList<>();
+    public static List<Problem> problems(ReassignmentPlan plan, ClusterState state) {
+        List<Problem> problems = new ArrayList<>();
         Set<Integer> online = state.onlineBrokers();
         Map<Integer, Integer> offline = new TreeMap<>();
 
@@ -34,10 +36,13 @@ public final class Preflight {
                 }
             }
         }
-        offline.forEach((node, count) -> problems.add("Broker " + node + " is offline, but would receive "
-                + Text.count(count, "replica") + ". Start it, or plan again without it."));
+        offline.forEach((node, count) -> problems.add(Reason.of(
+                Problem.Kind.UNREACHABLE,
+                new Subject.Broker(node),
+                "Broker " + node + " is offline, but would receive " + Text.count(count, "replica")
+                        + ". Start it, or plan again without it.")));
 
-        state.reassignments().gaps().forEach(gap -> problems.add(Reasons.concat("could not read ", gap.describe())));
+        state.reassignments().gaps().forEach(gap -> problems.add(gap.withMessage("could not read " + gap.describe())));
         return problems;
     }
 

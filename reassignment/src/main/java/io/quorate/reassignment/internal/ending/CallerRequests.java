@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.ending;
 
+import io.quorate.error.JournalException;
+import io.quorate.error.JournalInUseException;
 import io.quorate.reassignment.internal.run.RunContext;
-import io.quorate.reassignment.journal.JournalException;
-import io.quorate.reassignment.journal.JournalOwnershipException;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.progress.ReassignmentPhase;
 
@@ -35,7 +35,7 @@ public final class CallerRequests {
     public static void journalAfterFailure(RunContext context) {
         try {
             journal(context);
-        } catch (JournalException | JournalOwnershipException e) {
+        } catch (JournalException | JournalInUseException e) {
             context.reporter()
                     .warn("Repeat your last request to the resumed run, because it was not recorded: "
                             + e.getMessage());

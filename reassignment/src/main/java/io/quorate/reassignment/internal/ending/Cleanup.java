@@ -2,17 +2,18 @@
 package io.quorate.reassignment.internal.ending;
 
 import io.quorate.claim.ClaimException;
+import io.quorate.error.JournalException;
+import io.quorate.error.JournalInUseException;
+import io.quorate.error.KafkaOperationException;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.internal.run.CallErrors;
 import io.quorate.reassignment.internal.run.Cordons;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.ThrottleKeeper;
-import io.quorate.reassignment.journal.JournalException;
-import io.quorate.reassignment.journal.JournalOwnershipException;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.journal.PlanRecords;
 import io.quorate.reassignment.progress.ReassignmentPhase;
-import io.quorate.reassignment.throttle.ThrottleUnsupportedException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -56,7 +57,11 @@ public record Cleanup(
                 return new Attempt(List.of(), false);
             }
             var failures = Cordons.restore(
-                    context.gateway(), context.journal(), staysInCluster, online.get(), context.reporter()::warn);
+                    context.gateway(),
+                    context.journal(),
+                    staysInCluster,
+                    online.get(),
+                    context.reporter()::warnUnconfirmed);
             return new Attempt(
                     List.copyOf(failures.keySet()), failures.values().stream().anyMatch(CallErrors::isFatal));
         });
@@ -111,12 +116,15 @@ public record Cleanup(
     private static Attempt attempt(String consequence, Supplier<Attempt> step) {
         try {
             return step.get();
-        } catch (JournalOwnershipException | ClaimException e) {
+        } catch (JournalInUseException | ClaimException e) {
             throw e;
         } catch (RuntimeException e) {
             // A journal session that has failed accepts no more writes.
-            boolean refused =
-                    CallErrors.isFatal(e) || e instanceof JournalException || e instanceof ThrottleUnsupportedException;
+            boolean refused = CallErrors.isFatal(e)
+                    || e instanceof JournalException
+                    || (e instanceof KafkaOperationException known
+                            && known.problems().stream()
+                                    .allMatch(problem -> problem.kind() == Problem.Kind.UNSUPPORTED));
             return new Attempt(List.of("cleanup failed, " + consequence + ": " + e.getMessage()), refused);
         }
     }

@@ -2,11 +2,13 @@
 package io.quorate.reassignment.internal.ending;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.Section;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.internal.run.HaltException;
@@ -63,14 +65,14 @@ public record GoalCheck(RunContext context, List<String> facts) {
         boolean omitsTopics = request.omittedTopics(visibility).isPresent();
         boolean namedIsHidden = request.goal() instanceof ReassignmentGoal.MoveTopics move
                 && move.topics().stream().anyMatch(visibility.hiddenTopics()::contains);
+        Gap gap = visibility.gap().get();
         if (plannedIsHidden || namedIsHidden || (needsAllTopics && omitsTopics)) {
-            throw new HaltException(
-                    "checking for hidden topics", List.of(visibility.gap().get().cause()));
+            throw new HaltException("checking for hidden topics", List.of(gap.withMessage(gap.cause())));
         }
-        String fact = "This result is partial, and covers visible topics only: "
-                + visibility.gap().get().cause();
+        String fact = "This result is partial, and covers visible topics only: " + gap.cause();
         if ((omitsTopics || needsAllTopics) && !facts.contains(fact)) {
             facts.add(fact);
+            context.reporter().noteUnverified(gap.withMessage(fact));
         }
         return visibility.hiddenTopics().isEmpty();
     }
@@ -178,7 +180,7 @@ public record GoalCheck(RunContext context, List<String> facts) {
                                 !request.isPinned(topic.name(), partition.index()) && wanted.test(partition))
                         .forEach(partition -> found.put(topic.topicPartition(partition.index()), partition));
             }
-            return new RunControl.PollResult(RunControl.describeGapsOrHalt(topics));
+            return RunControl.PollResult.ofGaps(topics);
         };
         context.control().until("reading leaders", missing -> {}, poll, context.control()::isAborted);
         return found;
@@ -213,9 +215,13 @@ public record GoalCheck(RunContext context, List<String> facts) {
             new LeaderElection(
                             context.gateway(),
                             context.control(),
+                            context.reporter().writes(),
                             check,
                             name -> delayed.contains(name) ? context.receivers().reasonToDelay(name) : Optional.empty())
-                    .run(partitions, expected).stream().limit(MAX_FACTS).forEach(facts::add);
+                    .run(partitions, expected).stream()
+                            .map(Problem::message)
+                            .limit(MAX_FACTS)
+                            .forEach(facts::add);
             skipped.entrySet().stream()
                     .limit(MAX_FACTS)
                     .forEach(entry -> facts.add(

@@ -7,6 +7,8 @@ import io.quorate.cluster.OngoingReassignment;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.topic.Partitions;
 import io.quorate.observe.Section;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.moves.ReplicaOrders;
@@ -147,7 +149,7 @@ public final class InFlightCancellation {
         accepted.removeAll(errors.keySet());
         missing.addAll(restoreOrders(state, topics, accepted));
         errors.forEach(InFlightCancellation::throwUnlessRetriableOrDone);
-        return new PollResult(missing);
+        return new PollResult(missing).causedByGapsOf(state.topics(), state.reassignments());
     }
 
     /** Restores the orders that are due after the {@code accepted} cancellations or earlier ones, and describes those that must wait. */
@@ -192,7 +194,11 @@ public final class InFlightCancellation {
             throw error;
         } else if (!CallErrors.isRetriable(error) && AdminErrors.classify(error) != AdminErrors.Kind.ALREADY_DONE) {
             throw new HaltException(
-                    WHAT, List.of("Kafka refused to cancel the reassignment of " + partition + ": " + error));
+                    WHAT,
+                    List.of(Reason.causedBy(
+                            error,
+                            new Subject.Partition(partition),
+                            "Kafka refused to cancel the reassignment of " + partition + ": " + error)));
         }
     }
 }

@@ -3,10 +3,13 @@ package io.quorate.reassignment.internal.ending;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.OngoingReassignment;
+import io.quorate.error.JournalException;
+import io.quorate.error.JournalInUseException;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.ByPartition;
 import io.quorate.observe.Section;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.moves.Route;
@@ -17,8 +20,6 @@ import io.quorate.reassignment.internal.run.LogDirCancellation;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.internal.run.RunHistory;
 import io.quorate.reassignment.internal.run.ThrottleKeeper;
-import io.quorate.reassignment.journal.JournalException;
-import io.quorate.reassignment.journal.JournalOwnershipException;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.JournalState;
@@ -144,7 +145,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
         }
         ClusterState state = new RunControl(time, STALL_TIMEOUT, POLL)
                 .retryOnce(() -> gateway.observe(Set.of(Section.REASSIGNMENTS), name -> false));
-        List<String> gaps = RunControl.describeGapsOrHalt(state.reassignments());
+        List<Problem> gaps = RunControl.gapsOrHalt(state.reassignments());
         if (!gaps.isEmpty()) {
             throw new HaltException("checking that no copy needs its throttle", gaps);
         }
@@ -296,7 +297,7 @@ public record Leftovers(ClusterGateway gateway, ThrottleGateway throttles, Reass
             if (JournalState.of(session).isSettled()) {
                 session.forget();
             }
-        } catch (JournalException | JournalOwnershipException e) {
+        } catch (JournalException | JournalInUseException e) {
             LOGGER.warn("Could not delete the journal of a finished run", e);
         }
     }

@@ -164,7 +164,8 @@ public record LogDirDrain(
                 missing.add("broker " + goal.broker() + " has not reported its log dirs");
                 missing.addAll(RunControl.describeGapsOrHalt(state.logDirs()));
             }
-            return new RunControl.PollResult(missing);
+            var result = new RunControl.PollResult(missing);
+            return missing.isEmpty() ? result : result.causedByGapsOf(state.topics(), state.logDirs());
         };
         return context.control().until(ACTIVITY, context.reporter()::reportHolding, poll, context.control()::isAborted)
                 ? seen.get()

@@ -63,6 +63,7 @@ final class OtherReassignments {
             context.claims().hold(List.of(), state.onlineBrokers(), context);
         }
         // The bytes are part of the progress mark, so that growing replicas keep the stall timeout from running out.
-        return new RunControl.PollResult(missing, List.of(missing, bytes), Optional.empty());
+        return new RunControl.PollResult(missing, List.of(missing, bytes), Optional.empty())
+                .causedByGapsOf(state.reassignments());
     }
 }

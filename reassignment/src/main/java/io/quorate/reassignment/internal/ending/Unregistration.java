@@ -7,6 +7,9 @@ import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.Section;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.reassignment.internal.run.CallErrors;
 import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.HaltException;
@@ -35,11 +38,12 @@ public final class Unregistration {
         // The brokers are read last, because each read may wait minutes for a login.
         TopicVisibility visibility = gateway.topicVisibility();
         ClusterState state = gateway.observe(Set.of(Section.TOPICS), name -> true);
-        List<String> reasons = RunControl.describeGapsOrHalt(state.topics());
-        visibility.gap().ifPresent(gap -> reasons.add(gap.cause()));
-        state.replicaGap().ifPresent(gap -> reasons.add(gap.describe()));
+        List<Problem> reasons = RunControl.gapsOrHalt(state.topics());
+        visibility.gap().ifPresent(gap -> reasons.add(gap.withMessage(gap.cause())));
+        state.replicaGap().ifPresent(reasons::add);
         if (state.onlineBrokers().contains(broker)) {
-            reasons.add("The broker is running; stop it first");
+            reasons.add(Reason.of(
+                    Problem.Kind.CONFLICT, new Subject.Broker(broker), "The broker is running; stop it first"));
         }
         long held = state.topics().orElse(Map.of()).values().stream()
                 .map(Topic::partitions)
@@ -47,8 +51,11 @@ public final class Unregistration {
                 .filter(partition -> partition.replicas().contains(broker))
                 .count();
         if (held > 0) {
-            reasons.add("The broker hosts replicas of " + Text.count(held, "partition")
-                    + "; run a plan with the goal Decommission first");
+            reasons.add(Reason.of(
+                    Problem.Kind.UNSAFE,
+                    new Subject.Broker(broker),
+                    "The broker hosts replicas of " + Text.count(held, "partition")
+                            + "; run a plan with the goal Decommission first"));
         }
         if (!reasons.isEmpty()) {
             throw new HaltException("unregistering broker " + broker, reasons);

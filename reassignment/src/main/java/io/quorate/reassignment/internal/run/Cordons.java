@@ -66,7 +66,7 @@ public final class Cordons {
         context.journal().append(new JournalRecord.CordonPreImage(broker, before));
         own.add(broker);
         try {
-            context.gateway().cordon(broker, Optional.of(ALL), context.reporter()::warn);
+            context.gateway().cordon(broker, Optional.of(ALL), context.reporter()::warnUnconfirmed);
             return true;
         } catch (KafkaException e) {
             if (hasNoCordons(e) || CallErrors.isFatal(e)) {
@@ -108,7 +108,11 @@ public final class Cordons {
         for (int broker : Route.without(own, wanted)) {
             if (online.contains(broker)) {
                 var failures = restore(
-                        context.gateway(), context.journal(), node -> node == broker, online, context.reporter()::warn);
+                        context.gateway(),
+                        context.journal(),
+                        node -> node == broker,
+                        online,
+                        context.reporter()::warnUnconfirmed);
                 failures.values().forEach(CallErrors::throwIfFatal);
                 if (failures.isEmpty()) {
                     own.remove(broker);

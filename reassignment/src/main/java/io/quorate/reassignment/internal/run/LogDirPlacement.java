@@ -10,6 +10,8 @@ import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.Partitions;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.Section;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.reassignment.internal.admission.DiskLedger;
 import io.quorate.reassignment.internal.moves.LogDirMeter;
 import io.quorate.reassignment.internal.run.RunControl.PollResult;
@@ -118,6 +120,11 @@ public final class LogDirPlacement {
                         placed + " of " + Text.count(all, "log dir move") + " confirmed as done" + describeDiverted());
     }
 
+    /** Whether a replica is in its planned log dir. A rollback does not undo that. */
+    public boolean hasPlacedAny() {
+        return placed > 0;
+    }
+
     private String describeDiverted() {
         List<String> closed = diverted.stream()
                 .map(move -> move.logDir() + " of broker " + move.broker())
@@ -149,8 +156,11 @@ public final class LogDirPlacement {
                     control.retryOnce(() -> context.gateway().observe(Set.of(Section.LOG_DIRS), name -> false)));
             var _ = control.retry(3, () -> control.retryOnce(epochs::attempt), List::isEmpty);
         } catch (ClusterObservationException | KafkaException | HaltException e) {
+            String warning = "Could not check empty partitions that have changed their log dir: " + e.getMessage();
+            context.reporter().warn(warning);
             context.reporter()
-                    .warn("Could not check empty partitions that have changed their log dir: " + e.getMessage());
+                    .noteUnverified(
+                            Reason.causedBy(HaltException.translate(ACTIVITY, e), new Subject.Cluster(), warning));
         }
         epochs.giveUp();
     }
@@ -315,8 +325,11 @@ public final class LogDirPlacement {
         inFlight.addAll(toRequest);
         toRequest.forEach(idle::remove);
         // A broker that is already copying accepts the same request again, unless the target was cordoned meanwhile.
-        Map<LogDirMove, KafkaException> errors =
-                toRequest.isEmpty() ? Map.of() : context.gateway().moveLogDirs(toRequest);
+        Map<LogDirMove, KafkaException> errors = toRequest.isEmpty()
+                ? Map.of()
+                : context.reporter()
+                        .writes()
+                        .record(toRequest.size(), context.gateway().moveLogDirs(toRequest));
         context.control().setCopying(isCopying());
         // A request also cancels a copy of its replica to another log dir.
         var copying = running.stream().map(LogDirPlacement::replica).collect(Collectors.toSet());

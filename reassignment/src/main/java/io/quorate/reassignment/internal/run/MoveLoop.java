@@ -177,7 +177,7 @@ public final class MoveLoop {
             gaps.addAll(RunControl.describeGapsOrHalt(state.topics()));
         }
         if (!gaps.isEmpty()) {
-            return PollResult.blind(gaps, gaps.size());
+            return PollResult.blind(gaps, gaps.size()).causedByGapsOf(state.reassignments(), state.topics());
         }
         isFirstPoll = false;
         // recordPoll returns the excess of a very long pause between polls, which must not count towards a stall.

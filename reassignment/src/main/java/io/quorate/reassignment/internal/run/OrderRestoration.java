@@ -6,6 +6,8 @@ import io.quorate.cluster.OngoingReassignment;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.Section;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.moves.Ongoing;
 import io.quorate.reassignment.internal.moves.ReplicaOrders;
@@ -98,9 +100,10 @@ public final class OrderRestoration {
                             },
                             again -> again.isEmpty() || context.control().requested() == RunControl.Stop.DETACH);
         } catch (ClusterObservationException | KafkaException e) {
-            context.reporter()
-                    .alert("The order of replicas could not be checked after the cordons were lifted: "
-                            + AdminErrors.reason(e));
+            String warning = "The order of replicas could not be checked after the cordons were lifted: "
+                    + AdminErrors.reason(e);
+            context.reporter().alert(warning);
+            context.reporter().noteUnverified(Reason.causedBy(e, new Subject.Cluster(), warning));
         }
     }
 

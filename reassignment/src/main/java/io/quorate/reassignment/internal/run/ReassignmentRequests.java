@@ -2,7 +2,6 @@
 package io.quorate.reassignment.internal.run;
 
 import io.quorate.internal.admin.AdminErrors;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.admission.Admission.Candidate;
@@ -200,7 +199,9 @@ public final class ReassignmentRequests {
             unanswered.put(step.partition(), step);
         }
         Map<TopicPartition, KafkaException> refused = new HashMap<>();
-        requests.forEach((change, targets) -> refused.putAll(context.gateway().reassign(targets, change)));
+        requests.forEach((change, targets) -> refused.putAll(context.reporter()
+                .writes()
+                .record(targets.size(), context.gateway().reassign(targets, change))));
         steps.stream()
                 .map(PartitionMove::partition)
                 .filter(partition -> !refused.containsKey(partition))
@@ -277,7 +278,8 @@ public final class ReassignmentRequests {
             started.reasons()
                     .add("Kafka returned a retriable error: " + table.partition(move) + ": " + error.getMessage());
         } else {
-            started.refused().add(tracker.settle(move, MoveState.REFUSED, Reasons.causedBy(error.toString(), error)));
+            context.reporter().writes().recordRefusedMove(table.partition(move), error);
+            started.refused().add(tracker.settle(move, MoveState.REFUSED, error.toString()));
         }
     }
 

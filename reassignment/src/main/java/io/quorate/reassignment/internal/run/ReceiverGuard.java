@@ -6,10 +6,12 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.observe.Section;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.internal.admission.StepCheck;
 import io.quorate.reassignment.internal.moves.ObservedMove;
 import io.quorate.reassignment.internal.moves.ProgressMeter;
 import io.quorate.reassignment.plan.PartitionMove;
+import io.quorate.reassignment.plan.PlanProblem;
 import io.quorate.reassignment.plan.internal.retention.Handover;
 import io.quorate.reassignment.plan.internal.retention.ReceiverRetention;
 import io.quorate.reassignment.plan.internal.retention.ReceiverTiering;
@@ -69,7 +71,7 @@ public final class ReceiverGuard implements StepCheck.Receivers {
     }
 
     /** Why a plan must not start. It may have been made long ago, or without reading the records. */
-    public List<String> refusalsBeforeStart(
+    public List<PlanProblem> refusalsBeforeStart(
             Set<Integer> online, List<PartitionMove> moves, Set<TopicPartition> elections) {
         Set<TopicPartition> unmoved = new HashSet<>(elections);
         Set<Integer> involved = new HashSet<>();
@@ -91,7 +93,7 @@ public final class ReceiverGuard implements StepCheck.Receivers {
                         state,
                         Handover.forMovesAndElections(state, moves, elections).toList())
                 .filter(ReceiverRetention.Difference::refuses)
-                .map(ReceiverRetention.Difference::describe)
+                .map(ReceiverRetention.Difference::toProblem)
                 .toList();
     }
 
@@ -106,8 +108,14 @@ public final class ReceiverGuard implements StepCheck.Receivers {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // Two polls with equal results are still two polls.
     public List<String> confirmedRefusals(ClusterState state, List<Handover> handovers) {
+        return confirmedProblems(state, handovers).stream()
+                .map(Problem::message)
+                .toList();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Two polls with equal results are still two polls.
+    private List<PlanProblem> confirmedProblems(ClusterState state, List<Handover> handovers) {
         if (acceptsAll(state, handovers)) {
             return List.of();
         }
@@ -180,7 +188,7 @@ public final class ReceiverGuard implements StepCheck.Receivers {
         if (isReviewDue) {
             toJudge.addAll(reopenDelays(state));
         }
-        List<String> refusals = confirmedRefusals(state, all);
+        List<PlanProblem> refusals = confirmedProblems(state, all);
         if (!refusals.isEmpty()) {
             throw new HaltException("checking the retention of brokers", refusals);
         }
@@ -235,11 +243,11 @@ public final class ReceiverGuard implements StepCheck.Receivers {
     }
 
     /** Returns the certain losses only. */
-    private List<String> refusals(ClusterState state, List<Handover> handovers) {
+    private List<PlanProblem> refusals(ClusterState state, List<Handover> handovers) {
         forgetOutdated(state);
         return judge(state, handovers)
                 .filter(ReceiverRetention.Difference::isCertainLoss)
-                .map(ReceiverRetention.Difference::describe)
+                .map(ReceiverRetention.Difference::toProblem)
                 .toList();
     }
 

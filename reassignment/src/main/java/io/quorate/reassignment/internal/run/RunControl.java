@@ -3,14 +3,18 @@ package io.quorate.reassignment.internal.run;
 
 import io.github.resilience4j.core.IntervalFunction;
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LoginWait;
 import io.quorate.internal.jar.RequiredJar;
 import io.quorate.internal.poll.Poller;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.reassignment.throttle.TimeWindow;
 import io.quorate.time.Time;
 import java.time.Duration;
@@ -26,6 +30,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -79,8 +84,30 @@ public final class RunControl {
      * @param missing a sentence for each thing that is still awaited; the wait ends when there is none
      * @param progressMark a value that differs from the previous poll's if there was progress, or {@code WAITING}
      * @param wakeUp a cheap check whether the next poll is worth making early
+     * @param causes the failed calls behind {@code missing}
      */
-    public record PollResult(List<String> missing, Object progressMark, Optional<WakeUpCheck> wakeUp) {
+    public record PollResult(
+            List<String> missing, Object progressMark, Optional<WakeUpCheck> wakeUp, List<Problem> causes) {
+        public PollResult(List<String> missing, Object progressMark, Optional<WakeUpCheck> wakeUp) {
+            this(missing, progressMark, wakeUp, List.of());
+        }
+
+        /** The result of a poll that waits for nothing but these sections. */
+        public static PollResult ofGaps(Observed<?>... sections) {
+            return new PollResult(describeGapsOrHalt(sections)).causedByGapsOf(sections);
+        }
+
+        /** Adds the gaps of sections that {@code missing} describes, so that a failed login is waited out, and a halt has their kind. */
+        public PollResult causedByGapsOf(Observed<?>... sections) {
+            return causedBy(Stream.of(sections)
+                    .flatMap(section -> section.gaps().stream())
+                    .toList());
+        }
+
+        PollResult causedBy(List<? extends Problem> problems) {
+            return new PollResult(missing, progressMark, wakeUp, List.copyOf(problems));
+        }
+
         public PollResult(List<String> missing) {
             this(missing, List.copyOf(missing), Optional.empty());
         }
@@ -197,7 +224,7 @@ public final class RunControl {
 
     /** Whether a failure only means that the run has lost sight of copies, which may well be healthy. */
     public boolean hasLostSight(Throwable failure) {
-        return LoginWait.failedLoginIn(failure instanceof HaltException stopped ? stopped.reasons() : failure)
+        return LoginWait.failedLoginIn(failure instanceof HaltException stopped ? stopped.problems() : failure)
                         .isPresent()
                 || (copying && (failure instanceof HaltException halt ? halt.isBlind() : CallErrors.isOutage(failure)));
     }
@@ -368,7 +395,7 @@ public final class RunControl {
 
         boolean poll(Supplier<PollResult> nextPoll) {
 
-            PollResult found = logins.repeatWhileLoginFails(() -> attempt(nextPoll), PollResult::missing);
+            PollResult found = logins.repeatWhileLoginFails(() -> attempt(nextPoll), PollResult::causes);
             if (loginPauses != logins.pauseCount()) {
                 loginPauses = logins.pauseCount();
                 lastPoll = time.nanos(); // a wait for a login is no stall
@@ -376,16 +403,23 @@ public final class RunControl {
             if (found.missing().isEmpty()) {
                 return true;
             }
-            logins.givenUpReason().map(Reasons::carry).ifPresent(why -> {
+            logins.givenUpReason().ifPresent(why -> {
                 throw HaltException.blind(what, List.of(why));
             });
             trackProgress(found);
             boolean blind = copying && found.progressMark() instanceof Blind;
             Duration limit = stallTimeout.multipliedBy(blind ? BLIND_TIMEOUTS : 1);
             if (Duration.ofNanos(idle).compareTo(limit) > 0) {
-                List<String> reasons = new ArrayList<>(List.of(
-                        (blind ? "The copies could not be observed for " : "No progress for ") + Text.duration(limit)));
-                found.missing().stream().limit(10).forEach(reasons::add);
+                String headline =
+                        (blind ? "The copies could not be observed for " : "No progress for ") + Text.duration(limit);
+                Problem.Kind kind = blind ? Problem.Kind.UNREACHABLE : Problem.Kind.FAILED;
+                List<Problem> reasons = new ArrayList<>();
+                reasons.add(
+                        found.causes().isEmpty()
+                                ? Reason.of(kind, new Subject.Cluster(), headline)
+                                : found.causes().getFirst().withMessage(headline));
+                reasons.addAll(HaltException.problemsOf(
+                        kind, found.missing().stream().limit(10).toList()));
                 throw blind ? HaltException.blind(what, reasons) : new HaltException(what, reasons);
             }
             waitedForWakeUp = found.wakeUp().isPresent();
@@ -435,11 +469,12 @@ public final class RunControl {
                     throw e;
                 }
                 unanswered++;
-                String reason = e instanceof ClusterObservationException unseen
-                        ? unseen.gap().describe()
-                        : Reasons.causedBy("Kafka returned a retriable error: " + e.getMessage(), e);
+                Problem reason = e instanceof ClusterObservationException unseen
+                        ? unseen.gap()
+                        : AdminErrors.problem(new Subject.Cluster(), e)
+                                .withMessage("Kafka returned a retriable error: " + e.getMessage());
                 // The message of a timeout has timestamps, which must not count as progress.
-                return PollResult.blind(List.of(reason), e.getClass());
+                return PollResult.blind(List.of(reason.message()), e.getClass()).causedBy(List.of(reason));
             }
         }
 
@@ -475,14 +510,24 @@ public final class RunControl {
 
     /** Returns a sentence for each gap of these sections. Throws a {@link HaltException} if a gap is fatal, such as a denial. */
     public static List<String> describeGapsOrHalt(Observed<?>... sections) {
-        List<String> missing = new ArrayList<>();
+        return gapsOrHalt(sections).stream().map(Problem::message).collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    /** The same with the kind of each gap. */
+    public static List<Problem> gapsOrHalt(Observed<?>... sections) {
+        List<Problem> missing = new ArrayList<>();
         for (Observed<?> section : sections) {
             section.gaps().stream().filter(CallErrors::isFatal).findFirst().ifPresent(gap -> {
-                throw new HaltException("reading the cluster", List.of(gap.describe()));
+                throw new HaltException("reading the cluster", List.of(gap));
             });
-            section.gaps().forEach(gap -> missing.add(Reasons.concat("could not read ", gap.describe())));
+            section.gaps().forEach(gap -> missing.add(unread(gap)));
         }
         return missing;
+    }
+
+    /** Returns a gap in the words that refusals and halts use for it. */
+    public static Problem unread(Gap gap) {
+        return gap.withMessage("could not read " + gap.describe());
     }
 
     /** Ends the run if no broker will ever report its log dirs. A single broker that does not is waited for. */

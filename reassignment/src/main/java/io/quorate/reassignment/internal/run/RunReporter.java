@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.run;
 
+import io.quorate.internal.run.Listeners;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.progress.MoveState;
 import io.quorate.reassignment.progress.PartitionProgress;
@@ -13,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +44,9 @@ public final class RunReporter {
     private final Map<Object, String> warnings = new LinkedHashMap<>();
     private final Map<Integer, Set<String>> cancelledForSpace = new HashMap<>();
     private final Map<TopicPartition, List<Integer>> unrestoredOrders = new LinkedHashMap<>();
+    private final Set<Problem> unverified = new LinkedHashSet<>();
+    private final Writes writes = new Writes();
+
     private List<String> holding = List.of();
     private List<String> stall = List.of();
     private List<String> lastReportedReasons = List.of();
@@ -54,16 +62,32 @@ public final class RunReporter {
     }
 
     public void report(ReassignmentEvent event) {
-        try {
-            listener.onEvent(event);
-        } catch (RuntimeException e) {
-            LOGGER.warn("A listener failed; the run continues (event: {})", event.describe(), e);
-        }
+        Listeners.deliver(event, listener::onEvent, ReassignmentEvent::describe);
     }
 
     /** Keeps a warning for the result. Its source has logged it. */
     public void warn(String warning) {
         warnings.put(warning, warning);
+    }
+
+    /** Notes what the run could not check. The caller puts the same sentence among the warnings or the facts. */
+    public void noteUnverified(Problem problem) {
+        unverified.add(problem);
+    }
+
+    /** Warns that a broker has accepted a config, but has not shown it in time. */
+    public void warnUnconfirmed(String warning) {
+        warn(warning);
+        noteUnverified(Reason.of(Problem.Kind.UNREACHABLE, new Subject.Cluster(), warning));
+    }
+
+    public List<Problem> unverified() {
+        return List.copyOf(unverified);
+    }
+
+    /** The run's reassignments, moves between log dirs and elections. */
+    public Writes writes() {
+        return writes;
     }
 
     /** Logs a warning, reports it to the listener at once, and keeps it for the result. */

@@ -5,6 +5,7 @@ import io.quorate.cluster.OngoingReassignment;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.remedy.LostNodeRemedies;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.journal.JournalSession;
 import io.quorate.reassignment.journal.JournalState;
 import io.quorate.reassignment.journal.PlanRecords;
@@ -81,7 +82,7 @@ public final class ThrottleKeeper {
     /** Takes no throttle yet; without a rate, only outside the time window. */
     public ThrottleKeeper(
             ThrottleGateway gateway, JournalSession journal, RunRates rates, RunControl control, RunReporter reporter) {
-        this.gateway = new RecordingGateway(gateway.reportingTo(reporter::warn));
+        this.gateway = new RecordingGateway(gateway.reportingTo(reporter::warnUnconfirmed));
         this.journal = journal;
         this.lowest = rates.lowest();
         this.wanted = rates;
@@ -160,7 +161,7 @@ public final class ThrottleKeeper {
             } else if (inherited) {
                 dropInherited(online);
             }
-            return new ThrottleStatus(Map.of(), List.of());
+            return new ThrottleStatus(Map.of(), List.of(), false);
         }
         ThrottleLease held = lease(rate.get());
         if (!held.rate().equals(rate.get())) {
@@ -233,7 +234,7 @@ public final class ThrottleKeeper {
         }
         // This run took no lease, but the journal may record throttles that an earlier run did not restore.
         return JournalState.of(journal).throttlesOwed().isEmpty()
-                ? new ThrottleStatus(Map.of(), List.of())
+                ? new ThrottleStatus(Map.of(), List.of(), false)
                 : reportEvents(ThrottleLease.restore(gateway, journal, online.get()));
     }
 
@@ -312,8 +313,11 @@ public final class ThrottleKeeper {
         Set<String> owed = new TreeSet<>();
         status.missing()
                 .forEach((resource, why) -> owed.add("the throttle of "
-                        + resource.type().name().toLowerCase(Locale.ROOT) + " " + resource.name() + ": " + why
-                        + (why.equals(LostNodeRemedies.BROKER_OFFLINE) ? LOST : "")));
+                        + resource.type().name().toLowerCase(Locale.ROOT) + " " + resource.name() + ": " + why.message()
+                        + (why.kind() == Problem.Kind.UNREACHABLE
+                                        && why.errorType().isEmpty()
+                                ? LOST
+                                : "")));
         return new ArrayList<>(owed);
     }
 

@@ -33,6 +33,7 @@ import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.internal.run.RunControl.PollResult;
+import io.quorate.reassignment.internal.run.Writes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -51,7 +52,7 @@ import org.apache.kafka.common.errors.TimeoutException;
  * Carries out the steps of a durability plan that move no replica: waits, changes of the controller quorum, and changes of
  * {@code min.insync.replicas}. Each poll makes the change that is still needed, and returns what is missing. Used by {@code DurabilityRun}.
  */
-public record ClusterSteps(String clusterId, ClusterGateway gateway) {
+public record ClusterSteps(String clusterId, ClusterGateway gateway, Writes writes) {
 
     private static final String MIN_ISR = ElrImpact.CONFIG;
     private static final Set<Section> MIN_ISR_SECTIONS =
@@ -70,12 +71,10 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
             case AwaitFullIsr full ->
                 () -> {
                     ClusterState state = gateway.observe(Set.of(Section.TOPICS), full.topics()::contains);
-                    List<String> unseen = RunControl.describeGapsOrHalt(state.topics());
-                    return new PollResult(
-                            unseen.isEmpty()
-                                    ? ClusterConditions.everyIsrFull(full.topics()::contains)
-                                            .missing(state)
-                                    : unseen);
+                    return state.topics().gaps().isEmpty()
+                            ? new PollResult(ClusterConditions.everyIsrFull(full.topics()::contains)
+                                    .missing(state))
+                            : PollResult.ofGaps(state.topics());
                 };
             case AddVoter voter -> () -> addVoter(voter, Optional.empty(), later);
             case ReplaceVoter replace ->
@@ -100,7 +99,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         ClusterState state = gateway.observe(Set.of(Section.QUORUM), name -> false);
         Optional<MetadataQuorum> quorum = state.quorum().value();
         if (quorum.isEmpty()) {
-            return new PollResult(RunControl.describeGapsOrHalt(state.quorum()));
+            return PollResult.ofGaps(state.quorum());
         }
         List<QuorumReplica> voters = quorum.get().voters().stream()
                 .filter(voter -> voter.nodeId() == step.nodeId())
@@ -125,10 +124,11 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
             if (needed.isPresent()) {
                 return new PollResult(List.of(needed.get()));
             }
-            gateway.removeVoter(clusterId, step.nodeId(), voters.getFirst().directoryId());
+            writes.run(() -> gateway.removeVoter(
+                    clusterId, step.nodeId(), voters.getFirst().directoryId()));
         }
         try {
-            gateway.addVoter(clusterId, step);
+            writes.run(() -> gateway.addVoter(clusterId, step));
         } catch (KafkaException e) {
             if (AdminErrors.classify(e) != AdminErrors.Kind.OUTCOME_UNKNOWN) {
                 throw e;
@@ -192,7 +192,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         Observed<MetadataQuorum> quorum =
                 gateway.observe(Set.of(Section.QUORUM), name -> false).quorum();
         if (gone.voter().isPresent() && quorum.value().isEmpty()) {
-            return new PollResult(RunControl.describeGapsOrHalt(quorum));
+            return PollResult.ofGaps(quorum);
         }
         boolean votes = quorum.value().stream()
                 .flatMap(seen -> seen.voters().stream().filter(voter -> seen.isCaughtUp(voter, QuorumImpact.TOLERANCE)))
@@ -206,8 +206,8 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
         if (needed.isPresent()) {
             return new PollResult(List.of(needed.get()));
         }
-        Unregistration.run(gateway, gone.nodeId());
-        gone.voter().ifPresent(directory -> gateway.removeVoter(clusterId, gone.nodeId(), directory));
+        writes.run(() -> Unregistration.run(gateway, gone.nodeId()));
+        gone.voter().ifPresent(directory -> writes.run(() -> gateway.removeVoter(clusterId, gone.nodeId(), directory)));
         return new PollResult(List.of());
     }
 
@@ -253,7 +253,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
             missing.addAll(RunControl.describeGapsOrHalt(state.brokerConfigs()));
         }
         if (!missing.isEmpty()) {
-            return new PollResult(missing);
+            return new PollResult(missing).causedByGapsOf(state.topics(), state.topicConfigs(), state.brokerConfigs());
         }
         Map<ConfigResource, Integer> changes = new HashMap<>();
         for (MinIsrChange step : steps) {
@@ -278,7 +278,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
                 objections.addAll(requireNoHarmedTopics(state, steps, topics));
             }
             if (objections.isEmpty()) {
-                gateway.setMinIsr(changes);
+                writes.run(() -> gateway.setMinIsr(changes));
                 written.addAll(changes.keySet());
             }
             missing.addAll(0, objections);
@@ -338,7 +338,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway) {
     private ClusterState requireAllTopics(ClusterState polled) {
         TopicVisibility visibility = gateway.topicVisibility();
         visibility.gap().ifPresent(gap -> {
-            throw new HaltException("raising the default " + MIN_ISR, List.of(gap.cause()));
+            throw new HaltException("raising the default " + MIN_ISR, List.of(gap.withMessage(gap.cause())));
         });
         return polled.toBuilder().topicVisibility(visibility).build();
     }

@@ -129,7 +129,7 @@ public record ReplicaSteps(ClusterGateway gateway, RunControl control, Set<Integ
         control.until(activity(step), missing -> {}, () -> {
             ClusterState state = gateway.observe(sections, topics::contains);
             seen.set(state);
-            return new PollResult(RunControl.describeGapsOrHalt(state.topics(), state.reassignments()));
+            return PollResult.ofGaps(state.topics(), state.reassignments());
         });
         return Optional.ofNullable(control.requested() == null ? seen.get() : null);
     }

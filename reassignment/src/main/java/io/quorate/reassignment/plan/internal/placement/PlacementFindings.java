@@ -2,6 +2,7 @@
 package io.quorate.reassignment.plan.internal.placement;
 
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.internal.disk.DiskSpace;
 import io.quorate.reassignment.plan.MovementPolicy;
 import io.quorate.reassignment.plan.PlanProblem;
@@ -88,10 +89,10 @@ public final class PlacementFindings {
                 .filter(partition -> cluster.size(partition) < 0)
                 .count();
         if (unknown == cluster.partitionCount() && unknown > 0) {
-            otherProblems.add(
-                    new PlanProblem.NotSeen(
-                            "sizes",
-                            "all partition sizes are unknown, so bytes cannot be balanced. Provide sizes, or use BalanceWeight.COUNT."));
+            otherProblems.add(new PlanProblem.NotSeen(
+                    "sizes",
+                    "all partition sizes are unknown, so bytes cannot be balanced. Provide sizes, or use BalanceWeight.COUNT.",
+                    Problem.Kind.INVALID));
         } else if (unknown > 0) {
             warn(
                     PlanWarning.Kind.SIZES,

@@ -5,7 +5,6 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
-import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.admin.OldestRecords;
 import io.quorate.internal.bugs.IgnoredDefaults;
 import io.quorate.internal.bugs.RetentionReset;
@@ -14,8 +13,9 @@ import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.config.change.InheritedChange;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.reassignment.plan.PlanProblem;
 import io.quorate.topic.Risk;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -79,10 +79,12 @@ public final class ReceiverRetention {
      * @param reason the text that follows the broker's name; it includes the remedy
      * @param refuses whether a plan or its first start must be refused, because existing records would or may be deleted without consent
      * @param inDoubt the partitions for which it refuses although the loss is not certain
+     * @param kind the kind of the refusal
      */
-    public record Difference(int broker, String reason, boolean refuses, Set<TopicPartition> inDoubt) {
+    public record Difference(
+            int broker, String reason, boolean refuses, Set<TopicPartition> inDoubt, Problem.Kind kind) {
         Difference(int broker, String reason, boolean refuses) {
-            this(broker, reason, refuses, Set.of());
+            this(broker, reason, refuses, Set.of(), Problem.Kind.INVALID);
         }
 
         /** Whether existing records would certainly be deleted without consent. Only this stops a run that has begun. */
@@ -91,7 +93,11 @@ public final class ReceiverRetention {
         }
 
         public String describe() {
-            return Reasons.concat("Broker " + broker + ": ", reason);
+            return "Broker " + broker + ": " + reason;
+        }
+
+        public PlanProblem toProblem() {
+            return new PlanProblem.UnusableBroker(broker, reason, kind);
         }
     }
 
@@ -373,11 +379,7 @@ public final class ReceiverRetention {
         Set<TopicPartition> inDoubt = refuses && cause.loss() != Loss.CERTAIN
                 ? handovers.stream().map(Handover::partition).collect(Collectors.toSet())
                 : Set.of();
-        return new Difference(
-                cause.receiver(),
-                refuses ? Reasons.typed(reason, ConsentRequiredException::new) : reason,
-                refuses,
-                inDoubt);
+        return new Difference(cause.receiver(), reason, refuses, inDoubt, Problem.Kind.NEEDS_CONSENT);
     }
 
     /** A broker config as messages show it; {@code text} is usually {@code key=value}. */

@@ -2,6 +2,7 @@
 package io.quorate.reassignment.plan.internal.targeted;
 
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.plan.LogDirRoom;
 import io.quorate.reassignment.plan.MovementBound;
 import io.quorate.reassignment.plan.PlacementStrategy;
@@ -125,7 +126,8 @@ public final class Relief {
                 ? planRelief()
                 : failed(List.of(new PlanProblem.NotSeen(
                         "the disk sizes",
-                        "no broker reports its disk size (this needs Kafka 3.3). Use RelieveBrokers instead.")));
+                        "no broker reports its disk size (this needs Kafka 3.3). Use RelieveBrokers instead.",
+                        Problem.Kind.UNSUPPORTED)));
     }
 
     /**

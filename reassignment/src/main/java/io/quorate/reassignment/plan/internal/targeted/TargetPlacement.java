@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.plan.internal.targeted;
 
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.reassignment.internal.disk.DiskSpace;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.LogDirRoom;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * Plans the goal {@code ExplicitTarget}, in which the caller lists the replicas of partitions. Nothing is searched for or corrected: the
@@ -110,7 +110,7 @@ public final class TargetPlacement {
                 "the target is the current assignment in the output of --generate, and its proposal was passed over."
                         + " Choose proposed() or, for a rollback, current() of GeneratedAssignments.read.";
         if (problems.isEmpty() && !changesAnything) {
-            problems.add(new PlanProblem.NotSeen("the proposed assignment", text));
+            problems.add(new PlanProblem.NotSeen("the proposed assignment", text, Problem.Kind.INVALID));
             return List.of();
         }
         return List.of(new PlanWarning(PlanWarning.Kind.BALANCE, "Check the file: " + text));
@@ -145,22 +145,22 @@ public final class TargetPlacement {
         ReplicaMap.Topic topic = topicsByName.get(target.topic());
         if (topic == null || target.partition() >= topic.partitionCount()) {
             problems.add(new PlanProblem.UnknownPartition(
-                    name.toString(),
-                    Reasons.typed(
-                            topic == null
-                                    ? "the topic does not exist."
-                                    : "the topic has only " + Text.count(topic.partitionCount(), "partition") + ".",
-                            UnknownTopicOrPartitionException::new)));
+                    new Subject.Partition(name),
+                    topic == null
+                            ? "the topic does not exist."
+                            : "the topic has only " + Text.count(topic.partitionCount(), "partition") + ".",
+                    Problem.Kind.NOT_FOUND));
             return;
         }
         if (targetByPartition.put(name, target) != null) {
-            problems.add(
-                    new PlanProblem.UnknownPartition(name.toString(), "listed twice in the target. List it once."));
+            problems.add(new PlanProblem.UnknownPartition(
+                    new Subject.Partition(name), "listed twice in the target. List it once.", Problem.Kind.INVALID));
         }
         if (!request.inScope(topic.name()) || request.isPinned(topic.name(), target.partition())) {
             problems.add(new PlanProblem.UnknownPartition(
-                    name.toString(),
-                    "listed in the target, but pinned or out of scope. Remove it from the target, or let it move."));
+                    new Subject.Partition(name),
+                    "listed in the target, but pinned or out of scope. Remove it from the target, or let it move.",
+                    Problem.Kind.INVALID));
         }
         List<Integer> currentReplicas = cluster.replicas(topic.firstPartition() + target.partition());
         if (target.replicas().size() < Math.min(topic.minInSyncReplicas(), currentReplicas.size())) {
