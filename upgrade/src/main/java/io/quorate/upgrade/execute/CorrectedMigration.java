@@ -70,7 +70,7 @@ final class CorrectedMigration {
                         "To change the controllers' listener, call rollBack first. If they already give these rights,"
                                 + " continue with override(PreflightCheck.ANONYMOUS_ACCESS, reason).");
             }
-            problems.add(RunProblem.of(RunRefusals.problem(finding), reasons));
+            problems.add(RunProblem.of(finding, reasons));
         }
         if (!problems.isEmpty()) {
             throw RunRefusals.of(MigrationOpening.describe(Mode.ROLL), problems);

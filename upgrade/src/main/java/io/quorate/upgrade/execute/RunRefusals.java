@@ -36,6 +36,6 @@ final class RunRefusals {
     }
 
     static RunProblem problem(PreflightFinding finding) {
-        return problem(Problem.Kind.UNSAFE, List.of(finding.describe()));
+        return RunProblem.of(finding, List.of(finding.describe()));
     }
 }

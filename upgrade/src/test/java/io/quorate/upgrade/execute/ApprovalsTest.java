@@ -45,6 +45,21 @@ class ApprovalsTest {
     }
 
     @Test
+    void anAbortedRunThatIsAbandonedHasAnOutcomeOfItsOwn() {
+        UpgradePlan plan = simulation.plan();
+        assertThat(outcome(coordinator -> coordinator.start(plan), onWait(UpgradeExecution::abort)))
+                .isEqualTo(Outcome.ABORTED);
+
+        assertThat(simulation
+                        .coordinator()
+                        .build()
+                        .abandon("enough")
+                        .orElseThrow()
+                        .outcome())
+                .contains(Outcome.ABANDONED);
+    }
+
+    @Test
     void earlyApprovalsCountOnlyForTheFirstWait() {
         simulation.addBroker(Simulation.OLD);
         UpgradePlan plan = simulation.plan();
@@ -96,7 +111,7 @@ class ApprovalsTest {
     }
 
     private static boolean isWait(UpgradeEvent event) {
-        return event instanceof UpgradeEvent.Holding holding && holding.why().startsWith("approval of");
+        return event instanceof UpgradeEvent.AwaitingApproval;
     }
 
     private static BiConsumer<UpgradeExecution, UpgradeEvent> onWait(Consumer<UpgradeExecution> action) {

@@ -3,6 +3,7 @@ package io.quorate.upgrade.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.NodeRole;
 import io.quorate.upgrade.plan.RestartPolicy;
@@ -47,9 +48,13 @@ class OtherBrokersTest {
         assertThat(RunProblem.sentencesOf(result.problems()).getFirst())
                 .contains("no leader", "broker " + dead.getFirst().nodeId);
         assertThat(result.describe()).contains("BLOCKED").doesNotContain("to rejoin");
+        assertThat(result.problems()).extracting(Problem::kind).containsExactly(Problem.Kind.UNREACHABLE);
+        assertThat(result.changed()).isEqualTo(UpgradeResult.Changed.PART);
 
         dead.getFirst().start(cluster.nanos());
-        simulation.start(plan).requireSuccess();
+        UpgradeResult resumed = simulation.start(plan);
+        resumed.requireSuccess();
+        assertThat(resumed.changed()).isEqualTo(UpgradeResult.Changed.ALL);
         assertThat(stops).containsExactlyInAnyOrderElementsOf(cluster.nodes.keySet());
     }
 
