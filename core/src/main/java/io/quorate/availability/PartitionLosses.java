@@ -6,6 +6,8 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.gap.GapSubjects;
+import io.quorate.problem.Subject;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -96,10 +98,10 @@ record PartitionLosses(
     }
 
     private Gap minIsrGap(String topic) {
-        String subject = "min.insync.replicas of topic " + topic;
+        Subject subject = GapSubjects.configKeySubject("min.insync.replicas", topic);
         return state.minIsr()
                 .unreported(topic)
-                .map(gap -> new Gap(subject, gap.category(), gap.cause()))
+                .map(gap -> gap.about(subject))
                 .orElseGet(() -> new Gap(subject, Gap.Category.VANISHED, "not read"));
     }
 }

@@ -8,7 +8,9 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.gap.ZooKeeperMode;
+import io.quorate.problem.Subject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -187,9 +189,9 @@ public final class RestartSafety {
 
     /** Returns the gap of a request that timed out, unless the broker responded to the other one: log dirs can be slow to describe. */
     private static Optional<Gap> findUnansweredRequest(ClusterState state, int node) {
-        Set<String> subjects = Set.of("configs of broker " + node, "log dirs of broker " + node);
+        Set<Subject> subjects = Set.of(GapSubjects.brokerConfigsSubject(node), GapSubjects.logDirsSubject(node));
         List<Gap> gaps = Stream.concat(state.brokerConfigs().gaps().stream(), state.logDirs().gaps().stream())
-                .filter(gap -> subjects.contains(gap.subject().text()))
+                .filter(gap -> subjects.contains(gap.subject()))
                 .toList();
         boolean hasResponded = state.brokerConfigs().orElse(Map.of()).containsKey(node)
                 || state.logDirs().orElse(Map.of()).containsKey(node)
@@ -201,13 +203,12 @@ public final class RestartSafety {
 
     /** With ZooKeeper, no quorum shows a silent broker or a missing controller. */
     private static void addZooKeeperReasons(ClusterState state, Set<Integer> knownDown, List<UnsafeReason> reasons) {
-        Set<String> ofOthers = state.onlineBrokers().stream()
+        Set<Subject> ofOthers = state.onlineBrokers().stream()
                 .filter(node -> !knownDown.contains(node))
-                .map(node -> "configs of broker " + node)
+                .map(GapSubjects::brokerConfigsSubject)
                 .collect(Collectors.toSet());
         Stream.concat(
-                        state.brokerConfigs().gaps().stream()
-                                .filter(gap -> ofOthers.contains(gap.subject().text())),
+                        state.brokerConfigs().gaps().stream().filter(gap -> ofOthers.contains(gap.subject())),
                         state.reassignments().gaps().stream())
                 .filter(gap -> gap.category() == Gap.Category.UNREACHABLE || gap.category() == Gap.Category.FAILED)
                 .forEach(gap -> reasons.add(new UnsafeReason.NotObserved(gap)));

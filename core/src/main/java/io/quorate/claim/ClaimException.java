@@ -4,7 +4,9 @@ package io.quorate.claim;
 import io.quorate.cluster.Claim;
 import io.quorate.cluster.Gap;
 import io.quorate.error.KafkaOperationException;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,8 +20,12 @@ public final class ClaimException extends KafkaOperationException {
     private final transient List<Claim> rivals;
     private final transient Optional<Gap> gap;
 
-    ClaimException(String message, List<Claim> rivals, Optional<Gap> gap) {
-        super(Reasons.from(message, gap.stream().map(Gap::cause)), (Throwable) null); // BRIDGE
+    ClaimException(Reason reason) {
+        this(reason.message(), List.of(reason), List.of(), Optional.empty());
+    }
+
+    ClaimException(String message, List<? extends Problem> problems, List<Claim> rivals, Optional<Gap> gap) {
+        super(message, problems);
         this.rivals = rivals;
         this.gap = gap;
     }
@@ -32,5 +38,10 @@ public final class ClaimException extends KafkaOperationException {
     /** {@return why claims could not be read or written; empty if the failure has a different cause} */
     public Optional<Gap> gap() {
         return gap;
+    }
+
+    /** The problem that a claim belongs to somebody else, or is lost. */
+    static Reason conflict(String claimed, String message) {
+        return Reason.of(Problem.Kind.CONFLICT, new Subject.Other("claim on " + claimed), message);
     }
 }

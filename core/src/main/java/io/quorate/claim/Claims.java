@@ -20,6 +20,9 @@ import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.time.Instant;
@@ -167,11 +170,11 @@ public final class Claims implements AutoCloseable {
             return found;
         });
         if (!policy.equals(CompactedTopic.COMPACT)) {
-            throw new ClaimException(
+            throw new ClaimException(Reason.of(
+                    Problem.Kind.INVALID,
+                    new Subject.Topic(Claim.TOPIC),
                     "Could not enable claims: topic " + Claim.TOPIC + " has cleanup.policy=" + policy
-                            + ". Set it to compact.",
-                    List.of(),
-                    Optional.empty());
+                            + ". Set it tocompact."));
         }
     }
 
@@ -192,7 +195,7 @@ public final class Claims implements AutoCloseable {
         } catch (KafkaException e) {
             Gap gap = AdminErrors.gap(SUBJECT, calls.explain(e));
             return Observed.unavailable(
-                    ignoresUnreadable ? new Gap(SUBJECT, Gap.Category.NOT_ASKED, gap.cause()) : gap);
+                    ignoresUnreadable ? new Gap(Gap.Category.NOT_ASKED, gap.reason(), gap.diagnosis(), false) : gap);
         }
     }
 
@@ -331,11 +334,11 @@ public final class Claims implements AutoCloseable {
         Optional<TopicDescription> topic =
                 callOrThrowClaimException("claim " + claim.subject(), this::describeClaimsTopic);
         if (topic.isEmpty()) {
-            throw new ClaimException(
+            throw new ClaimException(Reason.of(
+                    Problem.Kind.UNSUPPORTED,
+                    new Subject.Cluster(),
                     "Could not claim " + claim.subject()
-                            + ": the cluster has not opted in. Call quorate.claims().enable() once.",
-                    List.of(),
-                    Optional.empty());
+                            + ": thecluster has not opted in. Call quorate.claims().enable()once."));
         }
         return new HeldClaim(acquireLease(topic.get(), claim, claim::overlaps), claim.subject(), parents, false);
     }
@@ -345,13 +348,16 @@ public final class Claims implements AutoCloseable {
         Lease.Attempt attempt = callOrThrowClaimException(
                 "claim " + claim.subject(),
                 () -> Lease.take(followClaimLog(topic), claim, expiry, isRival.and(this::isForeign)));
-        return attempt.lease()
-                .orElseThrow(() -> new ClaimException(
-                        "Could not claim " + claim.subject() + " for \"" + claim.purpose() + "\": "
-                                + Text.clauses(attempt.rivals(), 5)
-                                + ". Try again later, or break that claim with Claims.breakClaim. If it is yours, use quorate.under(claim).",
-                        attempt.rivals(),
-                        Optional.empty()));
+        return attempt.lease().orElseThrow(() -> {
+            String message = "Could not claim " + claim.subject() + " for\"" + claim.purpose() + "\": "
+                    + Text.clauses(attempt.rivals(), 5)
+                    + ". Try again later, or break that claim with Claims.breakClaim. If it is yours, use quorate.under(claim).";
+            return new ClaimException(
+                    message,
+                    List.of(ClaimException.conflict(claim.subject(), message)),
+                    attempt.rivals(),
+                    Optional.empty());
+        });
     }
 
     private <T> T callOrThrowClaimException(String what, Supplier<T> call) {
@@ -372,6 +378,7 @@ public final class Claims implements AutoCloseable {
             throw new ClaimException(
                     "Could not " + what + ": " + Text.withoutPeriod(gap.cause()) + ". " + remedy
                             + " To run moves or restarts regardless, use quorate.withClaims(Claims::ignoringUnreadable).",
+                    List.of(gap),
                     List.of(),
                     Optional.of(gap));
         }

@@ -2,7 +2,7 @@
 package io.quorate.claim;
 
 import io.quorate.internal.claim.Lease;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Reason;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +53,7 @@ public final class HeldClaim implements AutoCloseable {
      * claim depends on. This method sends no request.
      */
     public boolean isHeld() {
-        return loss().isEmpty();
+        return lossProblems().isEmpty();
     }
 
     /**
@@ -63,9 +63,10 @@ public final class HeldClaim implements AutoCloseable {
      *     older conflicting claim is live again, for example because its holder renewed it after it had expired
      */
     public void requireHeld() {
-        loss().ifPresent(loss -> {
-            throw new ClaimException(loss, List.of(), Optional.empty());
-        });
+        List<Reason> problems = lossProblems();
+        if (!problems.isEmpty()) {
+            throw new ClaimException(problems.getFirst().message(), problems, List.of(), Optional.empty());
+        }
     }
 
     /** Whether this claim or one of its ancestors has the id. */
@@ -73,24 +74,31 @@ public final class HeldClaim implements AutoCloseable {
         return id().equals(claimId) || parents.stream().anyMatch(parent -> parent.includes(claimId));
     }
 
-    /**
-     * The loss as a new string, which drops the exception type that {@link Reasons} attaches. A run cannot take its caller's claim again,
-     * so it must not see a failed login here and wait for it to succeed.
-     */
-    private Optional<String> lossAsParent() {
-        return loss().map(String::new);
+    /** The loss without the error behind it. A run cannot take its caller's claim again, so it must not see a failed login here and wait for it to succeed. */
+    private Optional<Reason> lossAsParent() {
+        return lossProblems().stream().findFirst().map(loss -> Reason.of(loss.kind(), loss.subject(), loss.message()));
     }
 
-    private Optional<String> loss() {
-        Optional<String> own =
+    /** The loss, followed by the failure of the renewal if that has led to it; empty while the claim is held. */
+    private List<Reason> lossProblems() {
+        Optional<Lease.Loss> own =
                 lease == null || (announced && !lease.isBroken()) ? Optional.empty() : lease.checkForLoss();
-        return own.map(why -> Reasons.from(
-                        "Stopped, because the claim on " + subject + " is lost: " + why
-                                + ". Another tool may be at work now. Read the cluster again before you continue.",
-                        why))
-                .or(() -> parents.stream()
-                        .flatMap(parent -> parent.lossAsParent().stream())
-                        .findFirst());
+        if (own.isEmpty()) {
+            return parents.stream()
+                    .flatMap(parent -> parent.lossAsParent().stream())
+                    .limit(1)
+                    .toList();
+        }
+        Reason loss = ClaimException.conflict(
+                subject,
+                "Stopped, because the claim on " + subject + " is lost: "
+                        + own.get().reason()
+                        + ". Another tool may be at work now. Read the cluster again before you continue.");
+        return own.get()
+                .failedRenewal()
+                .map(renewal ->
+                        List.of(new Reason(loss.kind(), loss.subject(), loss.message(), renewal.errorType()), renewal))
+                .orElse(List.of(loss));
     }
 
     /** Releases the claim. If the release cannot be written within 5 s, the claim is left to expire. Idempotent. */

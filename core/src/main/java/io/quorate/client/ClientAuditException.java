@@ -2,6 +2,9 @@
 package io.quorate.client;
 
 import io.quorate.error.KafkaOperationException;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.stream.Collectors;
 
 /** Thrown if the audit of a client configuration found errors. */
@@ -21,7 +24,12 @@ public final class ClientAuditException extends KafkaOperationException {
                         + report.errors().stream()
                                 .map(AuditFinding::describe)
                                 .collect(Collectors.joining("\n  ", "\n  ", "")),
-                (Throwable) null); // BRIDGE
+                report.errors().stream()
+                        .map(error -> Reason.of(
+                                Problem.Kind.INVALID,
+                                new Subject.Other(report.role().lowerCase() + " configuration"),
+                                error.describe()))
+                        .toList());
         this.report = report;
     }
 

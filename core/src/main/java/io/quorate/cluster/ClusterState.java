@@ -2,6 +2,7 @@
 package io.quorate.cluster;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.quorate.problem.Subject;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -203,7 +204,9 @@ public final class ClusterState {
                 .filter(gap -> topics.value().isEmpty())
                 .findFirst()
                 .map(gap -> new Gap(
-                        "claims", gap.category(), "it is not known whether the cluster uses them: " + gap.describe()));
+                        gap.category(),
+                        gap.withMessage("it is not known whether the cluster uses them: " + gap.describe())
+                                .about(new Subject.Other("claims"))));
     }
 
     /** {@return whether the topic {@link Claim#TOPIC} is known to exist, even if that topic is hidden from the principal} */

@@ -190,13 +190,9 @@ public record Gap(Category category, Reason reason, Optional<Diagnosis> diagnosi
      * @param present the version on the class path
      * @return an {@code UNSUPPORTED} gap
      */
-    public static Gap ofOldClient(String subject, String needed, String present) {
+    public static Gap ofOldClient(Subject subject, String needed, String present) {
         String cause = "needs kafka-clients " + needed + " or newer; " + present + " is on the class path";
-        return new Gap(
-                Category.UNSUPPORTED,
-                Reason.of(Kind.UNSUPPORTED, StoredSubjects.parse(subject), cause),
-                Optional.empty(),
-                true); // BRIDGE
+        return new Gap(Category.UNSUPPORTED, Reason.of(Kind.UNSUPPORTED, subject, cause), Optional.empty(), true);
     }
 
     /** {@return a human-readable description, for example {@code quorum: UNREACHABLE (TimeoutException: ...)}} */

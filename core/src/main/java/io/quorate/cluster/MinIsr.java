@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.cluster;
 
+import io.quorate.problem.Subject;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -148,7 +149,7 @@ public final class MinIsr {
                     && replicas < of(topic.name(), leader).orElse(0)
                     && capsAtReplicaCount(leader).isEmpty()) {
                 return Optional.of(new Gap(
-                        "effective " + KEY + " of topic " + topic.name(),
+                        new Subject.Part("effective " + KEY, new Subject.Topic(topic.name())),
                         Gap.Category.FAILED,
                         "it is set above the replication factor of " + replicas + ", so brokers before Kafka 3.7 reject"
                                 + " every write with acks=all, and the release of broker " + leader + " is unknown;"

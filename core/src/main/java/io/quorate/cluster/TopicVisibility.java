@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.cluster;
 
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
 import java.util.Collections;
 import java.util.Optional;
@@ -70,13 +71,14 @@ public final class TopicVisibility {
         return new TopicVisibility(
                 Status.PARTIAL,
                 hiddenTopics,
-                Optional.of(new Gap(
-                        SUBJECT,
-                        Gap.Category.DENIED,
-                        Reasons.typed(
-                                "the topic list is partial: brokers host hidden topics (" + names
-                                        + "). Grant DESCRIBE on all topics, and remove any DENY ACL that overrides it",
-                                TopicAuthorizationException::new))),
+                Optional.of(
+                        new Gap(
+                                Gap.Category.DENIED,
+                                Reason.of(
+                                        TopicAuthorizationException.class,
+                                        new Subject.Other(SUBJECT),
+                                        "the topic list is partial: brokers host hidden topics (" + names
+                                                + "). Grant DESCRIBE on all topics, and remove any DENY ACL that overrides it"))),
                 false);
     }
 
@@ -89,7 +91,7 @@ public final class TopicVisibility {
     public static TopicVisibility unknown(Gap reason) {
         // An ACL that hides a particular name contradicts the acknowledgement, even if the topic's broker is down.
         boolean singledOut = reason.category() == Gap.Category.DENIED && reason.subject() instanceof Subject.Topic;
-        String remedy = Reasons.isOfFailedLogin(reason.cause())
+        String remedy = reason.kind() == Problem.Kind.LOGIN_FAILED
                 ? "Correct the login"
                 : singledOut
                         ? "Grant DESCRIBE on all topics, and remove any DENY ACL that overrides it"
@@ -99,7 +101,7 @@ public final class TopicVisibility {
         return new TopicVisibility(
                 Status.UNKNOWN,
                 Set.of(),
-                Optional.of(new Gap(SUBJECT, reason.category(), Reasons.from(cause, reason.cause()))),
+                Optional.of(new Gap(reason.category(), reason.withMessage(cause).about(new Subject.Other(SUBJECT)))),
                 !singledOut);
     }
 

@@ -7,6 +7,7 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.GroupCalls;
 import io.quorate.internal.admin.Replies;
 import io.quorate.internal.client.ClientFeature;
+import io.quorate.problem.Subject;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -126,8 +127,8 @@ final class DescribedGroups {
         answers.forEach((id, reply) -> asked.put(id, reply.observedLater(subject(id))));
     }
 
-    private static String subject(String groupId) {
-        return "group " + groupId;
+    private static Subject subject(String groupId) {
+        return new Subject.Group(groupId);
     }
 
     private static Replies<String, GroupDescription> describeConsumerGroups(GroupCalls calls, List<String> ids) {

@@ -10,10 +10,13 @@ import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.ShareOffsets;
 import io.quorate.internal.context.FeatureContext;
+import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.records.PrecedingRecords;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.records.Records;
 import io.quorate.result.OperationResult;
 import java.util.Collection;
@@ -205,14 +208,14 @@ public final class GroupChanges {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public OperationResult delete(Collection<String> groupIds) {
-        return OperationResult.ofFailures(deleteGroups(groupIds));
+        return GroupResults.of(new TreeSet<>(groupIds), Subject.Group::new, deleteGroups(groupIds));
     }
 
     List<Gap> deleteGroups(Collection<String> groupIds) {
-        return AdminErrors.gaps(
+        return GroupResults.writeGaps(
                 AdminCalls.writeAndRecheck(
                         new TreeSet<>(groupIds), calls.groups()::delete, ids -> this::recheckDeletion),
-                id -> "group " + id);
+                Subject.Group::new);
     }
 
     private Recheck recheckDeletion(String groupId) {
@@ -263,7 +266,7 @@ public final class GroupChanges {
     }
 
     private List<Gap> deleteShareOffsets(String groupId, Set<TopicPartition> partitions) {
-        return AdminErrors.gaps(
+        return GroupResults.writeGaps(
                 AdminCalls.writeAndRecheck(
                         topicsOf(partitions),
                         topics -> ShareOffsets.delete(calls, groupId, topics),
@@ -272,18 +275,18 @@ public final class GroupChanges {
                                 ShareOffsets.findPartitionsWithOffsets(calls, groupId, Set.copyOf(topics)),
                                 (remaining, topic) ->
                                         Recheck.appliedIf(!topicsOf(remaining).contains(topic)))),
-                topic -> "offsets of group " + groupId + " in topic " + topic);
+                topic -> topicOffsetsSubject(groupId, topic));
     }
 
     private List<Gap> deleteConsumerOffsets(String groupId, Set<TopicPartition> partitions) {
-        return AdminErrors.gaps(
+        return GroupResults.writeGaps(
                 AdminCalls.writeAndRecheck(
                         partitions,
                         some -> calls.groups().deleteOffsets(groupId, some),
                         some -> recheck(
                                 resets.readCommits(groupId),
                                 (commits, partition) -> Recheck.appliedIf(!commits.containsKey(partition)))),
-                partition -> "committed offset of group " + groupId + " for " + partition);
+                partition -> commitSubject(groupId, partition));
     }
 
     /**
@@ -297,7 +300,8 @@ public final class GroupChanges {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public OperationResult evictMembers(String groupId, Set<String> instanceIds, String reason) {
-        return OperationResult.ofFailures(removeMembers(groupId, instanceIds, reason));
+        return GroupResults.of(
+                instanceIds, id -> memberSubject(groupId, id), removeMembers(groupId, instanceIds, reason));
     }
 
     List<Gap> removeMembers(String groupId, Set<String> instanceIds, String reason) {
@@ -305,7 +309,7 @@ public final class GroupChanges {
             // Without instance ids, Kafka would remove all members.
             return List.of();
         }
-        return AdminErrors.gaps(
+        return GroupResults.writeGaps(
                 AdminCalls.writeAndRecheck(
                         instanceIds, ids -> calls.groups().removeMembers(groupId, ids, reason), ids -> {
                             Set<String> left = describe(groupId).members().stream()
@@ -313,7 +317,7 @@ public final class GroupChanges {
                                     .collect(Collectors.toSet());
                             return id -> Recheck.appliedIf(!left.contains(id));
                         }),
-                id -> "member " + id + " of group " + groupId);
+                id -> memberSubject(groupId, id));
     }
 
     /**
@@ -325,29 +329,30 @@ public final class GroupChanges {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public OperationResult evictAllMembers(String groupId, String reason) {
-        return OperationResult.ofFailures(removeAllMembers(groupId, reason));
-    }
-
-    List<Gap> removeAllMembers(String groupId, String reason) {
-        String subject = "members of group " + groupId;
+        Subject subject = new Subject.Part("members", new Subject.Group(groupId));
+        ConsumerGroupDescription group;
         try {
-            ConsumerGroupDescription group = describe(groupId);
-            if (DescribedGroups.phase(group) == GroupPhase.DEAD) {
-                // Brokers before 4.0 describe a missing group as dead.
-                return List.of(new Gap(
-                        subject,
-                        Gap.Category.VANISHED,
-                        Reasons.typed("Group " + groupId + " not found.", GroupIdNotFoundException::new)));
-            }
-            // Kafka's client rejects the request for an empty group.
-            if (!group.members().isEmpty()) {
-                AdminCalls.writeAndRecheck(
-                        () -> calls.groups().removeAllMembers(groupId, reason),
-                        () -> Recheck.appliedIf(Collections.disjoint(memberIds(group), memberIds(describe(groupId)))));
-            }
-            return List.of();
+            group = describe(groupId);
         } catch (KafkaException e) {
-            return List.of(AdminErrors.gap(subject, e));
+            return GroupResults.ofFailures(List.of(AdminErrors.gap(subject, e)));
+        }
+        if (DescribedGroups.phase(group) == GroupPhase.DEAD) {
+            // Brokers before 4.0 describe a missing group as dead.
+            return GroupResults.ofFailures(List.of(new Gap(
+                    Gap.Category.VANISHED,
+                    Reason.of(GroupIdNotFoundException.class, subject, "Group " + groupId + " not found."))));
+        }
+        if (group.members().isEmpty()) {
+            // Kafka's client rejects the request for an empty group.
+            return GroupResults.ofFailures(List.of());
+        }
+        try {
+            AdminCalls.writeAndRecheck(
+                    () -> calls.groups().removeAllMembers(groupId, reason),
+                    () -> Recheck.appliedIf(Collections.disjoint(memberIds(group), memberIds(describe(groupId)))));
+            return GroupResults.of(List.of(subject), Function.identity(), List.of());
+        } catch (KafkaException e) {
+            return GroupResults.ofFailures(List.of(AdminErrors.writeGap(subject, e)));
         }
     }
 
@@ -362,12 +367,15 @@ public final class GroupChanges {
      */
     public OperationResult deleteCommits(String groupId, Set<TopicPartition> partitions) {
         if (partitions.isEmpty()) {
-            return OperationResult.ofFailures(List.of());
+            return GroupResults.ofFailures(List.of());
         }
         if (!resets.isShareGroup(groupId)) {
-            return OperationResult.ofFailures(deleteConsumerOffsets(groupId, partitions));
+            return GroupResults.of(
+                    partitions,
+                    partition -> commitSubject(groupId, partition),
+                    deleteConsumerOffsets(groupId, partitions));
         }
-        String subject = "offsets of share group " + groupId;
+        Subject subject = GapSubjects.shareOffsetsSubject(groupId);
         Observed<Set<TopicPartition>> withOffsets =
                 ShareOffsets.findPartitionsWithOffsets(calls, groupId, topicsOf(partitions));
         List<String> others = withOffsets.orElse(Set.of()).stream()
@@ -381,17 +389,22 @@ public final class GroupChanges {
                             + Text.named("partition", others)
                             + ". Reset the named partitions instead; or, while every partition has a leader, export the offsets"
                             + " (OffsetsCsv), call deleteOffsets, and import those to keep before a consumer starts";
-            return OperationResult.ofFailures(List.of(new Gap(subject, Gap.Category.FAILED, reason)));
+            return GroupResults.ofFailures(
+                    List.of(new Gap(Gap.Category.FAILED, Reason.of(Problem.Kind.UNSAFE, subject, reason))));
         }
         if (withOffsets.isComplete() && mayHideUnnamedOffset(partitions)) {
             String reason =
                     "not deleted, because Kafka deletes them only for whole topics, and may hide an offset in another"
                             + " partition while a share coordinator is offline. Repeat the call when every partition of"
                             + " __share_group_state has a leader, or name every partition of the topics";
-            return OperationResult.ofFailures(List.of(new Gap(subject, Gap.Category.UNREACHABLE, reason)));
+            return GroupResults.ofFailures(List.of(new Gap(subject, Gap.Category.UNREACHABLE, reason)));
         }
-        return OperationResult.ofFailures(
-                withOffsets.isComplete() ? deleteShareOffsets(groupId, partitions) : withOffsets.gaps());
+        return withOffsets.isComplete()
+                ? GroupResults.of(
+                        topicsOf(partitions),
+                        topic -> topicOffsetsSubject(groupId, topic),
+                        deleteShareOffsets(groupId, partitions))
+                : GroupResults.ofFailures(withOffsets.gaps());
     }
 
     /** Whether the topics have a partition that is not named, while an offline share coordinator can hide its start offset. */
@@ -406,5 +419,17 @@ public final class GroupChanges {
 
     private static Set<String> memberIds(ConsumerGroupDescription group) {
         return group.members().stream().map(MemberDescription::consumerId).collect(Collectors.toSet());
+    }
+
+    private static Subject topicOffsetsSubject(String groupId, String topic) {
+        return new Subject.Part("offsets of group " + groupId, "in", new Subject.Topic(topic));
+    }
+
+    private static Subject commitSubject(String groupId, TopicPartition partition) {
+        return new Subject.Part("committed offset of group " + groupId, "for", new Subject.Partition(partition));
+    }
+
+    private static Subject memberSubject(String groupId, String instanceId) {
+        return new Subject.Part("member " + instanceId, new Subject.Group(groupId));
     }
 }

@@ -8,6 +8,8 @@ import io.quorate.internal.admin.GroupCalls;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.ShareOffsets;
 import io.quorate.internal.client.ClientFeature;
+import io.quorate.internal.gap.GapSubjects;
+import io.quorate.problem.Subject;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -99,8 +101,8 @@ final class GroupCommits {
         return group.type().name().equals("SHARE");
     }
 
-    private static String subject(String groupId) {
-        return "offsets of group " + groupId;
+    private static Subject subject(String groupId) {
+        return GapSubjects.groupOffsetsSubject(groupId);
     }
 
     private static Map<TopicPartition, Commit> ofConsumers(Map<TopicPartition, OffsetAndMetadata> offsets) {

@@ -97,7 +97,7 @@ final class GroupJson {
 
     static JsonObject problem(ResetProblem problem) {
         return JsonObject.of("kind", problem.category().name())
-                .put("subject", problem.subject())
+                .put("subject", problem.subject().text())
                 .put("detail", problem.detail());
     }
 }

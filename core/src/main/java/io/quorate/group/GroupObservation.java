@@ -5,6 +5,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.gap.Observations;
 import io.quorate.internal.topic.ByPartition;
+import io.quorate.problem.Subject;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -170,7 +171,7 @@ record GroupObservation(
 
     private PartitionLag lagOfPendingCommit(TopicPartition partition) {
         return new PartitionLag.EndUnknown(new Gap(
-                "offset of group " + id() + " in " + partition,
+                new Subject.Part("offset", new Subject.GroupOffset(id(), partition)),
                 Gap.Category.FAILED,
                 "the last commit is below the log start, but a transactional commit is pending;"
                         + " records may be lost if that transaction is aborted"));

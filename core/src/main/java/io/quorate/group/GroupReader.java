@@ -9,6 +9,7 @@ import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.internal.gap.Observations;
 import io.quorate.internal.gap.UnknownGroups;
 import io.quorate.internal.topic.ByPartition;
+import io.quorate.problem.Subject;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -190,6 +191,6 @@ final class GroupReader {
 
     private static <T> Observed<T> unanswered(String groupId) {
         return Observed.unavailable(
-                new Gap("group " + groupId, Gap.Category.NOT_ASKED, "missing from the client's response"));
+                new Gap(new Subject.Group(groupId), Gap.Category.NOT_ASKED, "missing from the client's response"));
     }
 }

@@ -7,6 +7,7 @@ import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.admin.Replies;
 import io.quorate.internal.topic.ByPartition;
+import io.quorate.problem.Subject;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -38,8 +39,7 @@ final class LogRanges {
         OffsetQuery endQuery = OffsetQuery.end(isolation);
         this.endReplies = leaders.listOffsets(endQuery, partitions, answer -> answer);
         endReplies.forEach((partition, reply) -> ends.put(
-                partition,
-                () -> reply.map(ListOffsetsResultInfo::offset).observed(() -> endQuery.subjectPrefix() + partition)));
+                partition, () -> reply.map(ListOffsetsResultInfo::offset).observed(() -> endQuery.subject(partition))));
         this.highWatermarks =
                 isolation == IsolationLevel.READ_UNCOMMITTED ? ends : OffsetQuery.END.send(leaders, partitions);
     }
@@ -72,7 +72,7 @@ final class LogRanges {
     Map<TopicPartition, Integer> leaderEpochs() {
         Map<TopicPartition, Integer> epochs = new HashMap<>();
         endReplies
-                .observed(TopicPartition::toString)
+                .observed(Subject.Partition::new)
                 .orElse(Map.of())
                 .forEach((partition, end) -> end.leaderEpoch().ifPresent(epoch -> epochs.put(partition, epoch)));
         return epochs;

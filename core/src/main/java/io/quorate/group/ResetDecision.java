@@ -3,9 +3,9 @@ package io.quorate.group;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.ByPartition;
+import io.quorate.problem.Subject;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,14 +56,11 @@ final class ResetDecision {
         ResetDecision decision = new ResetDecision(request, observed, inFuture);
         decision.addGroupProblems();
         if (observed.commits().value().isEmpty()) {
-            decision.addProblem(
-                    ResetProblem.Category.UNREADABLE,
-                    "committed offsets of group " + request.groupId(),
-                    observed.commits().gaps().getFirst().describe());
+            decision.addUnreadableCommits();
         } else if (observed.logs().isEmpty()) {
             decision.addProblem(
                     ResetProblem.Category.NOTHING_MEANT,
-                    "group " + request.groupId(),
+                    new Subject.Group(request.groupId()),
                     decision.whyNothingIsSelected() + "; name the topics or partitions in the request");
         } else {
             observed.logs().keySet().stream().sorted(ByPartition.ORDER).forEach(decision::planPartition);
@@ -106,10 +103,7 @@ final class ResetDecision {
         decision.addGroupProblems();
         Map<TopicPartition, Long> commits = observed.commits().orElse(Map.of());
         if (observed.commits().value().isEmpty()) {
-            decision.addProblem(
-                    ResetProblem.Category.UNREADABLE,
-                    "committed offsets of group " + plan.request().groupId(),
-                    observed.commits().gaps().getFirst().describe());
+            decision.addUnreadableCommits();
             return decision.problems;
         }
         for (OffsetChange change : plan.changes()) {
@@ -118,7 +112,7 @@ final class ResetDecision {
             if (!now.equals(planned)) {
                 decision.addProblem(
                         ResetProblem.Category.MOVED_SINCE,
-                        change.partition().toString(),
+                        new Subject.Partition(change.partition()),
                         "its committed offset has changed from " + describeOffset(planned) + " to "
                                 + describeOffset(now) + "; plan again");
             }
@@ -131,7 +125,7 @@ final class ResetDecision {
                             .isPresent()) {
                 decision.addProblem(
                         ResetProblem.Category.MOVED_SINCE,
-                        change.partition().toString(),
+                        new Subject.Partition(change.partition()),
                         "the group has acknowledged more records since the plan was made; plan again");
             }
             log.filter(range -> change.to() < range.start() || change.to() > range.end())
@@ -159,7 +153,7 @@ final class ResetDecision {
                 .filter(range -> commit.orElse(range.end()) + range.acknowledged() > range.start())
                 .ifPresent(range -> addProblem(
                         ResetProblem.Category.MOVED_SINCE,
-                        partition.toString(),
+                        new Subject.Partition(partition),
                         "it was added after the plan was made, so the reset of the whole topic would miss its records;"
                                 + " plan again"));
     }
@@ -172,18 +166,25 @@ final class ResetDecision {
         return offset.isPresent() ? String.valueOf(offset.getAsLong()) : "none";
     }
 
-    private void addProblem(ResetProblem.Category kind, String subject, String detail) {
-        problems.add(new ResetProblem(kind, subject, detail));
+    private void addProblem(ResetProblem.Category category, Subject subject, String detail) {
+        problems.add(ResetProblem.of(category, subject, detail));
+    }
+
+    private void addUnreadable(Subject subject, Gap gap) {
+        problems.add(ResetProblem.unreadable(gap, subject, gap.describe()));
+    }
+
+    private void addUnreadableCommits() {
+        addUnreadable(
+                new Subject.Part("committed offsets", new Subject.Group(request.groupId())),
+                observed.commits().gaps().getFirst());
     }
 
     private void addGroupProblems() {
-        String subject = "group " + request.groupId();
+        Subject subject = new Subject.Group(request.groupId());
         Observed<Optional<ResetObservation.Standing>> group = observed.group();
         if (group.value().isEmpty()) {
-            addProblem(
-                    ResetProblem.Category.UNREADABLE,
-                    subject,
-                    group.gaps().getFirst().describe());
+            addUnreadable(subject, group.gaps().getFirst());
             return;
         }
         Optional<ResetObservation.Standing> standing = group.value().get();
@@ -210,21 +211,21 @@ final class ResetDecision {
 
     private Optional<ResetObservation.Range> rangeOrAddProblem(TopicPartition partition) {
         Observed<ResetObservation.Range> log = observed.logs().get(partition);
-        if (log == null || log.value().isEmpty()) {
-            addProblem(
-                    ResetProblem.Category.UNREADABLE,
-                    partition.toString(),
-                    log == null
-                            ? "its log offsets were not requested"
-                            : describeUnreadableLog(log.gaps().getFirst()));
+        Subject subject = new Subject.Partition(partition);
+        if (log == null) {
+            addProblem(ResetProblem.Category.UNREADABLE, subject, "its log offsets were not requested");
             return Optional.empty();
+        }
+        if (log.value().isEmpty()) {
+            Gap gap = log.gaps().getFirst();
+            problems.add(ResetProblem.unreadable(gap, subject, describeUnreadableLog(gap)));
         }
         return log.value();
     }
 
     /** Kafka says "This server does not host this topic-partition" for a misspelt topic. */
     private static String describeUnreadableLog(Gap gap) {
-        String text = gap.describe()
+        return gap.describe()
                 + switch (gap.category()) {
                     case VANISHED -> "; check that the topic and the partition exist";
                     case UNREACHABLE ->
@@ -232,7 +233,6 @@ final class ResetDecision {
                                 + " allowUncheckedOffsets()";
                     default -> "";
                 };
-        return Reasons.from(text, gap.cause());
     }
 
     /**
@@ -297,7 +297,7 @@ final class ResetDecision {
     private void addOutOfRangeProblem(TopicPartition partition, long wanted, ResetObservation.Range range) {
         addProblem(
                 ResetProblem.Category.OUT_OF_RANGE,
-                partition.toString(),
+                new Subject.Partition(partition),
                 "offset " + wanted + " is outside the log (" + range.start() + " to " + range.end()
                         + "); choose another offset, or use OutOfRange.CLAMP");
     }
@@ -320,7 +320,7 @@ final class ResetDecision {
         if (offset == null) {
             addProblem(
                     ResetProblem.Category.NO_COMMIT,
-                    partition.toString(),
+                    new Subject.Partition(partition),
                     "the target has no offset for this partition; remove it from the request");
         }
         return Optional.ofNullable(offset);
@@ -330,7 +330,7 @@ final class ResetDecision {
         if (from.isEmpty()) {
             addProblem(
                     ResetProblem.Category.NO_COMMIT,
-                    partition.toString(),
+                    new Subject.Partition(partition),
                     "there is no committed offset to start from; remove the partition from the request, or reset it"
                             + " to earliest or latest");
             return Optional.empty();
@@ -343,23 +343,24 @@ final class ResetDecision {
 
     private Optional<Long> resolveTime(TopicPartition partition, OptionalLong from, ResetObservation.Range range) {
         Observed<Long> found = observed.atTime().get(partition);
-        if (found == null || found.value().isEmpty()) {
-            addProblem(
-                    ResetProblem.Category.UNREADABLE,
-                    partition.toString(),
-                    found == null
-                            ? "the offset for the timestamp was not requested"
-                            : found.gaps().getFirst().describe());
+        Subject subject = new Subject.Partition(partition);
+        if (found == null) {
+            addProblem(ResetProblem.Category.UNREADABLE, subject, "the offset for the timestamp was not requested");
+            return Optional.empty();
+        }
+        if (found.value().isEmpty()) {
+            addUnreadable(subject, found.gaps().getFirst());
             return Optional.empty();
         }
         // UNSUPPORTED means that the lookup found no record with a timestamp.
         if (found.gaps().stream().anyMatch(gap -> gap.category() == Gap.Category.UNSUPPORTED)
                 && request.outOfRange() == ResetRequest.OutOfRange.REFUSE) {
-            addProblem(
-                    ResetProblem.Category.UNREADABLE,
-                    partition.toString(),
-                    found.gaps().getFirst().cause() + ", so the age of its records is unknown; reset it to an offset,"
-                            + " earliest or latest, or use OutOfRange.CLAMP to reread its whole log");
+            Gap gap = found.gaps().getFirst();
+            problems.add(ResetProblem.unreadable(
+                    gap,
+                    subject,
+                    gap.cause() + ", so the age of its records is unknown; reset it to an offset,"
+                            + " earliest or latest, or use OutOfRange.CLAMP to reread itswhole log"));
             return Optional.empty();
         }
         long offset = found.value().get();
@@ -379,7 +380,7 @@ final class ResetDecision {
         }
         addProblem(
                 ResetProblem.Category.AFTER_LAST_RECORD,
-                partition.toString(),
+                new Subject.Partition(partition),
                 inFuture
                         ? "the timestamp is in the future; correct it, reset to latest, or use OutOfRange.CLAMP"
                         : "every record is older than the timestamp, so unread records would be skipped; reset to latest,"

@@ -5,6 +5,8 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.PlanOrigin;
 import io.quorate.internal.planning.ClusterMismatch;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,23 +37,23 @@ final class ResetOrigin {
             return unreadable(observed);
         }
         PlanOrigin now = observed.value().get();
-        Optional<String> mismatch = ClusterMismatch.find(planned.clusterId(), now.clusterId());
+        Optional<Reason> mismatch = ClusterMismatch.findProblem(planned.clusterId(), now.clusterId());
         if (mismatch.isPresent()) {
-            return List.of(new ResetProblem(ResetProblem.Category.MOVED_SINCE, "cluster", mismatch.get()));
+            return List.of(new ResetProblem(
+                    ResetProblem.Category.MOVED_SINCE, mismatch.get().about(new Subject.Other("cluster"))));
         }
         return planned.topicIds().entrySet().stream()
                 .filter(topic -> !topic.getValue().equals(now.topicIds().get(topic.getKey())))
-                .map(topic -> new ResetProblem(
+                .map(topic -> ResetProblem.of(
                         ResetProblem.Category.MOVED_SINCE,
-                        "topic " + topic.getKey(),
+                        new Subject.Topic(topic.getKey()),
                         "it was deleted or recreated after the plan was made; plan again"))
                 .toList();
     }
 
     static List<ResetProblem> unreadable(Observed<?> observed) {
         return observed.gaps().stream()
-                .map(gap -> new ResetProblem(
-                        ResetProblem.Category.UNREADABLE, gap.subject().text(), gap.cause()))
+                .map(gap -> ResetProblem.unreadable(gap, gap.subject(), gap.cause()))
                 .toList();
     }
 }

@@ -7,6 +7,9 @@ import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.text.Repeats;
 import io.quorate.problem.Finding;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.result.AbstractPlan;
 import java.util.List;
 import java.util.SortedMap;
@@ -21,14 +24,14 @@ public final class ResetPlan extends AbstractPlan {
     private final ResetBasis basis;
     private final List<OffsetChange> changes;
     private final List<ResetProblem> problems;
-    private final List<String> notes;
+    private final List<ResetNote> notes;
 
     ResetPlan(
             ResetRequest request,
             ResetBasis basis,
             List<OffsetChange> changes,
             List<ResetProblem> problems,
-            List<String> notes) {
+            List<ResetNote> notes) {
         this.request = request;
         this.basis = basis;
         this.changes = List.copyOf(changes);
@@ -53,7 +56,25 @@ public final class ResetPlan extends AbstractPlan {
 
     /** {@return human-readable caveats, which do not prevent the reset} */
     public List<String> notes() {
+        return notes.stream().map(ResetNote::text).toList();
+    }
+
+    List<ResetNote> typedNotes() {
         return notes;
+    }
+
+    /** {@return the commits and records that planning could not read, and the offsets that it could not compare with their logs} */
+    @Override
+    public List<Problem> unverified() {
+        Stream<Reason> unchecked = changes.stream()
+                .filter(change -> change.logEnd() < 0)
+                .map(change -> Reason.of(
+                        Problem.Kind.UNREACHABLE,
+                        new Subject.Partition(change.partition()),
+                        change.partition() + ": its log could not be read, so offset " + change.to()
+                                + " may be outside it"));
+        return Stream.<Problem>concat(notes.stream().flatMap(note -> note.unverified().stream()), unchecked)
+                .toList();
     }
 
     /**
@@ -83,7 +104,7 @@ public final class ResetPlan extends AbstractPlan {
                         one -> one.skipped() + one.readAgain(),
                         OffsetChange::describe)
                 .forEach(line -> text.append("  ").append(line).append('\n'));
-        notes.forEach(note -> text.append("  note: ").append(note).append('\n'));
+        notes().forEach(note -> text.append("  note: ").append(note).append('\n'));
         long skipped = changes.stream().mapToLong(OffsetChange::skipped).sum();
         long again = changes.stream().mapToLong(OffsetChange::readAgain).sum();
         return text.append("  total: skips ")
@@ -106,7 +127,7 @@ public final class ResetPlan extends AbstractPlan {
 
     @Override
     public List<Finding> findings() {
-        return Stream.<Finding>concat(problems.stream(), Finding.of(List.of(), notes).stream())
+        return Stream.<Finding>concat(problems.stream(), Finding.of(List.of(), notes()).stream())
                 .toList();
     }
 

@@ -1,16 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
-import io.quorate.error.OutdatedPlanException;
-import io.quorate.internal.text.Reasons;
+import io.quorate.cluster.Gap;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
-import io.quorate.problem.StoredSubjects;
 import io.quorate.problem.Subject;
 import java.util.Optional;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.common.errors.RebalanceInProgressException;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
 
 /**
  * A reason why an offset reset was refused or failed.
@@ -27,8 +30,6 @@ public record ResetProblem(Category category, Reason reason) implements Problem 
         GROUP_MISSING,
         /** The group has active members, which would ignore or overwrite the new offsets. */
         GROUP_NOT_EMPTY,
-        /** The group does not consume partitions, or this kafka-clients version cannot alter the offsets of its group type. */
-        WRONG_TYPE,
         /** The requested offset is outside the range of the partition's log. */
         OUT_OF_RANGE,
         /** The requested time is in the future, or after the last record of every partition. */
@@ -77,24 +78,36 @@ public record ResetProblem(Category category, Reason reason) implements Problem 
         return subject() + ": " + detail();
     }
 
-    /** BRIDGE. */
-    public ResetProblem(Category category, String subject, String detail) {
-        this(
+    /** A problem that Quorate has found by itself, whose kind follows from its category. */
+    static ResetProblem of(Category category, Subject subject, String detail) {
+        return new ResetProblem(
                 category,
-                Reasons.toProblem(
-                        StoredSubjects.parse(subject),
-                        switch (category) {
-                            case GROUP_MISSING -> Reasons.typed(detail, GroupIdNotFoundException::new);
-                            case GROUP_NOT_EMPTY -> Reasons.typed(detail, GroupNotEmptyException::new);
-                            case OUT_OF_RANGE, AFTER_LAST_RECORD ->
-                                Reasons.typed(detail, OffsetOutOfRangeException::new);
-                            case MOVED_SINCE -> Reasons.typed(detail, OutdatedPlanException::new);
-                            default -> detail;
-                        }));
+                switch (category) {
+                    case GROUP_MISSING -> Reason.of(GroupIdNotFoundException.class, subject, detail);
+                    case GROUP_NOT_EMPTY -> Reason.of(GroupNotEmptyException.class, subject, detail);
+                    case OUT_OF_RANGE, AFTER_LAST_RECORD -> Reason.of(OffsetOutOfRangeException.class, subject, detail);
+                    case MOVED_SINCE -> Reason.outdated(subject, detail);
+                    case NO_COMMIT, NOTHING_MEANT -> Reason.of(Kind.INVALID, subject, detail);
+                    case UNREADABLE, NOT_WRITTEN -> Reason.of(Kind.FAILED, subject, detail);
+                });
+    }
+
+    /** A problem with the kind of the gap that has caused it. */
+    static ResetProblem unreadable(Gap gap, Subject subject, String detail) {
+        return new ResetProblem(Category.UNREADABLE, gap.withMessage(detail).about(subject));
+    }
+
+    static ResetProblem notWritten(TopicPartition partition, KafkaException error) {
+        Reason reason = AdminErrors.writeProblem(new Subject.Partition(partition), error);
+        // A coordinator answers so if a consumer has joined since the group was checked.
+        Throwable answer = AdminErrors.unwrap(error);
+        boolean hasMembers =
+                answer instanceof UnknownMemberIdException || answer instanceof RebalanceInProgressException;
+        return new ResetProblem(Category.NOT_WRITTEN, hasMembers ? reason.withKind(Kind.CONFLICT) : reason);
     }
 
     /** {@return one human-readable line} */
     public String describe() {
-        return Reasons.carry(withMessage(category + " " + message())); // BRIDGE
+        return category + " " + message();
     }
 }

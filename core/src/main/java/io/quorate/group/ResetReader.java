@@ -9,6 +9,7 @@ import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.internal.client.ClientFeature;
 import io.quorate.internal.context.FeatureContext;
+import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.gap.Observations;
 import io.quorate.internal.records.PrecedingRecords;
 import io.quorate.internal.topic.ByPartition;
@@ -16,6 +17,7 @@ import io.quorate.internal.topic.RecordTime;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
+import io.quorate.problem.Subject;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -395,8 +397,8 @@ final class ResetReader {
         }
         Observed<GroupDescription> described = descriptions.getOrDefault(
                 groupId,
-                Observed.unavailable(
-                        new Gap("group " + groupId, Gap.Category.NOT_ASKED, "missing from the client's response")));
+                Observed.unavailable(new Gap(
+                        new Subject.Group(groupId), Gap.Category.NOT_ASKED, "missing from the client's response")));
         return described
                 .value()
                 .map(one -> Observed.present(Optional.of(new ResetObservation.Standing(
@@ -438,7 +440,8 @@ final class ResetReader {
             Optional<KafkaException> offline =
                     group.phase() == GroupPhase.DEAD ? calls.groups().errorIfCoordinatorOffline(id) : Optional.empty();
             offline.ifPresentOrElse(
-                    error -> positions.put(id, Observed.unavailable(AdminErrors.gap("offsets of group " + id, error))),
+                    error -> positions.put(
+                            id, Observed.unavailable(AdminErrors.gap(GapSubjects.groupOffsetsSubject(id), error))),
                     () -> reachable.put(id, group));
         }
         new GroupCommits(calls).ask(reachable).forEach((id, reply) -> positions.put(id, reply.get()));

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group;
 
-import io.quorate.internal.admin.AdminErrors;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
 import io.quorate.result.OperationResult;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -30,18 +29,27 @@ public record ResetResult(ResetPlan plan, List<OffsetChange> applied, List<Reset
         return problems.isEmpty();
     }
 
+    @Override
+    public Changed changed() {
+        return Changed.of(applied.size(), problems);
+    }
+
+    @Override
+    public List<Problem> unverified() {
+        return plan.unverified();
+    }
+
     /** {@return human-readable text with the number of partitions reset and a line for each problem} */
     @Override
     public String describe() {
         long unknown = problems.stream()
-                .filter(problem -> problem.detail().contains(AdminErrors.MAY_STILL_APPLY))
+                .filter(problem -> problem.kind() == Problem.Kind.OUTCOME_UNKNOWN)
                 .count();
-        String text = "Reset " + applied.size() + " of "
+        return "Reset" + applied.size() + " of "
                 + Text.count(plan.changes().size(), "partition") + " of group "
                 + plan.request().groupId() + (unknown == 0 ? "" : "; " + unknown + " more may still be reset")
                 + String.join("", Repeats.similar(problems, ResetProblem::subject, one -> "\n  " + one.describe()))
                 + plan.notes().stream().map(note -> "\n  note: " + note).collect(Collectors.joining());
-        return Reasons.from(text, problems.stream().map(ResetProblem::describe));
     }
 
     /**
@@ -51,16 +59,5 @@ public record ResetResult(ResetPlan plan, List<OffsetChange> applied, List<Reset
     @Override
     public String toJson() {
         return GroupJson.result(this);
-    }
-
-    /**
-     * Throws unless all offsets were written.
-     *
-     * @throws GroupResetException if the reset is incomplete; its message lists all reasons
-     */
-    public void throwIfIncomplete() {
-        if (!isSuccess()) {
-            throw new GroupResetException(this);
-        }
     }
 }

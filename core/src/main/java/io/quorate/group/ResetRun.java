@@ -3,7 +3,6 @@ package io.quorate.group;
 
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
-import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.PlanOrigin;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.ShareOffsets;
@@ -74,7 +73,7 @@ final class ResetRun {
                 plan.basis().withOrigin(origin.value()),
                 plan.changes(),
                 plan.isExecutable() ? ResetOrigin.unreadable(origin) : plan.problems(),
-                plan.notes());
+                plan.typedNotes());
     }
 
     List<ResetPlan> planAll(ResetTarget target) {
@@ -197,8 +196,7 @@ final class ResetRun {
                     return Recheck.fromAppliedOrUnchanged(now == change.to() && !unproven, unchanged);
                 }));
         List<ResetProblem> problems = new ArrayList<>();
-        failures.forEach((change, error) -> problems.add(new ResetProblem(
-                ResetProblem.Category.NOT_WRITTEN, change.partition().toString(), AdminErrors.reason(error))));
+        failures.forEach((change, error) -> problems.add(ResetProblem.notWritten(change.partition(), error)));
         return new ResetResult(
                 plan,
                 plan.changes().stream()

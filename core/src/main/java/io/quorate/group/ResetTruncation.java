@@ -7,8 +7,10 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.records.EpochBoundary;
 import io.quorate.internal.records.TruncationSearch;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.topic.ByPartition;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -58,7 +60,11 @@ final class ResetTruncation {
             }
         }
         return new ResetPlan(
-                plan.request(), plan.basis().withLeaderEpochs(epochs), plan.changes(), plan.problems(), plan.notes());
+                plan.request(),
+                plan.basis().withLeaderEpochs(epochs),
+                plan.changes(),
+                plan.problems(),
+                plan.typedNotes());
     }
 
     /**
@@ -101,10 +107,8 @@ final class ResetTruncation {
                     requireNonNull(searches.get(log))
                             .boundary()
                             .objectionTo(target)
-                            .ifPresent(reason -> problems.add(new ResetProblem(
-                                    ResetProblem.Category.MOVED_SINCE,
-                                    log.partition().toString(),
-                                    Reasons.carry(reason))));
+                            .ifPresent(reason ->
+                                    problems.add(new ResetProblem(ResetProblem.Category.MOVED_SINCE, reason)));
                 }
             });
             return problems;
@@ -134,10 +138,13 @@ final class ResetTruncation {
                         .map(PlannedLog::partition)
                         .filter(unreachableLogs::contains)
                         .sorted(ByPartition.ORDER)
-                        .map(partition -> new ResetProblem(
-                                ResetProblem.Category.UNREADABLE,
-                                partition.toString(),
-                                "its log could not be checked for newer records; try again when its leader responds"))
+                        .map(
+                                partition -> new ResetProblem(
+                                        ResetProblem.Category.UNREADABLE,
+                                        Reason.of(
+                                                Problem.Kind.UNREACHABLE,
+                                                new Subject.Partition(partition),
+                                                "its logcould not be checked for newer records; try again when its leaderresponds")))
                         .toList();
     }
 
@@ -163,7 +170,7 @@ final class ResetTruncation {
                                 partitions,
                                 end -> new LogEnd(
                                         end.offset(), end.leaderEpoch().orElse(-1)))
-                        .observed(TopicPartition::toString)
+                        .observed(Subject.Partition::new)
                         .orElse(Map.of());
     }
 }

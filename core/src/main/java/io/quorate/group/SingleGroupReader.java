@@ -7,9 +7,10 @@ import io.quorate.error.ClusterReadException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.internal.context.FeatureContext;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.internal.text.TextTable;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -48,11 +49,11 @@ final class SingleGroupReader {
                     Stream.concat(commitGaps.stream(), listed.gaps().stream().filter(gap -> !gap.needsNewerClient()))
                             .findFirst()
                             .orElse(new Gap(
-                                    "group " + groupId,
                                     Gap.Category.VANISHED,
-                                    Reasons.typed(
-                                            "it does not exist; check the name and the cluster",
-                                            GroupIdNotFoundException::new))));
+                                    Reason.of(
+                                            GroupIdNotFoundException.class,
+                                            new Subject.Group(groupId),
+                                            "it does not exist; check the name and the cluster"))));
         }
         Observed<Map<String, ConsumerGroup>> read =
                 reader.read(Map.of(groupId, group), List.of(), calls.leaders(List.of()));

@@ -103,7 +103,8 @@ final class StoredReset {
                 new ResetBasis(Optional.of(origin), acknowledged, partitionCounts, leaderEpochs, json.awaitsStop()),
                 changes,
                 List.of(),
-                json.get("notes").list(JsonTree::text));
+                json.get("notes")
+                        .list(note -> ResetNotes.parse(json.get("groupId").text(), note.text())));
     }
 
     private static boolean followsLogStart(ResetRequest request) {
@@ -124,7 +125,7 @@ final class StoredReset {
                                 change.partition(), change.from(), log.start(), log.start(), log.end()))
                         .orElse(change))
                 .toList();
-        return new ResetPlan(plan.request(), plan.basis(), changes, plan.problems(), plan.notes());
+        return new ResetPlan(plan.request(), plan.basis(), changes, plan.problems(), plan.typedNotes());
     }
 
     /** Adjusts a plan that was stored while its group had members, so that each change starts at the offset where the group has stopped. */
@@ -132,7 +133,7 @@ final class StoredReset {
         boolean rewinds = plan.changes().stream().anyMatch(change -> change.readAgain() > 0);
         boolean skips = plan.changes().stream().anyMatch(change -> change.skipped() > 0);
         List<OffsetChange> changes = new ArrayList<>();
-        List<String> notes = new ArrayList<>(plan.notes());
+        List<ResetNote> notes = new ArrayList<>(plan.typedNotes());
         Map<TopicPartition, Long> acknowledged = new HashMap<>();
         for (OffsetChange change : plan.changes()) {
             TopicPartition partition = change.partition();
@@ -149,7 +150,7 @@ final class StoredReset {
                 acknowledged.put(partition, plan.basis().acknowledged(partition));
             } else if (isPastTarget) {
                 // The plan only skips records, and the group is already past the target: do not rewind it.
-                notes.add(partition + " stays at " + commit + ": the group has read past " + change.to());
+                notes.add(ResetNote.of(partition + " stays at " + commit + ": the group has read past " + change.to()));
             } else {
                 changes.add(new OffsetChange(
                         partition,
@@ -166,7 +167,7 @@ final class StoredReset {
             Set<String> topics = planned.stream().map(TopicPartition::topic).collect(Collectors.toSet());
             observed.commits().orElse(Map.of()).forEach((partition, commit) -> {
                 if (topics.contains(partition.topic()) && !planned.contains(partition)) {
-                    notes.add(partition + " stays at " + commit + ": the plan does not include it");
+                    notes.add(ResetNote.of(partition + " stays at " + commit + ": the plan does not include it"));
                 }
             });
         }

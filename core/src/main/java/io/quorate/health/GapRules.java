@@ -8,6 +8,7 @@ import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.gap.FailedLogins;
 import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.gap.ZooKeeperMode;
+import io.quorate.problem.Subject;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -107,11 +108,10 @@ final class GapRules {
         if (!denied.isEmpty()) {
             String uncapped =
                     state.minIsr().isCapped() ? "" : ", or before Kafka 3.7 if it exceeds the replication factor";
-            notVisible.add(new Gap(
-                    "min.insync.replicas, which needs DESCRIBE_CONFIGS on the topic and matters once a replica is out of sync"
-                            + uncapped,
-                    Gap.Category.DENIED,
-                    denied.getFirst().cause()));
+            notVisible.add(denied.getFirst()
+                    .about(new Subject.Other(
+                            "min.insync.replicas, whichneeds DESCRIBE_CONFIGS on the topic and matters once a replica is out of sync"
+                                    + uncapped)));
             notVisible.addAll(denied);
             noted.addAll(denied);
         }
@@ -185,12 +185,12 @@ final class GapRules {
         boolean partial = visibility.status() == TopicVisibility.Status.PARTIAL;
         boolean uncheckable = gap.category() == Gap.Category.UNSUPPORTED || !policy.isRequired(HealthSection.LOG_DIRS);
         if (policy.visibleTopicsOnly() || (!partial && uncheckable)) {
-            notVisible.add(new Gap(
-                    partial
-                            ? "hidden topics: the topic list is partial"
-                            : "any hidden topics: the topic list is unverified, and assumeAllTopicsVisible() is not set",
-                    gap.category(),
-                    gap.cause()));
+            notVisible.add(
+                    gap.about(
+                            new Subject.Other(
+                                    partial
+                                            ? "hidden topics: the topic list is partial"
+                                            : "any hidden topics: the topic list is unverified, and assumeAllTopicsVisible() isnot set")));
         } else {
             add(HealthSection.TOPICS, gap);
         }

@@ -2,11 +2,11 @@
 package io.quorate.health;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.gap.DiagnosedGap;
 import io.quorate.internal.gap.FailedLogins;
 import io.quorate.internal.gap.ZooKeeperMode;
 import io.quorate.internal.text.Text;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,7 +30,7 @@ public sealed interface SightFinding extends HealthFinding {
 
         @Override
         public String message() {
-            return DiagnosedGap.diagnosisIn(gap)
+            return gap.diagnosis()
                     .map(found -> "Cannot connect. " + found.summary())
                     .orElse((FailedLogins.isFailedLogin(gap) ? "The login failed (" : "No broker responded (")
                             + gap.category() + ": " + gap.cause() + ").");
@@ -48,8 +48,8 @@ public sealed interface SightFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            return DiagnosedGap.diagnosisIn(gap)
-                    .map(DiagnosedGap::remedy)
+            return gap.diagnosis()
+                    .map(Gap.Diagnosis::remedy)
                     .orElse(
                             FailedLogins.isFailedLogin(gap)
                                     ? FailedLogins.REMEDY_SENTENCES
@@ -85,14 +85,14 @@ public sealed interface SightFinding extends HealthFinding {
             return "Could not read: "
                     + Text.list(gaps.stream()
                             .map(gap -> FindingPhrases.truncate(
-                                    DiagnosedGap.withoutDiagnosis(gap).describe()))
+                                    gap.withDiagnosis(Optional.empty()).describe()))
                             .toList())
                     + "."
                     + diagnoses().map(found -> " " + found.summary()).distinct().collect(Collectors.joining());
         }
 
-        private Stream<DiagnosedGap> diagnoses() {
-            return gaps.stream().flatMap(gap -> DiagnosedGap.diagnosisIn(gap).stream());
+        private Stream<Gap.Diagnosis> diagnoses() {
+            return gaps.stream().flatMap(gap -> gap.diagnosis().stream());
         }
 
         @Override
@@ -108,8 +108,8 @@ public sealed interface SightFinding extends HealthFinding {
         @Override
         public String remedy() {
             return gaps.stream()
-                    .map(gap -> DiagnosedGap.diagnosisIn(gap)
-                            .map(DiagnosedGap::remedy)
+                    .map(gap -> gap.diagnosis()
+                            .map(Gap.Diagnosis::remedy)
                             .orElseGet(() -> FailedLogins.isFailedLogin(gap)
                                     ? FailedLogins.REMEDY_SENTENCES
                                     : remedy(gap.category())))

@@ -10,6 +10,7 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ClusterCalls;
 import io.quorate.internal.admin.Reply;
 import io.quorate.internal.client.ClientFeature;
+import io.quorate.internal.gap.GapSubjects;
 import java.util.List;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
@@ -20,7 +21,6 @@ import org.apache.kafka.common.Node;
  */
 final class BrokerReader {
     private static final String SUBJECT = "brokers";
-    private static final String FENCED = "fenced brokers";
 
     private final AdminCalls calls;
 
@@ -46,7 +46,7 @@ final class BrokerReader {
             return read(calls.cluster().describeWithFenced(), List.of());
         } catch (KafkaException e) {
             if (AdminErrors.classify(e) == AdminErrors.Kind.UNSUPPORTED) {
-                return read(calls.cluster().describe(), List.of(AdminErrors.gap(FENCED, e)));
+                return read(calls.cluster().describe(), List.of(AdminErrors.gap(GapSubjects.FENCED_BROKERS, e)));
             }
             // This is how the client reports that a controller cannot list fenced brokers.
             if (e.getCause() instanceof IllegalArgumentException
@@ -60,7 +60,9 @@ final class BrokerReader {
     private Registered readWithoutFenced() {
         return calls.cluster().isControllerEndpoint()
                 ? ofController()
-                : read(calls.cluster().describe(), List.of(ClientFeature.FENCED_BROKERS.gap(FENCED)));
+                : read(
+                        calls.cluster().describe(),
+                        List.of(ClientFeature.FENCED_BROKERS.gap(GapSubjects.FENCED_BROKERS)));
     }
 
     /** Returns only the cluster id, because the nodes that a controller lists are controllers, not brokers. */

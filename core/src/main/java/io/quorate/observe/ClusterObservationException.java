@@ -3,7 +3,8 @@ package io.quorate.observe;
 
 import io.quorate.cluster.Gap;
 import io.quorate.error.KafkaOperationException;
-import io.quorate.internal.gap.DiagnosedGap;
+import java.util.List;
+import java.util.Optional;
 
 /** Thrown if a cluster cannot be observed because no broker responded. */
 public final class ClusterObservationException extends KafkaOperationException {
@@ -14,19 +15,23 @@ public final class ClusterObservationException extends KafkaOperationException {
     ClusterObservationException(Gap gap, Throwable cause) {
         super(
                 "Could not read the cluster: " + gap.describe()
-                        + (DiagnosedGap.diagnosisIn(gap).isPresent()
+                        + (gap.diagnosis().isPresent()
                                 ? ""
                                 : ". Check bootstrap.servers, the security settings and that a broker is running."),
+                List.of(gap),
                 cause);
         this.gap = gap;
     }
 
     private ClusterObservationException(ClusterObservationException failure, ConnectionDiagnosis diagnosis) {
+        Gap diagnosed =
+                failure.gap.withDiagnosis(Optional.of(new Gap.Diagnosis(diagnosis.summary(), diagnosis.remedy())));
         super(
                 "Could not read the cluster: "
-                        + DiagnosedGap.withoutDiagnosis(failure.gap).describe() + ".\n" + diagnosis.describe(),
+                        + failure.gap.withDiagnosis(Optional.empty()).describe() + ".\n" + diagnosis.describe(),
+                List.of(diagnosed),
                 failure.getCause());
-        this.gap = new DiagnosedGap(diagnosis.summary(), diagnosis.remedy()).addTo(failure.gap);
+        this.gap = diagnosed;
     }
 
     /**

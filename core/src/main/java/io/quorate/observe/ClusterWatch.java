@@ -5,12 +5,18 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.ClusterState;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.poll.Poller;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.time.Time;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Waits until a cluster meets a condition. The watch polls the cluster, and reports the unmet conditions if the timeout expires. If the
@@ -100,23 +106,38 @@ public final class ClusterWatch {
         if (result.isMet()) {
             return result.last().state().orElseThrow();
         }
-        List<String> missing = result.last().missing();
+        List<Problem> missing = result.last().missing();
         throw new ConditionNotMetException(
                 timeout,
                 missing.isEmpty()
-                        ? List.of("the condition held for only " + result.metInARow() + " of " + polls
-                                + " consecutive polls")
+                        ? List.of(unmet("the condition heldfor only " + result.metInARow() + " of " + polls
+                                + " consecutivepolls"))
                         : missing);
     }
 
-    private record Poll(Optional<ClusterState> state, List<String> missing) {}
+    private record Poll(Optional<ClusterState> state, List<Problem> missing) {}
 
     private Poll poll(ClusterCondition condition) {
         try {
             ClusterState state = observer.get();
-            return new Poll(Optional.of(state), condition.missing(state));
+            // A condition answers in sentences. If one is the description of a gap, the gap says why the condition is
+            // unmet.
+            Map<String, Problem> gaps = new HashMap<>();
+            Stream.of(state.brokers(), state.topics(), state.quorum(), state.reassignments())
+                    .flatMap(section -> section.gaps().stream())
+                    .forEach(gap -> gaps.put(gap.describe(), gap));
+            state.topicVisibility().gap().ifPresent(gap -> gaps.put(gap.describe(), gap));
+            return new Poll(
+                    Optional.of(state),
+                    condition.missing(state).stream()
+                            .map(sentence -> gaps.getOrDefault(sentence, unmet(sentence)))
+                            .toList());
         } catch (ClusterObservationException e) {
-            return new Poll(Optional.empty(), List.of(e.gap().describe()));
+            return new Poll(Optional.empty(), List.of(e.gap()));
         }
+    }
+
+    private static Problem unmet(String sentence) {
+        return Reason.of(Problem.Kind.FAILED, new Subject.Cluster(), sentence);
     }
 }

@@ -2,8 +2,8 @@
 package io.quorate.observe;
 
 import io.quorate.error.KafkaOperationException;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,14 +16,12 @@ public final class ConditionNotMetException extends KafkaOperationException {
     /** The conditions that were unmet at the last poll. */
     private final ArrayList<String> missing;
 
-    ConditionNotMetException(Duration timeout, List<String> missing) {
+    ConditionNotMetException(Duration timeout, List<Problem> unmet) {
+        List<String> missing = unmet.stream().map(Problem::message).toList();
         super(
-                Reasons.from(
-                        "Timed out after " + Text.duration(timeout) + " waiting for the cluster. "
-                                + Text.count(missing.size(), "unmet condition") + ": " + Text.clauses(missing, SHOWN)
-                                + ".",
-                        missing.stream()),
-                (Throwable) null); // BRIDGE
+                "Timed out after " + Text.duration(timeout) + " waiting for the cluster. "
+                        + Text.count(missing.size(), "unmet condition") + ": " + Text.clauses(missing, SHOWN) + ".",
+                unmet);
         this.missing = new ArrayList<>(missing);
     }
 

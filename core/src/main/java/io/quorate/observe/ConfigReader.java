@@ -12,6 +12,7 @@ import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.Replies;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.internal.gap.GapSubjects;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -117,7 +118,7 @@ final class ConfigReader {
                                 ConfigCalls.withReleaseKeys(
                                         config, relevant(config, BROKER_KEYS).values()),
                                 staticLogDefaults(config)));
-        return () -> replies.observed(nodeId -> "configs of broker " + nodeId);
+        return () -> replies.observed(GapSubjects::brokerConfigsSubject);
     }
 
     private static ConfigSet staticLogDefaults(Config config) {

@@ -4,8 +4,9 @@ package io.quorate.observe;
 import io.quorate.internal.admin.ClientContext;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.result.ResultJson;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.unit.Durations;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.result.OperationResult;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -114,6 +115,20 @@ public final class ConnectionDiagnosis implements OperationResult {
         return problem == null;
     }
 
+    @Override
+    public List<Reason> problems() {
+        return problem()
+                .map(found -> Reason.of(errorType(found), new Subject.Cluster(), summary + " " + remedy))
+                .stream()
+                .toList();
+    }
+
+    /** {@return {@code NOTHING}, because a diagnosis only reads} */
+    @Override
+    public Changed changed() {
+        return Changed.NOTHING;
+    }
+
     /**
      * {@return whether every bootstrap server fails with an error that waiting will not resolve, such as a refused login or the wrong
      * protocol}
@@ -158,21 +173,18 @@ public final class ConnectionDiagnosis implements OperationResult {
             lines.add("  FAILED  " + summary);
             lines.add("  -> " + remedy);
         }
-        String text = String.join("\n", lines);
-        return problem()
-                .map(found -> Reasons.typed(text, message -> error(found, message)))
-                .orElse(text);
+        return String.join("\n", lines);
     }
 
-    private static Throwable error(ConnectionProblem problem, String message) {
+    private static Class<? extends Throwable> errorType(ConnectionProblem problem) {
         return switch (problem) {
-            case INVALID_SETTINGS, UNREADABLE_TRUST_STORE, UNREADABLE_KEY_STORE -> new ConfigException(message);
-            case LOGIN_FAILED, SASL_NOT_ENABLED -> new SaslAuthenticationException(message);
-            case MECHANISM_NOT_ENABLED -> new UnsupportedSaslMechanismException(message);
+            case INVALID_SETTINGS, UNREADABLE_TRUST_STORE, UNREADABLE_KEY_STORE -> ConfigException.class;
+            case LOGIN_FAILED, SASL_NOT_ENABLED -> SaslAuthenticationException.class;
+            case MECHANISM_NOT_ENABLED -> UnsupportedSaslMechanismException.class;
             case CERTIFICATE_EXPIRED, CERTIFICATE_FOR_OTHER_HOST, CERTIFICATE_UNTRUSTED ->
-                new SslAuthenticationException(message);
-            case TLS_MISMATCH, CLIENT_CERTIFICATE_REQUIRED -> new SslAuthenticationException(message);
-            default -> new TimeoutException(message);
+                SslAuthenticationException.class;
+            case TLS_MISMATCH, CLIENT_CERTIFICATE_REQUIRED -> SslAuthenticationException.class;
+            default -> TimeoutException.class;
         };
     }
 

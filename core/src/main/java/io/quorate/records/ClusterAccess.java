@@ -9,7 +9,6 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ClientSettings;
 import io.quorate.internal.admin.MissingTopics;
 import io.quorate.internal.admin.Reply;
-import io.quorate.internal.gap.DiagnosedGap;
 import io.quorate.internal.poll.Poller;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
@@ -89,8 +88,7 @@ record ClusterAccess(AdminCalls calls, ClientSettings settings, BooleanSupplier 
                                     + "\" is not a legal name: use up to 249 ASCII letters, digits, '.', '_' and '-'"));
         }
         Gap gap = AdminErrors.gap(subject, error);
-        return gap.category() == Gap.Category.UNREACHABLE
-                        && DiagnosedGap.diagnosisIn(gap).isEmpty()
+        return gap.category() == Gap.Category.UNREACHABLE && gap.diagnosis().isEmpty()
                 ? gap.reworded(cause ->
                         cause + "; check bootstrap.servers, the security settings and that a broker is running")
                 : gap;

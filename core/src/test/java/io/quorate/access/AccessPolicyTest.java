@@ -20,6 +20,7 @@ import io.quorate.access.AccessStep.RemoveAcl;
 import io.quorate.backup.AccessBackup;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.problem.Subject;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Ownership;
 import io.quorate.topic.Risk;
@@ -55,7 +56,7 @@ class AccessPolicyTest {
         for (Gap gap : List.of(
                 new Gap("access", Gap.Category.DENIED, "no"),
                 new Gap("access", Gap.Category.UNREACHABLE, "late"),
-                Gap.ofOldClient("access", "4.0", "3.9"))) {
+                Gap.ofOldClient(new Subject.Other("access"), "4.0", "3.9"))) {
             assertThat(owner.validate(unread(gap)).violations())
                     .extracting(AccessDrift::kind)
                     .containsOnly(Kind.NOT_READABLE);

@@ -20,6 +20,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
+import io.quorate.problem.Subject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -133,7 +134,7 @@ class RestartSafetyTest {
     static Stream<Gap> anUnlistedBrokerWithReplicasIsDownWhereFencedBrokersAreNotListed() {
         return Stream.of(
                 new Gap("fenced brokers", Gap.Category.UNSUPPORTED, "UnsupportedVersionException"),
-                Gap.ofOldClient("fenced brokers", "4.0", "3.9.1"));
+                Gap.ofOldClient(new Subject.Other("fenced brokers"), "4.0", "3.9.1"));
     }
 
     @ParameterizedTest

@@ -9,6 +9,7 @@ import io.quorate.Quorate;
 import io.quorate.cluster.Gap;
 import io.quorate.fixture.Requests;
 import io.quorate.observe.Live;
+import io.quorate.result.OperationFailedException;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.KafkaTopic;
 import io.quorate.time.Time;
@@ -71,7 +72,7 @@ abstract class GroupChangesCases {
             ResetPlan plan =
                     groups.plan(ResetRequest.builder(group, one.getKey()).build());
             assertThat(committed(cluster, group)).as("a plan changes nothing").containsEntry(partition, 5L);
-            groups.apply(plan).throwIfIncomplete();
+            groups.apply(plan).requireSuccess();
 
             assertThat(committed(cluster, group)).as(plan.describe()).containsEntry(partition, one.getValue());
         }
@@ -274,8 +275,8 @@ abstract class GroupChangesCases {
                 .containsExactly(ResetProblem.Category.AFTER_LAST_RECORD);
         ResetPlan old = groups.plan(earliest);
         commit(cluster, group, partition, 6);
-        assertThatThrownBy(() -> groups.apply(old).throwIfIncomplete())
-                .isInstanceOf(GroupResetException.class)
+        assertThatThrownBy(() -> groups.apply(old).requireSuccess())
+                .isInstanceOf(OperationFailedException.class)
                 .hasMessageContaining("has changed from 5 to 6");
         assertThat(committed(cluster, group)).containsEntry(partition, 6L);
     }
@@ -353,8 +354,9 @@ abstract class GroupChangesCases {
         // Static members stay when their clients go, and keep the group from being deleted.
         assertThat(groups.deleteGroups(Set.of(group))).hasSize(1);
 
-        assertThat(groups.removeAllMembers(group, "the machines are gone")).isEmpty();
-        assertThat(groups.removeAllMembers(group, "nobody is left")).isEmpty();
+        assertThat(groups.evictAllMembers(group, "the machines are gone").problems())
+                .isEmpty();
+        assertThat(groups.evictAllMembers(group, "nobody is left").problems()).isEmpty();
 
         assertThat(groups.deleteGroups(Set.of(group))).isEmpty();
     }
@@ -363,9 +365,9 @@ abstract class GroupChangesCases {
     void membersOfAGroupThatIsNotThereAreAGap(TestCluster cluster) {
         GroupChanges groups = Quorate.using(cluster.admin()).groupChanges();
 
-        assertThat(groups.removeAllMembers("never-there", "a test"))
+        assertThat(groups.evictAllMembers("never-there", "a test").problems())
                 .singleElement()
-                .satisfies(gap -> {
+                .isInstanceOfSatisfying(Gap.class, gap -> {
                     assertThat(gap.subject().text()).isEqualTo("members of group never-there");
                     assertThat(gap.category()).isEqualTo(Gap.Category.VANISHED);
                 });

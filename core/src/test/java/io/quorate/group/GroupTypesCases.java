@@ -115,7 +115,7 @@ abstract class GroupTypesCases {
             ResetPlan plan = changes.plan(ResetRequest.builder(group, new ResetTarget.Offset(7))
                     .partitions(Set.of(partition))
                     .build());
-            changes.apply(plan).throwIfIncomplete();
+            changes.apply(plan).requireSuccess();
 
             ConsumerGroup seen =
                     Objects.requireNonNull(everyType(cluster, topic).get(group));

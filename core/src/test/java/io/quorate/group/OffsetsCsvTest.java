@@ -4,6 +4,7 @@ package io.quorate.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.problem.Subject;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -173,10 +174,16 @@ class OffsetsCsvTest {
 
     @Test
     void aRunningGroupIsExportedAndAPlanWithMissingPartitionsIsNot() {
-        assertThat(OffsetsCsv.of(plan("g", List.of(new ResetProblem(ResetProblem.Category.GROUP_NOT_EMPTY, "g", "")))))
+        assertThat(OffsetsCsv.of(plan(
+                        "g",
+                        List.of(ResetProblem.of(ResetProblem.Category.GROUP_NOT_EMPTY, new Subject.Group("g"), "")))))
                 .isEqualTo("orders,0,7\n");
-        assertThatThrownBy(() -> OffsetsCsv.of(
-                        plan("g", List.of(new ResetProblem(ResetProblem.Category.UNREADABLE, "orders-1", "")))))
+        assertThatThrownBy(() -> OffsetsCsv.of(plan(
+                        "g",
+                        List.of(ResetProblem.of(
+                                ResetProblem.Category.UNREADABLE,
+                                new Subject.Partition(new TopicPartition("orders", 1)),
+                                "")))))
                 .hasMessageContaining("orders-1");
     }
 

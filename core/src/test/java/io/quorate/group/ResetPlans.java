@@ -16,11 +16,18 @@ public final class ResetPlans {
                 plan.basis().withOrigin(Optional.of(origin)),
                 plan.changes(),
                 plan.problems(),
-                plan.notes());
+                plan.typedNotes());
     }
 
     public static ResetPlan of(
             ResetRequest request, List<OffsetChange> changes, List<ResetProblem> problems, List<String> notes) {
-        return new ResetPlan(request, ResetBasis.of(Map.of(), Map.of()), changes, problems, notes);
+        return new ResetPlan(
+                request,
+                ResetBasis.of(Map.of(), Map.of()),
+                changes,
+                problems,
+                notes.stream()
+                        .map(note -> ResetNotes.parse(request.groupId(), note))
+                        .toList());
     }
 }

@@ -192,7 +192,7 @@ class ToJsonTest {
         assertThat(parse(new ResetResult(plan, List.of(change), List.of()).toJson())
                         .get("applied"))
                 .isEqualTo(changes);
-        assertThat(parse(new TransactionResult(List.of(open), List.of(DENIED)).toJson())
+        assertThat(parse(new TransactionResult(List.of(open), List.of(DENIED), OperationResult.Changed.PART).toJson())
                         .toString())
                 .contains("success=false", "producerId=8", "standing=HANGING", "kind=DENIED");
     }

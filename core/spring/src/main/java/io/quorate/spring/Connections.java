@@ -6,7 +6,6 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ClientSettings;
 import io.quorate.internal.admin.KafkaClients;
 import io.quorate.internal.connection.Diagnoses;
-import io.quorate.internal.gap.DiagnosedGap;
 import io.quorate.internal.poll.Poller;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ConnectionDiagnosis;
@@ -20,6 +19,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -78,7 +78,7 @@ final class Connections implements AutoCloseable {
             awaitHost(source.settings(), hostWait);
             result = call(source.settings(), check);
         } catch (ClusterObservationException e) {
-            String cause = DiagnosedGap.withoutDiagnosis(e.gap()).cause(); // the refusal has the whole diagnosis
+            String cause = e.gap().withDiagnosis(Optional.empty()).cause(); // the refusal has the whole diagnosis
             throw new UnreachableException(
                     e.gap().category() == Gap.Category.UNREACHABLE && !AdminErrors.isDefinite(e)
                             ? timedOut(cause)

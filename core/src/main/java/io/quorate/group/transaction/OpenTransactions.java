@@ -17,6 +17,7 @@ import io.quorate.internal.unit.Durations;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
+import io.quorate.problem.Subject;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.time.Instant;
@@ -141,10 +142,9 @@ public final class OpenTransactions {
         if (onlyOverdue && found.isEmpty() && unread.stream().anyMatch(gap -> gap.category() == Gap.Category.DENIED)) {
             Set<TopicPartition> young = LastStableOffsets.heldOnlySince(
                     calls.leaders(topics), held, RecordTime.clampedMinus(now, openFor), now);
-            Set<String> subjects = young.stream().map(ProducerStates::subject).collect(Collectors.toSet());
+            Set<Subject> subjects = young.stream().map(ProducerStates::subject).collect(Collectors.toSet());
             unread.removeIf(gap -> gap.category() == Gap.Category.DENIED
-                    && (young.size() == held.size()
-                            || subjects.contains(gap.subject().text())));
+                    && (young.size() == held.size() || subjects.contains(gap.subject())));
         }
         gaps.addAll(unread);
         gaps.removeIf(gap -> gap.category() == Gap.Category.VANISHED); // a deleted topic has no open transactions

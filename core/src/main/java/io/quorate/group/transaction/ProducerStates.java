@@ -9,6 +9,7 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.ListingVisibility;
+import io.quorate.problem.Subject;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * producers have one, and then the transaction coordinators whether each is ongoing or hanging.
  */
 final class ProducerStates {
-    private static final String LISTING_SUBJECT = "transactions";
+    private static final Subject LISTING_SUBJECT = new Subject.Other("transactions");
 
     private final AdminCalls calls;
 
@@ -84,8 +85,7 @@ final class ProducerStates {
 
     /** Whether the gap says that a broker did not answer the request to list its transactions. */
     static boolean isUnreachableListing(Gap gap) {
-        return gap.category() == Gap.Category.UNREACHABLE
-                && gap.subject().text().equals(LISTING_SUBJECT);
+        return gap.category() == Gap.Category.UNREACHABLE && gap.subject().equals(LISTING_SUBJECT);
     }
 
     /** No broker lists the transactions of an offline partition, and none reports an error. */
@@ -102,8 +102,8 @@ final class ProducerStates {
                         "partitions " + offline + " of __transaction_state have no leader"));
     }
 
-    static String subject(TopicPartition partition) {
-        return "producers of " + partition;
+    static Subject subject(TopicPartition partition) {
+        return new Subject.Part("producers", "of", new Subject.Partition(partition));
     }
 
     /**
@@ -164,7 +164,7 @@ final class ProducerStates {
         Observed<Map<String, TransactionDescription>> described = calls.transactions()
                 .describe(
                         listed.stream().map(TransactionListing::transactionalId).toList())
-                .observed(id -> "transaction " + id);
+                .observed(id -> new Subject.Other("transaction " + id));
         for (TransactionListing listing : listed) {
             String id = listing.transactionalId();
             known.put(

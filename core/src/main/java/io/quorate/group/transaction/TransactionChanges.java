@@ -2,14 +2,16 @@
 package io.quorate.group.transaction;
 
 import io.quorate.cluster.Gap;
-import io.quorate.error.OutdatedPlanException;
+import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.PlanOrigin;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.planning.ClusterMismatch;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
+import io.quorate.result.OperationResult;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -58,7 +60,8 @@ public final class TransactionChanges {
      * @return the plan, which lists any problems that prevent it from being applied
      */
     public TransactionPlan plan(List<OpenTransaction> chosen) {
-        return TransactionPlan.of(chosen, readOrigin(chosen));
+        Observed<PlanOrigin> origin = readOrigin(chosen);
+        return TransactionPlan.of(chosen, origin.orElse(PlanOrigin.UNKNOWN)).withUnverified(origin.gaps());
     }
 
     /**
@@ -70,23 +73,25 @@ public final class TransactionChanges {
      * @return the plan
      */
     public TransactionPlan planDespiteUnknown(List<OpenTransaction> chosen) {
-        return TransactionPlan.despiteUnknown(chosen, readOrigin(chosen));
+        Observed<PlanOrigin> origin = readOrigin(chosen);
+        return TransactionPlan.despiteUnknown(chosen, origin.orElse(PlanOrigin.UNKNOWN))
+                .withUnverified(origin.gaps());
     }
 
     /** An outage need not refuse a plan or its abort, because {@link #apply} finds each transaction again. */
-    private PlanOrigin readOrigin(List<OpenTransaction> chosen) {
+    private Observed<PlanOrigin> readOrigin(List<OpenTransaction> chosen) {
         return chosen.isEmpty()
-                ? PlanOrigin.UNKNOWN
-                : PlanOrigin.read(calls, chosen.stream().map(OpenTransaction::partition))
-                        .orElse(PlanOrigin.UNKNOWN);
+                ? Observed.present(PlanOrigin.UNKNOWN)
+                : PlanOrigin.read(calls, chosen.stream().map(OpenTransaction::partition));
     }
 
-    private Optional<String> findClusterMismatch(TransactionPlan plan) {
+    private Optional<Reason> findClusterMismatch(TransactionPlan plan) {
         return plan.origin().equals(PlanOrigin.UNKNOWN)
                 ? Optional.empty()
                 : PlanOrigin.read(calls.briefly(), Stream.empty())
                         .value()
-                        .flatMap(now -> ClusterMismatch.find(plan.origin().clusterId(), now.clusterId()));
+                        .flatMap(
+                                now -> ClusterMismatch.findProblem(plan.origin().clusterId(), now.clusterId()));
     }
 
     /**
@@ -100,20 +105,22 @@ public final class TransactionChanges {
      */
     public TransactionResult apply(TransactionPlan plan) {
         List<Gap> failures = new ArrayList<>();
-        List<String> problems =
-                plan.isExecutable() ? findClusterMismatch(plan).stream().toList() : plan.problemTexts();
+        List<Reason> problems =
+                plan.isExecutable() ? findClusterMismatch(plan).stream().toList() : plan.problems();
         if (!problems.isEmpty()) {
-            problems.forEach(problem -> failures.add(new Gap("plan", Gap.Category.FAILED, problem)));
-            return new TransactionResult(List.of(), failures);
+            problems.forEach(
+                    problem -> failures.add(new Gap(Gap.Category.FAILED, problem.about(new Subject.Other("plan")))));
+            return new TransactionResult(List.of(), failures, OperationResult.Changed.NOTHING);
         }
         List<OpenTransaction> now = new ProducerStates(calls)
                 .findOpenTransactions(
                         plan.ends().stream().map(OpenTransaction::partition).collect(Collectors.toSet()), failures);
-        Set<String> unread = failures.stream().map(gap -> gap.subject().text()).collect(Collectors.toSet());
+        Set<Subject> unread = failures.stream().map(Gap::subject).collect(Collectors.toSet());
         // Asking the coordinators again would then put a whole timeout between each check and its abort.
         boolean asksOnlyLeaders = failures.stream().anyMatch(ProducerStates::isUnreachableListing);
         List<OpenTransaction> ended = new ArrayList<>();
         Set<String> fenced = new HashSet<>();
+        int aborted = 0;
         for (OpenTransaction open : plan.ends()) {
             if (unread.contains(ProducerStates.subject(open.partition()))) {
                 continue;
@@ -128,44 +135,46 @@ public final class TransactionChanges {
                         ? stillOpen.filter(found -> new ProducerStates(calls).isOpenAtLeader(found, gaps))
                         : readAgain(open, gaps);
                 gaps.stream().filter(gap -> !failures.contains(gap)).forEach(failures::add);
-                if (gaps.stream()
-                        .anyMatch(gap -> gap.subject().text().equals(ProducerStates.subject(open.partition())))) {
+                if (gaps.stream().anyMatch(gap -> gap.subject().equals(ProducerStates.subject(open.partition())))) {
                     continue;
                 }
             }
             if (stillOpen.isPresent() && stillOpen.get().standing() != open.standing()) {
                 failures.add(new Gap(
-                        TransactionPlan.subject(open),
                         Gap.Category.FAILED,
-                        Reasons.typed(
+                        Reason.outdated(
+                                TransactionPlan.subject(open),
                                 "its state has changed from " + open.standing() + " to "
-                                        + stillOpen.get().standing() + "; plan again",
-                                OutdatedPlanException::new)));
+                                        + stillOpen.get().standing() + "; plan again")));
                 continue;
             }
+            boolean isWriting = false;
             try {
                 // An open transaction must be the planned one. One that is gone counts as ended only if the leader
                 // knows its producer.
                 if (stillOpen.isPresent() ? differsFromPlanned(stillOpen.get(), open) : !leaderKnowsProducer(open)) {
                     failures.add(new Gap(
-                            TransactionPlan.subject(open),
                             Gap.Category.FAILED,
-                            Reasons.typed(
+                            Reason.outdated(
+                                    TransactionPlan.subject(open),
                                     "the partition has no such transaction: the plan is for another cluster, or the topic was"
-                                            + " recreated; check bootstrap.servers, and plan again",
-                                    OutdatedPlanException::new)));
+                                            + " recreated; check bootstrap.servers, and plan again")));
                     continue;
                 }
                 if (stillOpen.isPresent()) {
                     OpenTransaction found = stillOpen.get();
+                    isWriting = true;
                     AdminCalls.writeAndRecheck(() -> abortOrFence(found, fenced), () -> recheck(open));
+                    aborted++;
                 }
                 ended.add(open);
             } catch (KafkaException e) {
-                failures.add(AdminErrors.gap(TransactionPlan.subject(open), e));
+                Subject subject = TransactionPlan.subject(open);
+                failures.add(isWriting ? AdminErrors.writeGap(subject, e) : AdminErrors.gap(subject, e));
             }
         }
-        return new TransactionResult(ended, ended.size() == plan.ends().size() ? List.of() : failures);
+        List<Gap> left = ended.size() == plan.ends().size() ? List.of() : failures;
+        return new TransactionResult(ended, left, OperationResult.Changed.of(aborted, left));
     }
 
     private Optional<OpenTransaction> readAgain(OpenTransaction planned, List<Gap> gaps) {

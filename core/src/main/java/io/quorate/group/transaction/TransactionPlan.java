@@ -1,21 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.group.transaction;
 
+import io.quorate.cluster.Gap;
 import io.quorate.internal.admin.PlanOrigin;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
+import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
 import io.quorate.result.AbstractPlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /**
  * A plan to abort transactions. Nothing has been changed yet. Consumers with {@code isolation.level=read_committed} never receive the
@@ -23,13 +25,19 @@ import java.util.SortedMap;
  */
 public final class TransactionPlan extends AbstractPlan {
     private final List<OpenTransaction> ends;
-    private final List<String> problems;
+    private final List<Reason> problems;
+    private final List<Gap> unverified;
     private final PlanOrigin origin;
     /** Includes the transactions of unknown state. The ticket also covers the plan that aborts those too. */
     private final List<OpenTransaction> chosen;
 
     private TransactionPlan(
-            List<OpenTransaction> ends, List<String> problems, PlanOrigin origin, List<OpenTransaction> chosen) {
+            List<OpenTransaction> ends,
+            List<Reason> problems,
+            PlanOrigin origin,
+            List<OpenTransaction> chosen,
+            List<Gap> unverified) {
+        this.unverified = List.copyOf(unverified);
         this.ends = List.copyOf(ends);
         this.problems = List.copyOf(problems);
         this.origin = origin;
@@ -42,14 +50,23 @@ public final class TransactionPlan extends AbstractPlan {
     }
 
     /** {@return the reasons why the plan cannot be applied; empty if it can be applied} */
+    @Override
     public List<Reason> problems() {
-        return problems.stream()
-                .map(text -> Reasons.toProblem(new Subject.Cluster(), text))
-                .toList(); // BRIDGE
+        return problems;
     }
 
-    List<String> problemTexts() {
-        return problems; // BRIDGE
+    /** {@return why the ids of the cluster and its topics could not be read, so that {@code apply} cannot compare them} */
+    @Override
+    public List<Gap> unverified() {
+        return unverified;
+    }
+
+    TransactionPlan withUnverified(List<Gap> gaps) {
+        return new TransactionPlan(ends, problems, origin, chosen, gaps);
+    }
+
+    private List<String> problemTexts() {
+        return problems.stream().map(Reason::message).toList();
     }
 
     /**
@@ -58,26 +75,31 @@ public final class TransactionPlan extends AbstractPlan {
      */
     static TransactionPlan of(List<OpenTransaction> chosen, PlanOrigin origin) {
         List<OpenTransaction> ends = new ArrayList<>();
-        List<String> problems = new ArrayList<>();
+        List<Reason> problems = new ArrayList<>();
         for (OpenTransaction open : chosen) {
             if (open.standing() == OpenTransaction.Standing.UNKNOWN) {
-                problems.add(subject(open)
-                        + ": its coordinator could not be queried, so it may be about to commit; try again when all"
-                        + " brokers are online, with DESCRIBE on all transactional ids. If the coordinator is lost for"
-                        + " good, use planDespiteUnknown; to end only the others, leave it out");
+                problems.add(Reason.of(
+                        Problem.Kind.UNREACHABLE,
+                        subject(open),
+                        subject(open)
+                                + ": its coordinator could not be queried, so it may be about to commit; try again when all"
+                                + " brokers are online, with DESCRIBE on all transactional ids. If the coordinator is lost for"
+                                + " good, use planDespiteUnknown; to end only the others,leave it out"));
             } else {
                 ends.add(open);
             }
         }
         if (chosen.isEmpty()) {
-            problems.add("no transaction was selected");
+            problems.add(Reason.of(Problem.Kind.INVALID, new Subject.Cluster(), "no transaction was selected"));
         }
-        return new TransactionPlan(ends, problems, origin, chosen);
+        return new TransactionPlan(ends, problems, origin, chosen, List.of());
     }
 
     /** Like {@link #of}, but also aborts the transactions whose state is unknown. */
     static TransactionPlan despiteUnknown(List<OpenTransaction> chosen, PlanOrigin origin) {
-        return chosen.isEmpty() ? of(chosen, origin) : new TransactionPlan(chosen, List.of(), origin, chosen);
+        return chosen.isEmpty()
+                ? of(chosen, origin)
+                : new TransactionPlan(chosen, List.of(), origin, chosen, List.of());
     }
 
     PlanOrigin origin() {
@@ -93,15 +115,16 @@ public final class TransactionPlan extends AbstractPlan {
                 .put("since", open.since());
     }
 
-    static String subject(OpenTransaction open) {
-        return "transaction of producer " + open.writer().producerId() + " in " + open.partition();
+    static Subject subject(OpenTransaction open) {
+        return new Subject.Part(
+                "transaction of producer " + open.writer().producerId(), "in", new Subject.Partition(open.partition()));
     }
 
     /** {@return human-readable text with a line for each problem, transaction and warning} */
     @Override
     public String describe() {
         StringBuilder text = new StringBuilder();
-        Repeats.similar(problems)
+        Repeats.similar(problemTexts())
                 .forEach(problem -> text.append("refused: ").append(problem).append('\n'));
         for (OpenTransaction open : ends) {
             text.append("abort ")
@@ -125,7 +148,7 @@ public final class TransactionPlan extends AbstractPlan {
     @Override
     protected JsonObject addDetails(JsonObject json) {
         return json.put("ends", JsonParts.array(ends, TransactionPlan::json))
-                .put("problems", problems)
+                .put("problems", problemTexts())
                 .put("text", describe());
     }
 
@@ -136,7 +159,8 @@ public final class TransactionPlan extends AbstractPlan {
 
     @Override
     public List<Finding> findings() {
-        return Finding.of(problems, warnings());
+        return Stream.<Finding>concat(problems.stream(), Finding.of(List.of(), warnings()).stream())
+                .toList();
     }
 
     private List<String> warnings() {

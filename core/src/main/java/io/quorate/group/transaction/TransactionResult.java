@@ -5,7 +5,6 @@ import io.quorate.cluster.Gap;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.result.ResultJson;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.result.OperationResult;
 import java.util.List;
@@ -16,8 +15,10 @@ import java.util.List;
  * @param ended the transactions that were aborted or had already completed
  * @param left the reasons why the other transactions were not aborted. If problems in the plan prevented it from being applied, the list
  *     has one entry for each problem, rather than one for each transaction
+ * @param changed whether this call has aborted any; a transaction that had already completed is no change
  */
-public record TransactionResult(List<OpenTransaction> ended, List<Gap> left) implements OperationResult {
+public record TransactionResult(List<OpenTransaction> ended, List<Gap> left, Changed changed)
+        implements OperationResult {
     /** Copies the lists. */
     public TransactionResult {
         ended = List.copyOf(ended);
@@ -35,12 +36,16 @@ public record TransactionResult(List<OpenTransaction> ended, List<Gap> left) imp
     }
 
     @Override
+    public List<Gap> problems() {
+        return left;
+    }
+
+    @Override
     public String describe() {
-        String text = "Transactions ended: " + ended.size()
+        return "Transactionsended: " + ended.size()
                 + String.join(
                         "",
                         Repeats.similar(left, gap -> gap.subject().text(), gap -> "\n  not ended: " + gap.describe()));
-        return Reasons.from(text, left.stream().map(Gap::cause));
     }
 
     /**

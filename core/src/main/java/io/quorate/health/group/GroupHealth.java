@@ -7,6 +7,7 @@ import io.quorate.internal.json.JsonWriter;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Whether a consumer group keeps up with its topics. Unknown values are empty, never 0. Topics that the members no longer read are left out
@@ -20,6 +21,7 @@ import java.util.OptionalLong;
  *     unknown and the lag of all other partitions is 0
  * @param behind the age of the oldest unconsumed record; empty in the same cases as {@code maxLag}
  * @param members the number of members; empty if the group could not be described
+ * @param recentLoss the partition in which the group has recently lost unread records to retention or a purge; empty if it has lost none
  */
 public record GroupHealth(
         String groupId,
@@ -28,7 +30,8 @@ public record GroupHealth(
         Optional<LagSum> lag,
         OptionalLong maxLag,
         Optional<LagTime> behind,
-        OptionalInt members) {
+        OptionalInt members,
+        Optional<TopicPartition> recentLoss) {
     /**
      * {@return whether records were recently deleted before the group's members had committed them} This holds for 36 polls after the
      * last loss, or for ten if the group has caught up. Meanwhile, the status is {@link GroupStatus#LAGGING} or worse.
@@ -40,7 +43,7 @@ public record GroupHealth(
      * too low if the group has acknowledged newer records before older ones. Under heavy writes, a small loss can read as none.
      */
     public boolean isLosingRecords() {
-        return reason.contains(RecentLoss.REASON);
+        return recentLoss.isPresent();
     }
 
     /** {@return a human-readable summary} */
@@ -77,6 +80,7 @@ public record GroupHealth(
                 Optional.empty(),
                 OptionalLong.empty(),
                 Optional.empty(),
-                OptionalInt.empty());
+                OptionalInt.empty(),
+                Optional.empty());
     }
 }

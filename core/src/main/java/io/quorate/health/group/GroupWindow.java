@@ -120,7 +120,8 @@ final class GroupWindow {
                 Optional.of(LagSum.of(poll.counted)),
                 lagMayBeHidden ? OptionalLong.empty() : poll.maxLag,
                 lagMayBeHidden ? Optional.empty() : poll.behind(),
-                group.members());
+                group.members(),
+                loss.partition());
     }
 
     /** Whether members may own partitions that the poll does not show. */

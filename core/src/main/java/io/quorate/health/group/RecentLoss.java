@@ -8,13 +8,17 @@ import org.jspecify.annotations.Nullable;
 /** Remembers that a group lost records, because its jump over them would otherwise look like catching up. */
 final class RecentLoss {
     /** {@link GroupHealth} has no component for the loss, so these words in its reason carry it. */
-    static final String REASON = "lost unread records to retention or a purge in ";
+    private static final String REASON = "lost unread records to retention or a purge in ";
 
     /** Six minutes with the monitor's default, which bridges the five between two retention checks of a broker. */
     private static final int POLLS_TO_REMEMBER = 36;
 
     private @Nullable TopicPartition partition;
     private int pollsSinceLoss;
+
+    Optional<TopicPartition> partition() {
+        return Optional.ofNullable(partition);
+    }
 
     /** Returns the topic of the loss that is remembered. */
     Optional<String> topic() {

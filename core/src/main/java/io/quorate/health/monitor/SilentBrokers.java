@@ -4,6 +4,7 @@ package io.quorate.health.monitor;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.problem.Subject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ final class SilentBrokers {
             if (!since.plus(SESSION_TIMEOUT).isAfter(state.observedAt())) {
                 gaps.add(
                         new Gap(
-                                "broker " + broker,
+                                new Subject.Broker(broker),
                                 Gap.Category.UNREACHABLE,
                                 "it is listed as online but does not respond; check it, the network, and the quorum or ZooKeeper, without which a dead broker stays listed"));
             }

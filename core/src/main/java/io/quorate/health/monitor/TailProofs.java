@@ -6,6 +6,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.problem.Subject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -62,7 +63,7 @@ final class TailProofs {
         Set<TopicPartition> withoutProducers = new HashSet<>();
         leaders.describeProducers(readable).forEach((partition, reply) -> {
             Tail tail = Objects.requireNonNull(tails.get(partition));
-            var state = reply.observed(() -> "producers of " + partition);
+            var state = reply.observed(() -> new Subject.Part("producers", new Subject.Partition(partition)));
             if (state.value().isEmpty()) {
                 if (state.gaps().stream().noneMatch(gap -> gap.category() == Gap.Category.UNREACHABLE)) {
                     contents.put(tail, Content.UNKNOWN);

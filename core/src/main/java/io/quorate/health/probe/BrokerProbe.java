@@ -160,7 +160,7 @@ public final class BrokerProbe implements AutoCloseable {
                         ? new BrokerAnswer.Failed(
                                 failed.nodeId(),
                                 failed.after(),
-                                fault.get().text().addTo(failed.cause()))
+                                fault.get().diagnosis().addTo(failed.cause()))
                         : answer)
                 .toList();
     }

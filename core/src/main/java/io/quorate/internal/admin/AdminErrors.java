@@ -2,7 +2,6 @@
 package io.quorate.internal.admin;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.gap.DiagnosedGap;
 import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
@@ -57,9 +56,6 @@ import org.apache.kafka.common.resource.ResourceType;
  * marks a missing topic as retriable, and also a timeout, after which a write may have been applied.
  */
 public final class AdminErrors {
-    /** Part of the reason of a change to a group that timed out. Callers recognize such a change by this text. */
-    public static final String MAY_STILL_APPLY = "The outcome is unknown: the change may still take effect";
-
     private AdminErrors() {}
 
     /** What an error means for the caller. */
@@ -171,10 +167,12 @@ public final class AdminErrors {
      * login, or else a timeout.
      */
     static KafkaException errorForDefiniteFault(Diagnoser.Fault fault) {
-        String message = fault.text().addTo("Gave up connecting.");
-        return fault.error().apply(message) instanceof AuthenticationException login
-                ? login
-                : new TimeoutException(message, new Definite());
+        String message = fault.diagnosis().addTo("Gave up connecting.");
+        return DiagnosisMark.addTo(
+                fault.error().apply(message) instanceof AuthenticationException login
+                        ? login
+                        : new TimeoutException(message, new Definite()),
+                fault.diagnosis());
     }
 
     /** The cause that marks a timeout for {@link #isDefinite}. */
@@ -183,6 +181,20 @@ public final class AdminErrors {
 
         Definite() {
             super("No bootstrap server accepts these settings.", null, false, false);
+        }
+    }
+
+    /** The error for a call that was not sent, because no bootstrap server has passed the check. */
+    static KafkaException errorForFailedCheck(BootstrapCheck check) {
+        return new TimeoutException(check.describeFailure(), new NotSent());
+    }
+
+    /** The cause that marks the error of {@link #errorForFailedCheck}. */
+    private static final class NotSent extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        NotSent() {
+            super("The request was not sent.", null, false, false);
         }
     }
 
@@ -248,11 +260,29 @@ public final class AdminErrors {
             case ALREADY_DONE, REJECTED -> Gap.Category.FAILED;
         };
         Reason problem = problem(subject, error);
-        return new Gap(
+        Gap gap = new Gap(
                 kind, kind == Gap.Category.VANISHED ? problem.withMessage("not found, " + problem.message()) : problem);
+        // The cause of a gap ends with its diagnosis. If the error's message goes on after it, it stays a part of that
+        // message.
+        return DiagnosisMark.find(error)
+                .filter(found -> problem.message().endsWith(found.addTo("")))
+                .map(found -> gap.reworded(text -> text.substring(
+                                0, text.length() - found.addTo("").length()))
+                        .withDiagnosis(Optional.of(found)))
+                .orElse(gap);
     }
 
-    /** The gaps that the failures of a write leave. */
+    /** Like {@link #gap}, but with the kind of the {@link #writeProblem}. */
+    public static Gap writeGap(Subject subject, Throwable error) {
+        Gap gap = gap(subject, error);
+        return new Gap(
+                gap.category(),
+                gap.reason().withKind(writeProblem(subject, error).kind()),
+                gap.diagnosis(),
+                false);
+    }
+
+    /** The gap of each failure. */
     public static <K> List<Gap> gaps(Map<K, KafkaException> failures, Function<K, ?> subject) {
         return failures.entrySet().stream()
                 .map(failure -> gap(GapSubjects.of(subject.apply(failure.getKey())), failure.getValue()))
@@ -296,8 +326,8 @@ public final class AdminErrors {
         Map<K, KafkaException> explained = new LinkedHashMap<>(failures);
         explained.replaceAll((key, error) -> classify(error) == Kind.OUTCOME_UNKNOWN
                 ? new TimeoutException(
-                        Text.withoutPeriod(String.valueOf(unwrap(error).getMessage())) + ". " + MAY_STILL_APPLY
-                                + ", even much later."
+                        Text.withoutPeriod(String.valueOf(unwrap(error).getMessage()))
+                                + ". The outcome is unknown: the change may still take effect, even much later."
                                 + (reachedNoCoordinator(error)
                                         ? ""
                                         : " If __consumer_offsets is below min.insync.replicas, restore its replicas or lower that setting.")
@@ -316,9 +346,9 @@ public final class AdminErrors {
     private static boolean reachedNoCoordinator(Throwable error) {
         String message = String.valueOf(error.getMessage());
         return isDefinite(error)
-                || message.startsWith(BootstrapCheck.NONE_WORKS_PREFIX)
+                || ClientFailures.causeChain(error).anyMatch(NotSent.class::isInstance)
                 || (message.contains("FIND_COORDINATOR")
-                        && DiagnosedGap.diagnosisIn(message).isPresent());
+                        && DiagnosisMark.find(error).isPresent());
     }
 
     /** Adds the missing ACL to an error of a consumer or producer. */

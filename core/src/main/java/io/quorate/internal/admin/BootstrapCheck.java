@@ -46,8 +46,6 @@ import org.jspecify.annotations.Nullable;
  * {@link GuardedSslEngine} inspects it, so an open port is enough.
  */
 final class BootstrapCheck {
-    /** The start of {@link #describeFailure}, by which {@link AdminErrors} recognizes a call that was never sent. */
-    static final String NONE_WORKS_PREFIX = "No bootstrap server works: ";
 
     /** The limit of a quick check. A longer check also ends this long after its start if one address is usable by then. */
     static final Duration BRIEF_LIMIT = Duration.ofMillis(500);
@@ -161,7 +159,7 @@ final class BootstrapCheck {
     }
 
     String describeFailure() {
-        return NONE_WORKS_PREFIX
+        return "No bootstrap server works: "
                 + Text.list(answers.entrySet().stream()
                         .map(one -> BootstrapAddresses.format(one.getKey()) + " (" + one.getValue().text + ")")
                         .toList())

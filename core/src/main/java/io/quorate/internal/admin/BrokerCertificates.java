@@ -7,6 +7,7 @@ import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.problem.Subject;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -77,7 +78,7 @@ public final class BrokerCertificates {
                     found.put(broker.nodeId(), results.get(i).get());
                 } catch (ExecutionException | CancellationException _) {
                     gaps.add(new Gap(
-                            "certificate of broker " + broker.nodeId(),
+                            new Subject.Part("certificate", new Subject.Broker(broker.nodeId())),
                             Gap.Category.FAILED,
                             "no TLS handshake with " + BootstrapAddresses.format(broker.endpoint())));
                 }

@@ -2,7 +2,6 @@
 package io.quorate.internal.admin;
 
 import io.quorate.cluster.Endpoint;
-import io.quorate.internal.gap.DiagnosedGap;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -132,12 +131,13 @@ public final class ClientContext {
                 || error instanceof UnsupportedSaslMechanismException
                 // Only the listener of a controller lacks the Metadata API.
                 || (error instanceof UnsupportedVersionException && message.endsWith("support METADATA"));
-        if (!reachedNoBroker || DiagnosedGap.diagnosisIn(message).isPresent()) {
+        if (!reachedNoBroker || DiagnosisMark.find(error).isPresent()) {
             return error;
         }
         return diagnoser
                 .diagnose(DIAGNOSIS_MAX_AGE, wait)
-                .map(fault -> withMessage(error, fault.text().addTo(message)))
+                .map(fault ->
+                        DiagnosisMark.addTo(withMessage(error, fault.diagnosis().addTo(message)), fault.diagnosis()))
                 .orElse(error);
     }
 

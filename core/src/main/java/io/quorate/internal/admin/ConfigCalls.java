@@ -10,6 +10,7 @@ import io.quorate.internal.acl.FirstAcls;
 import io.quorate.internal.bugs.RetentionPins;
 import io.quorate.internal.client.ClientFeature;
 import io.quorate.internal.config.BrokerRelease;
+import io.quorate.internal.gap.GapSubjects;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -259,7 +260,7 @@ public final class ConfigCalls {
         Replies<Integer, ConfigSet> replies =
                 describeBrokersWithSynonyms(state.onlineBrokers(), config -> valuesInUse(config, isWantedKey));
         return state.toBuilder()
-                .brokerConfigs(replies.observed(nodeId -> "configs of broker " + nodeId))
+                .brokerConfigs(replies.observed(GapSubjects::brokerConfigsSubject))
                 .build();
     }
 

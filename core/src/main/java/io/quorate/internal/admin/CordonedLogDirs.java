@@ -5,6 +5,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.LogDir;
 import io.quorate.internal.client.ClientFeature;
 import io.quorate.internal.config.ConfigType;
+import io.quorate.problem.Subject;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -45,14 +46,14 @@ final class CordonedLogDirs {
      */
     List<Gap> markCordonedDirs(Map<Integer, List<LogDir>> dirsByBroker) {
         List<Gap> failedReads = pathsByBroker.forEachValueCollectingGaps(
-                nodeId -> "cordoned log dirs of broker " + nodeId,
+                nodeId -> new Subject.Part("cordoned log dirs", new Subject.Broker(nodeId)),
                 (nodeId, cordonedPaths) -> dirsByBroker.computeIfPresent(
                         nodeId,
                         (_, dirs) -> dirs.stream()
                                 .map(dir -> markedIfCordoned(dir, cordonedPaths))
                                 .toList()));
         return failedReads.stream()
-                .map(gap -> ClientFeature.CORDONED_LOG_DIRS.gap(gap.subject().text()))
+                .map(gap -> ClientFeature.CORDONED_LOG_DIRS.gap(gap.subject()))
                 .toList();
     }
 

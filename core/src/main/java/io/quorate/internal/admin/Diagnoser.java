@@ -2,7 +2,7 @@
 package io.quorate.internal.admin;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.quorate.internal.gap.DiagnosedGap;
+import io.quorate.cluster.Gap;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
@@ -19,11 +19,11 @@ public interface Diagnoser {
     /**
      * What a diagnosis has found.
      *
-     * @param text the summary and the remedy
+     * @param diagnosis the summary and the remedy
      * @param definite whether no bootstrap server can work until somebody changes a setting
      * @param error makes, from a message, an exception of the type with which Kafka's client fails for this fault
      */
-    record Fault(DiagnosedGap text, boolean definite, Function<String, Throwable> error) {}
+    record Fault(Gap.Diagnosis diagnosis, boolean definite, Function<String, Throwable> error) {}
 
     /**
      * Returns the result of a diagnosis, which it starts in the background unless one is running or ended less than {@code maxAge} ago.

@@ -7,7 +7,6 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.gap.DiagnosedGap;
 import io.quorate.internal.topic.ByPartition;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -282,12 +281,10 @@ public final class LeaderCalls {
                 .map(error -> {
                     String message = "Broker " + leader + ", the leader and only in-sync replica of " + partition
                             + ", does not respond.";
-                    return new LeaderNotAvailableException(
-                            DiagnosedGap.diagnosisIn(
-                                            String.valueOf(calls.explain(error).getMessage()))
-                                    .map(diagnosis -> diagnosis.addTo(message))
-                                    .orElse(message),
-                            error);
+                    return DiagnosisMark.find(calls.explain(error))
+                            .map(found -> DiagnosisMark.addTo(
+                                    new LeaderNotAvailableException(found.addTo(message), error), found))
+                            .orElseGet(() -> new LeaderNotAvailableException(message, error));
                 });
     }
 

@@ -2,7 +2,7 @@
 package io.quorate.internal.admin;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Subject;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +34,7 @@ public final class ListingVisibility {
     public static final String UNUSED_NAME = "_.quorate-asks-whether-listings-are-whole._";
 
     private static final String HIDDEN_TOPICS_SUBJECT = "topics that this principal may not describe";
-    private static final String HIDDEN_COMMITS_SUBJECT = "commits in " + HIDDEN_TOPICS_SUBJECT;
+    private static final Subject HIDDEN_COMMITS_SUBJECT = new Subject.Other("commits in " + HIDDEN_TOPICS_SUBJECT);
     private static final String HIDDEN_GROUPS_SUBJECT = "groups that this principal may not describe";
 
     private final AdminCalls calls;
@@ -117,12 +117,12 @@ public final class ListingVisibility {
 
     /** Returns why a group's committed offsets may be incomplete: Kafka omits those in topics that the principal may not describe. */
     public Optional<Gap> findHiddenCommitsGap() {
-        return findHiddenTopicsGap().map(gap -> new Gap(HIDDEN_COMMITS_SUBJECT, gap.category(), gap.cause()));
+        return findHiddenTopicsGap().map(gap -> gap.about(HIDDEN_COMMITS_SUBJECT));
     }
 
     /** Whether the gap is one that {@link #findHiddenCommitsGap} returns. */
     public static boolean isHiddenCommitsGap(Gap gap) {
-        return gap.subject().text().equals(HIDDEN_COMMITS_SUBJECT);
+        return gap.subject().equals(HIDDEN_COMMITS_SUBJECT);
     }
 
     /** Returns why the list of groups may be incomplete; empty if the principal sees all groups. */
@@ -169,7 +169,8 @@ public final class ListingVisibility {
         return calls
                 .transactions()
                 .describe(ids)
-                .forEachValueCollectingGaps(id -> "transactions whose coordinator is offline", (id, found) -> {})
+                .forEachValueCollectingGaps(
+                        id -> new Subject.Other("transactions whose coordinator is offline"), (id, found) -> {})
                 .stream()
                 .filter(gap -> gap.category() != Gap.Category.VANISHED)
                 .findFirst();
@@ -196,7 +197,6 @@ public final class ListingVisibility {
     /** Converts an error to a gap. In its text, "*" replaces the unused name, so that a missing ACL is reported for all resources. */
     private static Optional<Gap> toGap(Optional<KafkaException> error, String subject) {
         return error.map(cause -> AdminErrors.gap(subject, cause))
-                .map(gap -> new Gap(
-                        subject, gap.category(), Reasons.from(gap.cause().replace(UNUSED_NAME, "*"), gap.cause())));
+                .map(gap -> gap.reworded(text -> text.replace(UNUSED_NAME, "*")));
     }
 }

@@ -5,6 +5,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.client.ClientFeature;
+import io.quorate.internal.gap.GapSubjects;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -42,7 +43,7 @@ public final class LogDirReader {
                 : Optional.of(CordonedLogDirs.request(calls, onlineBrokers));
         return () -> {
             Map<Integer, List<LogDir>> dirs = new LinkedHashMap<>();
-            List<Gap> gaps = replies.forEachValueCollectingGaps(nodeId -> "log dirs of broker " + nodeId, dirs::put);
+            List<Gap> gaps = replies.forEachValueCollectingGaps(GapSubjects::logDirsSubject, dirs::put);
             cordons.ifPresent(cordoned -> gaps.addAll(cordoned.markCordonedDirs(dirs)));
             return Observed.of(dirs, gaps);
         };

@@ -58,4 +58,9 @@ public interface Reply<V> {
     default Supplier<Observed<V>> observedLater(String subject) {
         return () -> observed(subject);
     }
+
+    /** Does not wait: the result calls {@link #observed(Subject)} when it is asked. */
+    default Supplier<Observed<V>> observedLater(Subject subject) {
+        return () -> observed(subject);
+    }
 }

@@ -4,6 +4,7 @@ package io.quorate.internal.admin;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.client.ClientFeature;
+import io.quorate.internal.gap.GapSubjects;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -78,7 +79,7 @@ public final class ShareOffsets {
                         .filter(partition -> !starts.containsKey(partition)
                                 || starts.get(partition).isPresent())
                         .collect(Collectors.toSet()))
-                .observed("offsets of share group " + groupId);
+                .observed(GapSubjects.shareOffsetsSubject(groupId));
     }
 
     private static Replies<String, Map<TopicPartition, Optional<Start>>> read(

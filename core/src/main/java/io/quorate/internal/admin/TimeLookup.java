@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.problem.Subject;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +83,7 @@ final class TimeLookup {
         // The highest timestamps and, below, the producers are optional evidence, so their errors are ignored. The
         // former need Kafka 3.0, and the latter READ on the topic.
         var highestTimestamps = leaders.listOffsets(OffsetQuery.HIGHEST_TIMESTAMP, ends.keySet(), answer -> answer)
-                .observed(TopicPartition::toString)
+                .observed(Subject.Partition::new)
                 .orElse(Map.of());
         var kafkaAnswers = listOffsetsAndRecordFailures(OffsetQuery.atTime(this::targetTime), ends.keySet());
         var starts = listOffsetsAndRecordFailures(OffsetQuery.START, kafkaAnswers.keySet());
@@ -113,7 +114,7 @@ final class TimeLookup {
             }
         });
         var producers = leaders.describeProducers(unconfirmedCuts.keySet())
-                .observed(TopicPartition::toString)
+                .observed(Subject.Partition::new)
                 .orElse(Map.of());
         Map<TopicPartition, Search> openSearches = new HashMap<>();
         Map<TopicPartition, Observed<Long>> uncheckedAnswers = new HashMap<>();
@@ -215,7 +216,8 @@ final class TimeLookup {
         String cause = kind == Gap.Category.UNSUPPORTED
                 ? "a search by time finds no record with a timestamp"
                 : "records there may have no timestamp, or could not be read";
-        return Observed.of(from, List.of(new Gap("age of " + partition + " from offset " + from, kind, cause)));
+        return Observed.of(
+                from, List.of(new Gap(new Subject.Other("age of " + partition + " from offset " + from), kind, cause)));
     }
 
     private long targetTime(TopicPartition partition) {
@@ -229,7 +231,7 @@ final class TimeLookup {
             OffsetQuery query, Set<TopicPartition> partitions) {
         Map<TopicPartition, ListOffsetsResultInfo> answers = new HashMap<>();
         leaders.listOffsets(query, partitions, answer -> answer).forEach((partition, reply) -> {
-            var answer = reply.observed(() -> query.subjectPrefix() + partition);
+            var answer = reply.observed(() -> query.subject(partition));
             answer.value().ifPresent(value -> answers.put(partition, value));
             answer.gaps().forEach(gap -> results.put(partition, Observed.unavailable(gap)));
         });

@@ -8,6 +8,7 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.internal.gap.GapSubjects;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -85,7 +86,7 @@ public final class TopicDefaultsReader {
                 && !state.brokerConfigs().orElse(Map.of()).containsKey(broker)
                 && brokerConfigGaps.stream()
                         .noneMatch(gap -> gap.category() == Gap.Category.UNREACHABLE
-                                && gap.subject().text().equals("configs of broker " + broker));
+                                && gap.subject().equals(GapSubjects.brokerConfigsSubject(broker)));
     }
 
     /** The settings of an application's own client are unknown, so no other can be created. Its principal may have the cluster's ACL. */
@@ -101,7 +102,7 @@ public final class TopicDefaultsReader {
                         brokers,
                         config -> new ConfigSet(InheritedConfigs.topicDefaultsWithSources(
                                 ConfigCalls.valuesInUse(config, InheritedConfigs.brokerKeys()::contains))))
-                .observed(broker -> "configs of broker " + broker)
+                .observed(GapSubjects::brokerConfigsSubject)
                 .orElse(Map.of());
     }
 

@@ -4,8 +4,9 @@ package io.quorate.internal.claim;
 import io.quorate.cluster.Claim;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LoginWait;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.time.Instant;
@@ -67,7 +68,7 @@ public final class Lease implements AutoCloseable {
     private volatile boolean renewsAfterLoss;
     private volatile boolean broken;
     /** Why the claim was lost, other than by being broken or closed. Once set, it is never cleared. */
-    private volatile @Nullable String lossReason;
+    private volatile @Nullable Loss lossReason;
 
     private volatile @Nullable KafkaException renewalFailure;
 
@@ -188,21 +189,34 @@ public final class Lease implements AutoCloseable {
      * Returns why the claim is no longer held; empty while it is. If the term has ended, this call also records the loss, so that a later
      * renewal cannot undo it.
      */
-    public synchronized Optional<String> checkForLoss() {
+    public synchronized Optional<Loss> checkForLoss() {
         if (broken) {
-            return Optional.of("an operator has broken it");
+            return Optional.of(new Loss("an operator has broken it"));
         }
         if (lossReason == null && termStart.isOlderThan(term)) {
-            KafkaException cause = renewalFailure;
-            lossReason = Reasons.concat(
-                    "it was not renewed for " + Text.duration(term),
-                    cause == null
-                            ? "; this process may have been paused"
-                            : Reasons.concat(": ", AdminErrors.reason(cause)));
+            Optional<Reason> renewal = Optional.ofNullable(renewalFailure)
+                    .map(error -> AdminErrors.problem(new Subject.Topic(Claim.TOPIC), error));
+            lossReason = new Loss(
+                    "it was not renewed for " + Text.duration(term)
+                            + renewal.map(failure -> ": " + failure.message())
+                                    .orElse("; this process may have been paused"),
+                    renewal);
         }
         return closeRequested.getCount() == 0 || log.isClosed()
-                ? Optional.of("it was closed")
+                ? Optional.of(new Loss("it was closed"))
                 : Optional.ofNullable(lossReason);
+    }
+
+    /**
+     * Why a claim is lost.
+     *
+     * @param reason a clause about the claim, such as "it was closed"
+     * @param failedRenewal the error that has kept the claim from being renewed, if it is lost for that reason
+     */
+    public record Loss(String reason, Optional<Reason> failedRenewal) {
+        Loss(String reason) {
+            this(reason, Optional.empty());
+        }
     }
 
     /**
@@ -241,9 +255,11 @@ public final class Lease implements AutoCloseable {
             // The check for a loss must precede the start of the new term below, which would hide that the old term
             // has ended. The first reason for a loss is kept.
             if (checkForLoss().isEmpty() && !(hasOwnRecords && rivals.isEmpty())) {
-                lossReason = hasOwnRecords
-                        ? "an earlier claim is live: " + rivals.getFirst().describe()
-                        : "its record is gone; the topic was recreated or truncated, or another tool found it expired";
+                lossReason = new Loss(
+                        hasOwnRecords
+                                ? "an earlier claim is live: "
+                                        + rivals.getFirst().describe()
+                                : "its record is gone; the topic was recreated or truncated, or another tool found itexpired");
             }
             if (!hasOwnRecords || termStart.isOlderThan(term)) {
                 countedLapses.incrementAndGet();

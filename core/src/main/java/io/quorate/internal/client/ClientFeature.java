@@ -2,6 +2,7 @@
 package io.quorate.internal.client;
 
 import io.quorate.cluster.Gap;
+import io.quorate.problem.Subject;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Properties;
@@ -119,7 +120,12 @@ public enum ClientFeature {
     }
 
     /** Returns the gap which reports that the subject could not be read or done, because the client lacks this feature. */
-    public Gap gap(String subject) {
+    public Gap gap(Subject subject) {
         return Gap.ofOldClient(subject, sinceVersion, clientVersion());
+    }
+
+    /** Like {@link #gap(Subject)}, for a subject that is only words. */
+    public Gap gap(String subject) {
+        return gap(new Subject.Other(subject));
     }
 }

@@ -5,7 +5,6 @@ import io.quorate.cluster.Gap;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ClientContext;
 import io.quorate.internal.admin.Diagnoser;
-import io.quorate.internal.gap.DiagnosedGap;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ConnectionDiagnosis;
 import io.quorate.observe.ConnectionProblem;
@@ -68,10 +67,10 @@ public final class Diagnoses implements Diagnoser {
      * diagnosis finds no problem in time.
      */
     public Gap explain(Gap gap) {
-        return DiagnosedGap.diagnosisIn(gap).isPresent()
+        return gap.diagnosis().isPresent()
                 ? gap
                 : awaitFailedDiagnosis(gap)
-                        .map(diagnosis -> summaryAndRemedy(diagnosis).addTo(gap))
+                        .map(diagnosis -> gap.withDiagnosis(Optional.of(summaryAndRemedy(diagnosis))))
                         .orElse(gap);
     }
 
@@ -123,8 +122,8 @@ public final class Diagnoses implements Diagnoser {
         return task;
     }
 
-    private static DiagnosedGap summaryAndRemedy(ConnectionDiagnosis diagnosis) {
-        return new DiagnosedGap(diagnosis.summary(), diagnosis.remedy());
+    private static Gap.Diagnosis summaryAndRemedy(ConnectionDiagnosis diagnosis) {
+        return new Gap.Diagnosis(diagnosis.summary(), diagnosis.remedy());
     }
 
     /** Returns the kind of exception with which Kafka's client would fail for this problem: an authentication error, or else a timeout. */

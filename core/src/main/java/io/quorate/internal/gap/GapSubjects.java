@@ -18,6 +18,8 @@ import org.apache.kafka.common.TopicPartition;
  * <p>Backups store these subjects as text, so their wording must not change: the gaps of an older backup would no longer be recognized.
  */
 public final class GapSubjects {
+    public static final Subject FENCED_BROKERS = new Subject.Other("fenced brokers");
+
     private static final String HIDDEN_SHARE_OFFSETS = "some offsets";
     private static final String MARKER_CHECK = "check for transaction markers";
 
@@ -44,6 +46,22 @@ public final class GapSubjects {
     /** A bridge for the callers that still pass text. */
     public static Subject of(Object subject) {
         return subject instanceof Subject typed ? typed : StoredSubjects.parse((String) subject); // BRIDGE
+    }
+
+    public static Subject brokerConfigsSubject(int nodeId) {
+        return new Subject.Part("configs", new Subject.Broker(nodeId));
+    }
+
+    public static Subject logDirsSubject(int nodeId) {
+        return new Subject.Part("log dirs", new Subject.Broker(nodeId));
+    }
+
+    public static Subject groupOffsetsSubject(String groupId) {
+        return new Subject.Part("offsets", new Subject.Group(groupId));
+    }
+
+    public static Subject shareOffsetsSubject(String groupId) {
+        return new Subject.Part("offsets", "of share", new Subject.Group(groupId));
     }
 
     /** Returns the subject for a topic config that the brokers do not report, such as {@code retention.ms of topic orders}. */

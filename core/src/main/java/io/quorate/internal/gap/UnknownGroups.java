@@ -14,7 +14,7 @@ import java.util.Optional;
  * gap, and restore plans recognize it. Backups store its subject, so the subject must not change.
  */
 public final class UnknownGroups {
-    private static final String SUBJECT = "groups of an unknown type";
+    private static final Subject SUBJECT = new Subject.Other("groups of an unknown type");
 
     private UnknownGroups() {}
 
@@ -27,7 +27,7 @@ public final class UnknownGroups {
                 Gap.Category.UNSUPPORTED,
                 Reason.of(
                         Problem.Kind.UNSUPPORTED,
-                        new Subject.Other(SUBJECT),
+                        SUBJECT,
                         "needs kafka-clients and Quorate releases that can read "
                                 + Text.named(
                                         "group",
@@ -37,6 +37,6 @@ public final class UnknownGroups {
     }
 
     public static boolean isUnknownGroupsGap(Gap gap) {
-        return gap.subject().text().equals(SUBJECT);
+        return gap.subject().equals(SUBJECT);
     }
 }

@@ -53,10 +53,7 @@ public final class ReadableTimes {
                 hasNext = value.group(2) != null;
             }
         }
-        // The new string must still lead to the causes of the old one.
-        return copied == 0
-                ? text
-                : Reasons.from(result.append(text, copied, text.length()).toString(), text);
+        return result.append(text, copied, text.length()).toString();
     }
 
     private static String suffix(MatchResult value) {

@@ -83,7 +83,7 @@ public final class Text {
     /** A line for each of the first elements, and one with the number of the others. Each line starts with the prefix. */
     public static List<String> lines(Collection<?> all, int shown, String prefix) {
         List<String> lines = new ArrayList<>();
-        all.stream().limit(shown).forEach(one -> lines.add(Reasons.concat(prefix, String.valueOf(one))));
+        all.stream().limit(shown).forEach(one -> lines.add(prefix + one));
         if (all.size() > shown) {
             lines.add(more(all.size() - shown, prefix));
         }

@@ -203,7 +203,8 @@ class AlertsTest {
                 well.lag(),
                 well.maxLag(),
                 well.behind(),
-                well.members());
+                well.members(),
+                Optional.of(new TopicPartition("orders", 0)));
         String loss = scraped(Faults.none().groups(losing).snapshot());
         List<String> minutes =
                 new ArrayList<>(Collections.nCopies(32, scraped(Faults.none().snapshot())));

@@ -93,7 +93,8 @@ class ClusterMetricsTest {
                     Optional.of(lag),
                     OptionalLong.empty(),
                     Optional.empty(),
-                    OptionalInt.of(0));
+                    OptionalInt.of(0),
+                    Optional.empty());
             metrics.see(HealthSnapshot.builder(Faults.none().snapshot().health(), Faults.NOW)
                     .groups(Observed.present(Map.of("billing", group)))
                     .build());

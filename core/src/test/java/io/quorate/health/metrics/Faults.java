@@ -142,7 +142,8 @@ final class Faults {
                 Optional.of(new LagSum(lag, 0, 0, 0, 0)),
                 OptionalLong.of(lag),
                 Optional.of(new LagTime(Duration.ofSeconds(lag), true)),
-                OptionalInt.of(status == GroupStatus.STOPPED ? 0 : 2));
+                OptionalInt.of(status == GroupStatus.STOPPED ? 0 : 2),
+                Optional.empty());
     }
 
     HealthSnapshot snapshot() {

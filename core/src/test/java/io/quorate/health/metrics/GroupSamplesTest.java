@@ -58,7 +58,8 @@ class GroupSamplesTest {
     }
 
     private static GroupHealth with(OptionalInt members, GroupHealth one) {
-        return new GroupHealth(one.groupId(), one.status(), "", one.lag(), one.maxLag(), one.behind(), members);
+        return new GroupHealth(
+                one.groupId(), one.status(), "", one.lag(), one.maxLag(), one.behind(), members, one.recentLoss());
     }
 
     private List<String> shownAt(int hour, GroupHealth... others) {

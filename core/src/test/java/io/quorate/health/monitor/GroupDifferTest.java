@@ -53,7 +53,8 @@ class GroupDifferTest {
                 Optional.empty(),
                 OptionalLong.empty(),
                 Optional.empty(),
-                OptionalInt.empty());
+                OptionalInt.empty(),
+                Optional.empty());
         return differ.updateAndListChanges(Observed.present(Map.of("billing", health)), NOW);
     }
 

@@ -4,9 +4,11 @@ package io.quorate.internal.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.gap.DiagnosedGap;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
@@ -27,23 +29,23 @@ class AdminErrorsTest {
     @Test
     void aDiagnosedLoginFailureIsNoTimeout() {
         assertThat(AdminErrors.errorForDefiniteFault(new Diagnoser.Fault(
-                        new DiagnosedGap("No login.", "Correct it."), true, SaslAuthenticationException::new)))
+                        new Gap.Diagnosis("No login.", "Correct it."), true, SaslAuthenticationException::new)))
                 .isInstanceOf(SaslAuthenticationException.class)
                 .hasMessageContaining("Correct it.");
         assertThat(AdminErrors.errorForDefiniteFault(
-                        new Diagnoser.Fault(new DiagnosedGap("No TLS.", "Correct it."), true, TimeoutException::new)))
+                        new Diagnoser.Fault(new Gap.Diagnosis("No TLS.", "Correct it."), true, TimeoutException::new)))
                 .isInstanceOf(TimeoutException.class)
                 .matches(AdminErrors::isDefinite);
     }
 
     @Test
     void aGroupChangeBlamesReplicasOnlyIfItMayHaveReachedItsCoordinator() {
-        DiagnosedGap diagnosis = new DiagnosedGap("It does not work.", "Correct it.");
+        Gap.Diagnosis diagnosis = new Gap.Diagnosis("It does not work.", "Correct it.");
         var failures = AdminErrors.explainGroupWriteTimeouts(Map.of(
                 "unsent",
                 AdminErrors.errorForDefiniteFault(new Diagnoser.Fault(diagnosis, true, TimeoutException::new)),
                 "sent",
-                new TimeoutException(diagnosis.addTo("Timed out."))));
+                DiagnosisMark.addTo(new TimeoutException(diagnosis.addTo("Timed out.")), diagnosis)));
 
         assertThat(failures.get("unsent")).hasMessageNotContainingAny("min.insync.replicas", "..");
         assertThat(failures.get("sent")).hasMessageContaining("min.insync.replicas");
@@ -104,5 +106,33 @@ class AdminErrorsTest {
         assertThat(AdminErrors.gap("topic a", new UnknownTopicOrPartitionException("gone"))
                         .cause())
                 .isEqualTo("not found, UnknownTopicOrPartitionException: gone");
+    }
+
+    @Test
+    void aGapGetsItsDiagnosisFromTheMarkAndNotFromTheText() {
+        Gap.Diagnosis diagnosis = new Gap.Diagnosis("No TLS.", "Correct it.");
+        KafkaException error =
+                AdminErrors.errorForDefiniteFault(new Diagnoser.Fault(diagnosis, true, TimeoutException::new));
+
+        Gap gap = AdminErrors.gap(new Subject.Cluster(), error);
+        Gap unmarked = AdminErrors.gap(new Subject.Cluster(), new TimeoutException(error.getMessage()));
+
+        assertThat(gap.diagnosis()).contains(diagnosis);
+        assertThat(gap.reason().message()).isEqualTo("TimeoutException: Gave up connecting.");
+        assertThat(unmarked.diagnosis()).isEmpty();
+        assertThat(gap.cause()).isEqualTo(unmarked.cause());
+    }
+
+    @Test
+    void theKindOfAGapTellsAFailedLoginAndAnUnansweredWrite() {
+        Subject cluster = new Subject.Cluster();
+
+        assertThat(AdminErrors.gap(cluster, new SaslAuthenticationException("no"))
+                        .kind())
+                .isEqualTo(Problem.Kind.LOGIN_FAILED);
+        assertThat(AdminErrors.gap(cluster, new TimeoutException("late")).kind())
+                .isEqualTo(Problem.Kind.UNREACHABLE);
+        assertThat(AdminErrors.writeGap(cluster, new TimeoutException("late")).kind())
+                .isEqualTo(Problem.Kind.OUTCOME_UNKNOWN);
     }
 }

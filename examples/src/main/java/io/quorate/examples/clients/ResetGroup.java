@@ -94,7 +94,7 @@ final class ResetGroup implements Callable<Integer> {
                 return 0;
             }
             ResetResult result = changes.apply(plan);
-            result.throwIfIncomplete();
+            result.requireSuccess();
             System.out.println("Partitions reset: " + result.applied().size());
             return 0;
         }
