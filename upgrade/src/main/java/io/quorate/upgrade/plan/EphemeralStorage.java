@@ -152,7 +152,7 @@ final class EphemeralStorage {
             Set<String> topics = state.topics().orElse(Map.of()).keySet();
             topicsByLoss.put(
                     Observation.loss(
-                            "the restart of controller " + node + " discards the only copy of themetadata", ""),
+                            "the restart of controller " + node + " discards the only copy of the metadata", ""),
                     new TreeSet<>(topics.isEmpty() ? Set.of("__cluster_metadata") : topics));
         }
     }

@@ -121,8 +121,9 @@ final class NodeChecks {
                 // those two gaps are only notes. If a former controller does block the finalization, the refusal of the
                 // finalization gives the remedy.
                 (gap.category() == Gap.Category.UNSUPPORTED || gap.category() == Gap.Category.DENIED ? notes : warnings)
-                        .add(Observation.plain("a former controller, if any,can block the finalization: could not read "
-                                        + gap.describe())
+                        .add(Observation.plain(
+                                        "a former controller, if any, can block the finalization: could not read "
+                                                + gap.describe())
                                 .causedBy(gap));
             }
         }

@@ -301,7 +301,7 @@ final class SettingRisks {
                 .forEach(dir -> losses.put(
                         Observation.loss(
                                 "broker " + node + " would no longer use " + dir.path()
-                                        + ", and lose thereplicas in it",
+                                        + ", and lose the replicas in it",
                                 ""),
                         new TreeSet<>(dir.topics())));
     }

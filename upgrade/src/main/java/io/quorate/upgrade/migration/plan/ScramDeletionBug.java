@@ -37,8 +37,8 @@ final class ScramDeletionBug {
                 PreflightCheck.MIGRATION,
                 PreflightFinding.Severity.WARNING,
                 List.of(Observation.plain(
-                        "the brokers acceptSCRAM logins, and a KRaft node that starts after the deletion of one user"
-                                + " can lose all users if they are not in its metadata snapshotyet")),
+                        "the brokers accept SCRAM logins, and a KRaft node that starts after the deletion of one user"
+                                + " can lose all users if they are not in its metadata snapshot yet")),
                 "Delete SCRAM users before the migration, or once every broker has run in KRaft mode for more than "
                         + SNAPSHOT_INTERVAL + " (1 h by default) without a restart. In between, give the user a"
                         + " random password instead.",
