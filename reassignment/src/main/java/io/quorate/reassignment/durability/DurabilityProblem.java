@@ -94,8 +94,8 @@ public sealed interface DurabilityProblem extends Problem {
 
         @Override
         public String describe() {
-            return "Replication factor " + needed + " needs " + needed + " brokers, found " + online.size() + " online: "
-                    + new TreeSet<>(online) + ".";
+            return "Replication factor " + needed + " needs " + needed + " brokers, found " + online.size()
+                    + " online: " + new TreeSet<>(online) + ".";
         }
 
         @Override

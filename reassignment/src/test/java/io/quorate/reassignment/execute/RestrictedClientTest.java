@@ -83,7 +83,9 @@ class RestrictedClientTest {
 
         assertEndedCleanly(rig.run(cluster, plan), "not for tenants");
         assertThatThrownBy(() -> run(new ReassignmentGoal.Rebalance()))
-                .satisfies(Failures.refused(Problem.Kind.UNSUPPORTED)).hasMessageContaining("not for tenants");
+                .satisfies(
+                        Failures.refused(kind == Gap.Category.DENIED ? Problem.Kind.DENIED : Problem.Kind.UNSUPPORTED))
+                .hasMessageContaining("not for tenants");
         run(new ReassignmentGoal.EvacuateLeadership(Set.of(1))).throwIfFailed();
         assertThat(cluster.partition("orders", 0).leader).isEqualTo(2);
     }
