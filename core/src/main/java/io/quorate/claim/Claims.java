@@ -174,7 +174,7 @@ public final class Claims implements AutoCloseable {
                     Problem.Kind.INVALID,
                     new Subject.Topic(Claim.TOPIC),
                     "Could not enable claims: topic " + Claim.TOPIC + " has cleanup.policy=" + policy
-                            + ". Set it tocompact."));
+                            + ". Set it to compact."));
         }
     }
 
@@ -338,7 +338,7 @@ public final class Claims implements AutoCloseable {
                     Problem.Kind.UNSUPPORTED,
                     new Subject.Cluster(),
                     "Could not claim " + claim.subject()
-                            + ": thecluster has not opted in. Call quorate.claims().enable()once."));
+                            + ": the cluster has not opted in. Call quorate.claims().enable() once."));
         }
         return new HeldClaim(acquireLease(topic.get(), claim, claim::overlaps), claim.subject(), parents, false);
     }
@@ -349,7 +349,7 @@ public final class Claims implements AutoCloseable {
                 "claim " + claim.subject(),
                 () -> Lease.take(followClaimLog(topic), claim, expiry, isRival.and(this::isForeign)));
         return attempt.lease().orElseThrow(() -> {
-            String message = "Could not claim " + claim.subject() + " for\"" + claim.purpose() + "\": "
+            String message = "Could not claim " + claim.subject() + " for \"" + claim.purpose() + "\": "
                     + Text.clauses(attempt.rivals(), 5)
                     + ". Try again later, or break that claim with Claims.breakClaim. If it is yours, use quorate.under(claim).";
             return new ClaimException(

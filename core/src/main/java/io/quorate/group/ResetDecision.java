@@ -360,7 +360,7 @@ final class ResetDecision {
                     gap,
                     subject,
                     gap.cause() + ", so the age of its records is unknown; reset it to an offset,"
-                            + " earliest or latest, or use OutOfRange.CLAMP to reread itswhole log"));
+                            + " earliest or latest, or use OutOfRange.CLAMP to reread its whole log"));
             return Optional.empty();
         }
         long offset = found.value().get();

@@ -77,7 +77,7 @@ final class ResetNotes {
                         ResetNote.Kind.NO_COMMIT,
                         NO_COMMIT + names
                                 + ". Its consumers start there according to auto.offset.reset, and latest skips the existing"
-                                + " records. To include them, name the topics in therequest",
+                                + " records. To include them, name the topics in the request",
                         uncommitted,
                         Optional.empty())));
         joinMatching(observed.leftOut(), commits::containsKey)

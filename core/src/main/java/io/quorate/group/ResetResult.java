@@ -45,7 +45,7 @@ public record ResetResult(ResetPlan plan, List<OffsetChange> applied, List<Reset
         long unknown = problems.stream()
                 .filter(problem -> problem.kind() == Problem.Kind.OUTCOME_UNKNOWN)
                 .count();
-        return "Reset" + applied.size() + " of "
+        return "Reset " + applied.size() + " of "
                 + Text.count(plan.changes().size(), "partition") + " of group "
                 + plan.request().groupId() + (unknown == 0 ? "" : "; " + unknown + " more may still be reset")
                 + String.join("", Repeats.similar(problems, ResetProblem::subject, one -> "\n  " + one.describe()))

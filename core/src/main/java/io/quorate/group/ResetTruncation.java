@@ -144,7 +144,7 @@ final class ResetTruncation {
                                         Reason.of(
                                                 Problem.Kind.UNREACHABLE,
                                                 new Subject.Partition(partition),
-                                                "its logcould not be checked for newer records; try again when its leaderresponds")))
+                                                "its log could not be checked for newer records; try again when its leader responds")))
                         .toList();
     }
 

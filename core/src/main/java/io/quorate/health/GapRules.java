@@ -110,7 +110,7 @@ final class GapRules {
                     state.minIsr().isCapped() ? "" : ", or before Kafka 3.7 if it exceeds the replication factor";
             notVisible.add(denied.getFirst()
                     .about(new Subject.Other(
-                            "min.insync.replicas, whichneeds DESCRIBE_CONFIGS on the topic and matters once a replica is out of sync"
+                            "min.insync.replicas, which needs DESCRIBE_CONFIGS on the topic and matters once a replica is out of sync"
                                     + uncapped)));
             notVisible.addAll(denied);
             noted.addAll(denied);
@@ -190,7 +190,7 @@ final class GapRules {
                             new Subject.Other(
                                     partial
                                             ? "hidden topics: the topic list is partial"
-                                            : "any hidden topics: the topic list is unverified, and assumeAllTopicsVisible() isnot set")));
+                                            : "any hidden topics: the topic list is unverified, and assumeAllTopicsVisible() is not set")));
         } else {
             add(HealthSection.TOPICS, gap);
         }

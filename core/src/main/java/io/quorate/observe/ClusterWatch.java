@@ -110,8 +110,8 @@ public final class ClusterWatch {
         throw new ConditionNotMetException(
                 timeout,
                 missing.isEmpty()
-                        ? List.of(unmet("the condition heldfor only " + result.metInARow() + " of " + polls
-                                + " consecutivepolls"))
+                        ? List.of(unmet("the condition held for only " + result.metInARow() + " of " + polls
+                                + " consecutive polls"))
                         : missing);
     }
 

@@ -84,7 +84,7 @@ public final class TransactionPlan extends AbstractPlan {
                         subject(open)
                                 + ": its coordinator could not be queried, so it may be about to commit; try again when all"
                                 + " brokers are online, with DESCRIBE on all transactional ids. If the coordinator is lost for"
-                                + " good, use planDespiteUnknown; to end only the others,leave it out"));
+                                + " good, use planDespiteUnknown; to end only the others, leave it out"));
             } else {
                 ends.add(open);
             }

@@ -42,7 +42,7 @@ public record TransactionResult(List<OpenTransaction> ended, List<Gap> left, Cha
 
     @Override
     public String describe() {
-        return "Transactionsended: " + ended.size()
+        return "Transactions ended: " + ended.size()
                 + String.join(
                         "",
                         Repeats.similar(left, gap -> gap.subject().text(), gap -> "\n  not ended: " + gap.describe()));

@@ -259,7 +259,7 @@ public final class Lease implements AutoCloseable {
                         hasOwnRecords
                                 ? "an earlier claim is live: "
                                         + rivals.getFirst().describe()
-                                : "its record is gone; the topic was recreated or truncated, or another tool found itexpired");
+                                : "its record is gone; the topic was recreated or truncated, or another tool found it expired");
             }
             if (!hasOwnRecords || termStart.isOlderThan(term)) {
                 countedLapses.incrementAndGet();
