@@ -206,4 +206,10 @@ public record Gap(Category category, Reason reason, Optional<Diagnosis> diagnosi
         }
         return Reasons.from(subject + ": " + category + " (" + cause + ")", cause);
     }
+
+    /** {@return the same text as {@link #describe()}} */
+    @Override
+    public String toString() {
+        return describe();
+    }
 }

@@ -50,6 +50,7 @@ public final class ResetPlan extends AbstractPlan {
     }
 
     /** {@return the reasons why the reset is refused; empty if it can be applied} */
+    @Override
     public List<ResetProblem> problems() {
         return problems;
     }

@@ -4,7 +4,6 @@ package io.quorate.internal.admin;
 import io.quorate.cluster.Gap;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.text.NearestName;
-import io.quorate.internal.text.Reasons;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
 import java.util.Optional;
@@ -31,11 +30,6 @@ public final class MissingTopics {
                 .map(name -> "did you mean " + name + "?")
                 .orElse("check the name and the cluster");
         return Reason.of(UnknownTopicOrPartitionException.class, new Subject.Topic(topic), "does not exist; " + advice);
-    }
-
-    /** BRIDGE: use {@link #problem}. */
-    public String describe(String topic) {
-        return Reasons.carry(problem(topic));
     }
 
     public Gap gap(Subject subject, String topic) {
