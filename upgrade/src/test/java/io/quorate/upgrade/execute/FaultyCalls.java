@@ -11,6 +11,7 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.upgrade.internal.migration.MigrationAccess;
 import io.quorate.upgrade.internal.run.ClusterGateway;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.migration.state.MigrationSigns;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -107,7 +108,11 @@ final class FaultyCalls {
         return new MigrationAccess(
                 brokers -> fails("signs")
                         ? new MigrationSigns(
-                                Map.of(), Map.of(), OptionalInt.empty(), Optional.empty(), List.of(gap().describe()))
+                                Map.of(),
+                                Map.of(),
+                                OptionalInt.empty(),
+                                Optional.empty(),
+                                List.of(RunProblems.unread("", gap())))
                         : migration.signs(brokers),
                 () -> fails("quorum")
                         ? Observed.unavailable(gap())

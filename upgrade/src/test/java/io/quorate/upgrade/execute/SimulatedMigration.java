@@ -4,6 +4,7 @@ package io.quorate.upgrade.execute;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.internal.migration.MigrationAccess;
+import io.quorate.upgrade.internal.run.RunProblems;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.lifecycle.ZooKeeperNodes;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
@@ -301,7 +302,8 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
         }
         boolean knowsTopics =
                 controllers.keySet().stream().anyMatch(node -> cluster().node(node).hasCopy);
-        return new MigrationSigns(modes, controllers, OptionalInt.empty(), Optional.of(knowsTopics), unseen);
+        return new MigrationSigns(
+                modes, controllers, OptionalInt.empty(), Optional.of(knowsTopics), RunProblems.unmet(unseen));
     }
 
     MigrationAccess access() {

@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.migration;
 
-import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.text.Reasons;
 import io.quorate.problem.Problem;
-import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.run.RunStoppedException;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
@@ -86,11 +83,11 @@ public record MigrationAccess(
         return Objects.requireNonNull(last.get());
     }
 
-    /** Returns the signs, or ends the run if a node denied the read. Signs carry their gaps only as text, so this matches the text. */
+    /** Returns the signs, or ends the run if a node denied the read. */
     static MigrationSigns requireNotDenied(MigrationSigns found) {
-        for (String gap : found.unseen()) {
-            if (gap.contains(": " + Gap.Category.DENIED + " (")) {
-                throw deniedReadException(Reasons.toProblem(new Subject.Cluster(), gap));
+        for (Problem gap : found.unseen()) {
+            if (gap.kind() == Problem.Kind.DENIED || gap.kind() == Problem.Kind.LOGIN_FAILED) {
+                throw deniedReadException(gap);
             }
         }
         return found;
@@ -108,6 +105,7 @@ public record MigrationAccess(
                         + " super.users, because clients without a login would get all rights. If the controllers'"
                         + " listener has no login, require one with MigrationRequest.Builder.listener. ";
         return RunStoppedException.blockedBy(
-                gap, List.of(gap.message() + ".", superUsersAdvice + RunStoppedException.remedyForDenial(gap)));
+                        gap, List.of(gap.message() + ".", superUsersAdvice + RunStoppedException.remedyForDenial(gap)))
+                .asFailedRead();
     }
 }

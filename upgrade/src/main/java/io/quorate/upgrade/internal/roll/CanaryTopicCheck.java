@@ -57,7 +57,8 @@ final class CanaryTopicCheck {
         if (!problems.isEmpty()) {
             List<String> reasons = new ArrayList<>(RunProblems.messages(problems));
             reasons.add("Find the cause, then repeat the call to continue.");
-            throw RunStoppedException.blockedBy(RunProblems.decisive(problems), reasons);
+            throw RunStoppedException.blockedBy(RunProblems.decisive(problems), reasons)
+                    .asFailedRead();
         }
     }
 

@@ -274,12 +274,13 @@ final class NodeRestart {
                 .markFailed(
                         nodeId, "started again unchanged, because " + loss.get().cause());
         throw RunStoppedException.blockedBy(
-                loss.get().problem(),
-                List.of(
-                        "Node " + nodeId + " was started again unchanged, right after its stop, because "
-                                + loss.get().cause() + ".",
-                        "Its release and settings are the same as before. "
-                                + loss.get().remedy()));
+                        loss.get().problem(),
+                        List.of(
+                                "Node " + nodeId + " was started again unchanged, right after its stop, because "
+                                        + loss.get().cause() + ".",
+                                "Its release and settings are the same as before. "
+                                        + loss.get().remedy()))
+                .asFailedRead();
     }
 
     /**

@@ -107,7 +107,7 @@ final class WaveFailures {
         Set<Integer> heldBackBrokers = new TreeSet<>();
         for (RuntimeException failure : failures) {
             if (!(failure instanceof StartRefusedException refused)) {
-                return new RunStoppedException(Outcome.BLOCKED, problems);
+                return ((RunStoppedException) failures.getFirst()).with(problems);
             }
             heldBackBrokers.addAll(refused.brokers());
         }

@@ -69,10 +69,11 @@ public final class RequiredReads {
                 .last();
         if (!last.isComplete()) {
             throw RunStoppedException.blockedBy(
-                    last.gaps().getFirst(),
-                    "Could not read " + description + ": "
-                            + last.gaps().getFirst().describe()
-                            + ". Fix that, then repeat the call to continue.");
+                            last.gaps().getFirst(),
+                            "Could not read " + description + ": "
+                                    + last.gaps().getFirst().describe()
+                                    + ". Fix that, then repeat the call to continue.")
+                    .asFailedRead();
         }
         return last.value().orElseThrow();
     }

@@ -19,6 +19,7 @@ public class RunStoppedException extends RuntimeException implements HasProblems
 
     private final Outcome outcome;
     private final transient List<RunProblem> problems;
+    private boolean isFailedRead;
 
     public RunStoppedException(Outcome outcome, List<RunProblem> problems) {
         super(outcome + ": " + String.join(" ", RunProblem.sentencesOf(problems)));
@@ -69,12 +70,32 @@ public class RunStoppedException extends RuntimeException implements HasProblems
 
     /** The same stop in other words. Its decisive problem stands for all. */
     public RunStoppedException reworded(List<String> reasons) {
-        return new RunStoppedException(outcome, List.of(RunProblem.of(RunProblems.decisive(problems), reasons)));
+        return with(List.of(RunProblem.of(RunProblems.decisive(problems), reasons)));
     }
 
     /** The same stop with further sentences at the end. */
     public RunStoppedException followedBy(String sentences) {
-        return new RunStoppedException(outcome, RunProblems.followedBy(problems, List.of(sentences)));
+        return with(RunProblems.followedBy(problems, List.of(sentences)));
+    }
+
+    /** The same stop with these problems. */
+    public RunStoppedException with(List<RunProblem> otherProblems) {
+        RunStoppedException other = new RunStoppedException(outcome, otherProblems);
+        other.isFailedRead = isFailedRead;
+        return other;
+    }
+
+    /**
+     * Marks this stop as the direct result of a failed read. Only then may the step be repeated once a login works again. A verdict on a
+     * node must stand, even if its problem is a failed login.
+     */
+    public RunStoppedException asFailedRead() {
+        isFailedRead = true;
+        return this;
+    }
+
+    boolean isFailedRead() {
+        return isFailedRead;
     }
 
     @Override
@@ -111,7 +132,8 @@ public class RunStoppedException extends RuntimeException implements HasProblems
     public static void throwIfDenied(List<Gap> gaps) {
         Optional<Gap> denied = firstDenial(gaps);
         if (denied.isPresent()) {
-            throw blockedBy(denied.get(), List.of(denied.get().describe() + ".", remedyForDenial(denied.get())));
+            throw blockedBy(denied.get(), List.of(denied.get().describe() + ".", remedyForDenial(denied.get())))
+                    .asFailedRead();
         }
     }
 

@@ -78,6 +78,7 @@ public final class VisibilityGuard {
     }
 
     private static RunStoppedException refusal(Gap gap, String remedy) {
-        return RunStoppedException.blockedBy(gap, List.of("Refused to continue: " + gap.cause() + ".", remedy));
+        return RunStoppedException.blockedBy(gap, List.of("Refused to continue: " + gap.cause() + ".", remedy))
+                .asFailedRead();
     }
 }

@@ -8,6 +8,9 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.observe.KafkaVersionProbe;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.QuorumClient;
 import io.quorate.upgrade.internal.context.MigrationSources;
 import io.quorate.upgrade.lifecycle.NodeStatus;
@@ -46,7 +49,7 @@ final class SignReader {
     }
 
     MigrationSigns read(Set<Integer> expected) {
-        List<String> unobserved = new ArrayList<>();
+        List<Problem> unobserved = new ArrayList<>();
         Observed<Map<Integer, NodeSettings>> files =
                 new SettingsReader(context.admin(), context.callTimeout()).read(expected);
         Map<Integer, BrokerMode> modes = new TreeMap<>();
@@ -54,17 +57,17 @@ final class SignReader {
         new TreeSet<>(expected)
                 .stream()
                         .filter(node -> !modes.containsKey(node))
-                        .forEach(node -> unobserved.add("broker " + node + " does not report its mode"));
+                        .forEach(node -> unobserved.add(unseen("broker " + node + " does not report its mode")));
         files.gaps().stream()
                 .filter(gap -> gap.category() != Gap.Category.UNREACHABLE)
-                .forEach(gap -> unobserved.add(gap.describe()));
+                .forEach(gap -> unobserved.add(gap.withMessage(gap.describe())));
         Map<Integer, Boolean> controllers = readMigrationFlags(unobserved);
         OptionalInt state = controllers.isEmpty() ? OptionalInt.empty() : readMigrationState(controllers.keySet());
         // A minority without the flag has not finalized anything, and the stopped controllers may still have it.
         if (modes.containsValue(BrokerMode.KRAFT)
                 && !controllers.isEmpty()
                 && controllers.size() <= request.controllers().size() / 2) {
-            unobserved.add("only controllers " + controllers.keySet() + " respond, which is not a majority");
+            unobserved.add(unseen("only controllers " + controllers.keySet() + " respond, which is not a majority"));
         }
         // Probe for the metadata copy only while every broker that answered is in migration mode. A failed probe is
         // reported only if the state metric is missing too.
@@ -72,7 +75,7 @@ final class SignReader {
         Observed<Optional<Boolean>> copied =
                 allMigrating && !controllers.isEmpty() ? readWhetherCopied() : Observed.present(Optional.empty());
         if (state.isEmpty()) {
-            copied.gaps().forEach(gap -> unobserved.add(gap.describe()));
+            copied.gaps().forEach(gap -> unobserved.add(gap.withMessage(gap.describe())));
         }
         return new MigrationSigns(modes, controllers, state, copied.orElse(Optional.empty()), unobserved);
     }
@@ -90,7 +93,7 @@ final class SignReader {
      * Whether each controller that answers runs with the migration flag. A silent controller may still take part in the migration, so it is
      * added to {@code unobserved} unless it counts as down.
      */
-    private Map<Integer, Boolean> readMigrationFlags(List<String> unobserved) {
+    private Map<Integer, Boolean> readMigrationFlags(List<Problem> unobserved) {
         KafkaVersionProbe probe = new KafkaVersionProbe(context.calls(), request.controllers(), sources.sockets());
         Map<Integer, Boolean> flags = new TreeMap<>();
         for (int node : request.controllers().keySet()) {
@@ -98,14 +101,14 @@ final class SignReader {
             if (flag.value().isPresent()) {
                 flags.put(node, flag.value().get());
             } else if (!countsAsDown(node, unobserved)) {
-                unobserved.add("controller " + node + " does not respond: "
-                        + flag.gaps().getFirst().cause());
+                unobserved.add(unseen("controller " + node + " does not respond: "
+                        + flag.gaps().getFirst().cause()));
             }
         }
         return flags;
     }
 
-    private boolean countsAsDown(int node, List<String> unobserved) {
+    private boolean countsAsDown(int node, List<Problem> unobserved) {
         try {
             // Without a lifecycle, a controller that is not started yet looks like one that hangs.
             return sources.lifecycle()
@@ -113,7 +116,7 @@ final class SignReader {
                     .map(NodeStatus::isStopped)
                     .orElse(true);
         } catch (IllegalArgumentException e) {
-            unobserved.add("the lifecycle does not know controller " + node + ": " + e.getMessage());
+            unobserved.add(unseen("the lifecycle does not know controller " + node + ": " + e.getMessage()));
             return false;
         }
     }
@@ -155,5 +158,9 @@ final class SignReader {
             }
             return false;
         }
+    }
+
+    private static Problem unseen(String reason) {
+        return Reason.of(Problem.Kind.UNREACHABLE, new Subject.Cluster(), reason);
     }
 }

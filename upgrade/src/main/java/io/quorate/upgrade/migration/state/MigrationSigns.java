@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.migration.state;
 
+import io.quorate.problem.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,7 @@ public record MigrationSigns(
         Map<Integer, Boolean> controllers,
         OptionalInt state,
         Optional<Boolean> copied,
-        List<String> unseen) {
+        List<Problem> unseen) {
     private static final int DUAL_WRITE = 1;
     private static final int FINALIZED = 3;
 
@@ -72,7 +73,7 @@ public record MigrationSigns(
      * empty if {@link #phase()} is known.
      */
     public List<String> doubts() {
-        List<String> doubts = new ArrayList<>(unseen);
+        List<String> doubts = new ArrayList<>(unseenMessages());
         boolean allKraft = !brokers.isEmpty() && in(BrokerMode.KRAFT).size() == brokers.size();
         if (brokers.isEmpty()) {
             doubts.add("no broker reported its mode");
@@ -138,12 +139,16 @@ public record MigrationSigns(
         brokers.forEach((node, mode) -> modes.put(node, mode.describe()));
         return "brokers " + modes + ", controllers with migration enabled " + withFlag()
                 + (controllersWithoutFlag().isEmpty() ? "" : ", with migration disabled " + controllersWithoutFlag())
-                + (unseen.isEmpty() ? "" : ", unknown: " + String.join("; ", unseen));
+                + (unseen.isEmpty() ? "" : ", unknown: " + String.join("; ", unseenMessages()));
     }
 
     private Set<Integer> withFlag() {
         Set<Integer> found = new TreeSet<>(controllers.keySet());
         found.removeAll(controllersWithoutFlag());
         return found;
+    }
+
+    private List<String> unseenMessages() {
+        return unseen.stream().map(Problem::message).toList();
     }
 }

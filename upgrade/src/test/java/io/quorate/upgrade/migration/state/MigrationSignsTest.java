@@ -6,6 +6,7 @@ import static io.quorate.upgrade.migration.state.BrokerMode.MIGRATION;
 import static io.quorate.upgrade.migration.state.BrokerMode.ZOOKEEPER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.upgrade.internal.run.RunProblems;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +57,11 @@ class MigrationSignsTest {
     void saysNoPhaseWhereNodesContradictEachOtherOrDoNotTell() {
         MigrationSigns early = signs(Map.of(11, false), true, KRAFT, ZOOKEEPER);
         MigrationSigns blind = new MigrationSigns(
-                Map.of(1, KRAFT), WITH_FLAG, OptionalInt.empty(), Optional.empty(), List.of("broker 2 does not tell"));
+                Map.of(1, KRAFT),
+                WITH_FLAG,
+                OptionalInt.empty(),
+                Optional.empty(),
+                List.of(RunProblems.unmet("broker 2 does not tell")));
         MigrationSigns unknown =
                 new MigrationSigns(Map.of(1, MIGRATION), WITH_FLAG, OptionalInt.empty(), Optional.empty(), List.of());
 
