@@ -8,12 +8,15 @@ import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.text.Repeats;
 import io.quorate.problem.Finding;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
 import io.quorate.result.AbstractPlan;
 import io.quorate.result.Consent;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,11 +103,37 @@ public final class AccessChanges extends AbstractPlan {
      * A violation that the plan does not fix.
      *
      * @param drift the violation
+     * @param obstacle what keeps the plan from fixing it
      * @param reason why it is not fixed
      */
-    public record LeftOut(AccessDrift drift, String reason) {
+    public record LeftOut(AccessDrift drift, Obstacle obstacle, Reason reason) {
+        /** What keeps a plan from fixing a violation. */
+        public enum Obstacle {
+            /** Quorate has no fix for it. The reason is the remedy of the violation. */
+            NO_FIX,
+            /** The mode does not allow the fix. */
+            MODE,
+            /** The fix needs a consent. */
+            CONSENT,
+            /** The fix would create the first ACL of a resource. The reason says whom that may lock out. */
+            FIRST_ACL,
+            /** The fix would lock the caller out. */
+            LOCKOUT,
+            /** The fix must wait for another that is left out. */
+            OTHER_FIX
+        }
+
+        /**
+         * {@return a violation that Quorate cannot fix}
+         *
+         * @param drift the violation
+         */
+        public static LeftOut withoutFix(AccessDrift drift) {
+            return new LeftOut(drift, Obstacle.NO_FIX, drift.toProblem().withMessage(drift.remedy()));
+        }
+
         private String text() {
-            return "will not change " + drift.subject() + ": " + drift.describe() + " (" + reason + ")";
+            return "will not change " + drift.subject() + ": " + drift.describe() + " (" + reason.message() + ")";
         }
     }
 
@@ -147,16 +176,18 @@ public final class AccessChanges extends AbstractPlan {
      * @param done the steps that have succeeded since that observation
      * @return the reason for each unsafe step; all other steps may be applied, in any order
      */
-    public Map<AccessStep, String> waiting(AccessState before, Collection<AccessStep> done) {
+    public Map<AccessStep, Reason> waiting(AccessState before, Collection<AccessStep> done) {
         List<AclBinding> acls = before.access().acls().orElse(List.of());
         AclGuard guard = new AclGuard(AclGuard.after(acls, done), steps, basis, before.withoutAcls());
         QuotaEffect effect = new QuotaEffect(before.access().quotas().orElse(List.of()), steps);
-        Map<AccessStep, String> reasons = new HashMap<>();
+        Map<AccessStep, Reason> reasons = new HashMap<>();
         for (AccessStep step : steps) {
             if (!(step instanceof AccessStep.ChangeLimit limit)) {
                 guard.objection(step).ifPresent(reason -> reasons.put(step, reason));
             } else if (!basis.isGiven().test(new AccessConsent(QuotaComparison.subject(limit), Risk.AVAILABILITY))) {
-                effect.tightening(limit).ifPresent(how -> reasons.put(step, "other quotas have changed: " + how));
+                effect.tightening(limit)
+                        .ifPresent(how -> reasons.put(
+                                step, Reason.outdated(step.subject(), "other quotas have changed: " + how)));
             }
         }
         return Map.copyOf(reasons);
@@ -245,7 +276,7 @@ public final class AccessChanges extends AbstractPlan {
                                 left -> JsonObject.of("subject", left.drift().subject())
                                         .put("risk", left.drift().risk())
                                         .put("text", left.drift().describe())
-                                        .put("reason", left.reason())));
+                                        .put("reason", left.reason().message())));
     }
 
     @Override
@@ -256,9 +287,17 @@ public final class AccessChanges extends AbstractPlan {
     @Override
     public List<Finding> findings() {
         Stream<String> ofSteps = steps.stream().flatMap(step -> warning(step).stream());
-        return Finding.of(
-                List.of(),
-                Stream.concat(leftOut.stream().map(LeftOut::text), ofSteps).toList());
+        return Stream.<Finding>concat(problems().stream(), Finding.of(List.of(), ofSteps.toList()).stream())
+                .toList();
+    }
+
+    /** {@return a problem for each violation that is left out} Those that only the mode leaves out come last. */
+    @Override
+    public List<Problem> problems() {
+        return leftOut.stream()
+                .sorted(Comparator.comparing(left -> left.obstacle() == LeftOut.Obstacle.MODE))
+                .<Problem>map(left -> left.reason().withMessage(left.text()))
+                .toList();
     }
 
     @Override

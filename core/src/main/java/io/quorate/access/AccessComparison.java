@@ -6,7 +6,6 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.gap.FailedLogins;
 import io.quorate.internal.text.EncodedUserNames;
-import io.quorate.internal.text.Reasons;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -64,12 +63,7 @@ final class AccessComparison {
             if (!isDeclared && gap.category() == Gap.Category.UNSUPPORTED && !gap.needsNewerClient()) {
                 continue;
             }
-            drifts.add(new AccessDrift(
-                    Kind.NOT_READABLE,
-                    gap.subject().text(),
-                    Reasons.from("could not be read: " + gap.category() + " (" + gap.cause() + ")", gap.cause()),
-                    remedy(gap, howToEnable),
-                    List.of()));
+            drifts.add(AccessDrift.notReadable(gap, remedy(gap, howToEnable)));
         }
     }
 

@@ -37,9 +37,13 @@ public record AccessConsent(Subject subject, Risk risk) implements Consent {
      * @param risk the accepted risk
      */
     public AccessConsent(String subject, Risk risk) {
-        Subject parsed = Subject.parse(subject);
+        this(parseSubject(subject), risk);
+    }
+
+    static Subject parseSubject(String text) {
+        Subject parsed = Subject.parse(text);
         // A single word is parsed as a topic, but here it is more likely a principal without its type.
-        this(parsed.text().equals(subject) ? parsed : new Subject.Other(subject), risk);
+        return parsed.text().equals(text) ? parsed : new Subject.Other(text);
     }
 
     @Override

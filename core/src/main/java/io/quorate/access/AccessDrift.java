@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import io.quorate.cluster.Gap;
 import io.quorate.problem.Finding;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.topic.Risk;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One difference between the declared policy and a cluster's ACLs, quotas or SCRAM users. A resource, quota entity or user is
@@ -14,8 +19,17 @@ import java.util.List;
  * @param seen a description of the observed difference
  * @param remedy the recommended action
  * @param steps the steps that would fix it; empty if Quorate cannot fix it
+ * @param gap what could not be read, for the kind {@link Kind#NOT_READABLE}
+ * @param describesFirstAcl whether {@code seen} says that the fix creates the first ACL of a resource, so that a plan need not repeat it
  */
-public record AccessDrift(Kind kind, String subject, String seen, String remedy, List<AccessStep> steps)
+public record AccessDrift(
+        Kind kind,
+        String subject,
+        String seen,
+        String remedy,
+        List<AccessStep> steps,
+        Optional<Gap> gap,
+        boolean describesFirstAcl)
         implements Finding {
     /**
      * The kinds of differences.
@@ -85,6 +99,45 @@ public record AccessDrift(Kind kind, String subject, String seen, String remedy,
     /** Copies the steps. */
     public AccessDrift {
         steps = List.copyOf(steps);
+    }
+
+    /**
+     * Creates a difference in data that could be read.
+     *
+     * @param kind the kind of difference
+     * @param subject the affected principal, quota entity or user
+     * @param seen a description of the observed difference
+     * @param remedy the recommended action
+     * @param steps the steps that would fix it
+     */
+    public AccessDrift(Kind kind, String subject, String seen, String remedy, List<AccessStep> steps) {
+        this(kind, subject, seen, remedy, steps, Optional.empty(), false);
+    }
+
+    static AccessDrift notReadable(Gap gap, String remedy) {
+        String seen = "could not be read: " + gap.category() + " (" + gap.cause() + ")";
+        return new AccessDrift(
+                Kind.NOT_READABLE, gap.subject().text(), seen, remedy, List.of(), Optional.of(gap), false);
+    }
+
+    /** {@return this difference as the problem of an operation that has not removed it} */
+    public Reason toProblem() {
+        Problem.Kind problemKind = switch (kind) {
+            case INVALID_LIMIT -> Problem.Kind.INVALID;
+            case UNSUPPORTED_HOST -> Problem.Kind.UNSUPPORTED;
+            case MISSING_USER -> Problem.Kind.NOT_FOUND;
+            case DENIED_RIGHT -> Problem.Kind.CONFLICT;
+            // Without a step, this is a removal whose filter matches no ACL.
+            case UNDECLARED_RIGHT -> steps.isEmpty() ? Problem.Kind.NOT_FOUND : Problem.Kind.FAILED;
+            default -> Problem.Kind.FAILED;
+        };
+        return gap.map(unread -> unread.withMessage(message()))
+                .orElseGet(() -> Reason.of(problemKind, typedSubject(), message()));
+    }
+
+    /** The subject as a consent names it. */
+    Subject typedSubject() {
+        return AccessConsent.parseSubject(subject);
     }
 
     /** {@return the main risk that the fix for this difference carries} */

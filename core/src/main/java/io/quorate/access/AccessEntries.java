@@ -25,7 +25,7 @@ final class AccessEntries {
                 case INVALID_LIMIT -> Status.FAILED;
                 default -> Status.LEFT_OUT;
             };
-            entries.add(entry(left.drift(), new Decision(status, left.reason())));
+            entries.add(entry(left.drift(), new Decision(status, left.reason().message())));
         }
         for (AccessDrift drift : report.violations()) {
             for (AccessStep step : drift.steps()) {

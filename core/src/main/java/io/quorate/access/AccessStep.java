@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access;
 
+import io.quorate.backup.QuotaBackup;
+import io.quorate.problem.Subject;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclBinding;
@@ -13,6 +15,15 @@ import org.apache.kafka.common.acl.AclBinding;
 public sealed interface AccessStep {
     /** {@return a human-readable description of the change} */
     String describe();
+
+    /** {@return the ACL or the quota that the step changes} */
+    default Subject subject() {
+        return switch (this) {
+            case CreateAcl created -> new Subject.Acl(AclText.of(created.acl()));
+            case RemoveAcl removed -> new Subject.Acl(AclText.of(removed.acl()));
+            case ChangeLimit limit -> new Subject.Quota(new QuotaBackup(limit.entity(), Map.of()).describeEntity());
+        };
+    }
 
     /**
      * Creates an ACL.
@@ -56,7 +67,7 @@ public sealed interface AccessStep {
 
         @Override
         public String describe() {
-            String subject = new io.quorate.backup.QuotaBackup(entity, Map.of()).subject();
+            String subject = subject().text();
             return to.map(limit -> "set " + subject + ": " + key + " "
                             + from.map(before -> before + " -> ").orElse("= ") + limit)
                     .orElseGet(() -> "remove " + key + " from the " + subject);

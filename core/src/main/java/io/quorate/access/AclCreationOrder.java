@@ -34,8 +34,8 @@ public record AclCreationOrder(List<AclBinding> missing) {
                 new AccessPlanBasis(new LinkedHashSet<>(missing), Set.of(), _ -> false),
                 AccessState.WithoutAcls.DENIED);
         Map<AclBinding, String> reasons = new HashMap<>();
-        missing.forEach(
-                acl -> guard.objection(new AccessStep.CreateAcl(acl)).ifPresent(reason -> reasons.put(acl, reason)));
+        missing.forEach(acl ->
+                guard.objection(new AccessStep.CreateAcl(acl)).ifPresent(reason -> reasons.put(acl, reason.message())));
         return Map.copyOf(reasons);
     }
 }

@@ -6,7 +6,6 @@ import io.quorate.cluster.Gap;
 import io.quorate.internal.acl.AclHosts;
 import io.quorate.internal.acl.FirstAcls;
 import io.quorate.internal.acl.LikelyMistakes;
-import io.quorate.internal.text.Reasons;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -40,12 +39,7 @@ final class AclEdits {
         requireValid(present, absent);
         List<AccessDrift> drifts = new ArrayList<>();
         for (Gap gap : state.access().acls().gaps()) {
-            drifts.add(new AccessDrift(
-                    Kind.NOT_READABLE,
-                    gap.subject().text(),
-                    Reasons.from("could not be read: " + gap.category() + " (" + gap.cause() + ")", gap.cause()),
-                    "nothing is changed unless the ACLs can be read",
-                    List.of()));
+            drifts.add(AccessDrift.notReadable(gap, "nothing is changed unless the ACLs can be read"));
         }
         if (!drifts.isEmpty()) {
             return new AccessReport(state, drifts);
@@ -106,7 +100,9 @@ final class AclEdits {
                                         + FirstAcls.describeRiskToNodes(List.of(acl.pattern()))
                                 : ""),
                 "add it",
-                List.of(new AccessStep.CreateAcl(acl)));
+                List.of(new AccessStep.CreateAcl(acl)),
+                Optional.empty(),
+                isFirst);
     }
 
     private static AccessDrift unwanted(AclBinding acl) {

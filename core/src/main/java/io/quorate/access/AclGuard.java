@@ -4,9 +4,10 @@ package io.quorate.access;
 import io.quorate.access.AccessStep.ChangeLimit;
 import io.quorate.access.AccessStep.CreateAcl;
 import io.quorate.access.AccessStep.RemoveAcl;
-import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.acl.FirstAcls;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.topic.Risk;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -83,7 +84,7 @@ final class AclGuard {
     }
 
     /** Why the step must wait; empty if it may be applied. */
-    Optional<String> objection(AccessStep step) {
+    Optional<Reason> objection(AccessStep step) {
         return switch (step) {
             case CreateAcl created -> objectionToCreating(created.acl());
             case RemoveAcl removed -> objectionToRemoving(removed.acl());
@@ -91,15 +92,15 @@ final class AclGuard {
         };
     }
 
-    private Optional<String> objectionToCreating(AclBinding acl) {
-        Optional<String> reason = AclRules.allows(acl)
+    private Optional<Reason> objectionToCreating(AclBinding acl) {
+        Optional<Reason> reason = AclRules.allows(acl)
                 ? waitsFor("the DENY ACL that restricts it", missing, acl, false)
                 : Optional.empty();
         return reason.or(() -> openByDefault.flatMap(brokers -> objectionToFirstAcl(acl, brokers)));
     }
 
-    private Optional<String> objectionToRemoving(AclBinding acl) {
-        Optional<String> reason = AclRules.allows(acl)
+    private Optional<Reason> objectionToRemoving(AclBinding acl) {
+        Optional<Reason> reason = AclRules.allows(acl)
                 ? waitsFor("the ALLOW ACL that replaces it", missing, acl, true)
                 : waitsFor("the DENY ACL that replaces it", missing, acl, false)
                         .or(() -> waitsFor("the removal of the ALLOW ACL that it restricts", unwanted, acl, true));
@@ -110,15 +111,18 @@ final class AclGuard {
      * Returns a reason to wait if {@code others} has an ALLOW ACL ({@code matchAllowAcls}) or a DENY ACL (otherwise) that overlaps the
      * given ACL.
      */
-    private Optional<String> waitsFor(String what, AclIndex others, AclBinding acl, boolean matchAllowAcls) {
+    private Optional<Reason> waitsFor(String what, AclIndex others, AclBinding acl, boolean matchAllowAcls) {
         return others.overlapping(acl)
                 .filter(other -> AclRules.allows(other) == matchAllowAcls)
                 .findFirst()
-                .map(other -> "it waits for " + what + ": " + AclText.of(other)
-                        + (ignored.contains(other) ? ", whose CIDR range brokers may never match" : ""));
+                .map(other -> Reason.of(
+                        Problem.Kind.UNSAFE,
+                        new Subject.Acl(AclText.of(acl)),
+                        "it waits for " + what + ": " + AclText.of(other)
+                                + (ignored.contains(other) ? ", whose CIDR range brokers may never match" : "")));
     }
 
-    private static Optional<String> objectionToFirstAcl(AclBinding acl, OpenByDefault brokers) {
+    private static Optional<Reason> objectionToFirstAcl(AclBinding acl, OpenByDefault brokers) {
         AccessConsent consent = new AccessConsent(acl.entry().principal(), Risk.AVAILABILITY);
         if (brokers.current()
                         .covering(AclIndex.ANYBODY, acl.pattern())
@@ -127,29 +131,32 @@ final class AclGuard {
                 || brokers.isGiven().test(consent)) {
             return Optional.empty();
         }
-        return Optional.of(Reasons.typed(
+        return Optional.of(Reason.needsConsent(
+                consent.subject(),
                 "it would now be the first ACL on " + AclText.describe(acl.pattern())
                         + ", which " + FirstAcls.describeLockoutRisk(List.of(acl.pattern())) + "; consent to "
                         + consent.risk() + " is required for "
-                        + consent.subject().text(),
-                ConsentRequiredException::new));
+                        + consent.subject().text()));
     }
 
-    private static Optional<String> objectionToRemovingLastAcl(ResourcePattern pattern, OpenByDefault brokers) {
+    private static Optional<Reason> objectionToRemovingLastAcl(ResourcePattern pattern, OpenByDefault brokers) {
         if (brokers.staying().covering(AclIndex.ANYBODY, pattern).findAny().isPresent()) {
             return Optional.empty();
         }
         String risk = "no ACL would be left on " + AclText.describe(pattern)
                 + ", which may open it to all principals (allow.everyone.if.no.acl.found); ";
         if (brokers.missing().touching(AclIndex.ANYBODY, pattern).findAny().isPresent()) {
-            return Optional.of(risk + "it waits for the missing ACLs of that resource");
+            return Optional.of(Reason.of(
+                    Problem.Kind.UNSAFE,
+                    new Subject.AclResource(AclText.describe(pattern)),
+                    risk + "it waits for the missing ACLs of that resource"));
         }
         AccessConsent consent = consentToOpen(pattern);
         return brokers.isGiven().test(consent)
                 ? Optional.empty()
-                : Optional.of(Reasons.typed(
+                : Optional.of(Reason.needsConsent(
+                        consent.subject(),
                         risk + "declare an ACL for it, or consent to " + consent.risk() + " for '"
-                                + consent.subject().text() + "'",
-                        ConsentRequiredException::new));
+                                + consent.subject().text() + "'"));
     }
 }

@@ -3,9 +3,14 @@ package io.quorate.backup;
 
 import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.file.TextFile;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /** Thrown when a backup cannot be written or read. */
 public final class BackupException extends KafkaOperationException {
@@ -13,14 +18,23 @@ public final class BackupException extends KafkaOperationException {
 
     private final transient Path file;
 
-    private BackupException(Path file, String message, @Nullable Throwable cause) {
-        super(message, cause);
+    private BackupException(Path file, Problem.Kind kind, String message, Exception cause) {
+        super(message, List.of(Reason.of(kind, new Subject.Other("backup " + file), message)), cause);
         this.file = file;
+    }
+
+    private static Problem.Kind kindOf(Exception cause) {
+        return switch (cause) {
+            case NoSuchFileException _ -> Problem.Kind.NOT_FOUND;
+            case CharacterCodingException _, IllegalArgumentException _ -> Problem.Kind.INVALID;
+            default -> Problem.Kind.FAILED;
+        };
     }
 
     static BackupException notWritten(Path file, Exception cause) {
         return new BackupException(
                 file,
+                kindOf(cause),
                 "Cannot write the backup " + file + ": " + cause
                         + ". An existing file is unchanged. Check that the directory"
                         + " exists, is writable and has free space.",
@@ -31,11 +45,21 @@ public final class BackupException extends KafkaOperationException {
         if (cause instanceof FileSystemException notOpened) {
             return new BackupException(
                     file,
+                    kindOf(cause),
                     "Cannot read the backup " + file + ": " + TextFile.describeReadFailure(notOpened) + ".",
                     cause);
         }
+        return unexpectedContent(file, kindOf(cause), cause);
+    }
+
+    static BackupException malformed(Path file, Exception cause) {
+        return unexpectedContent(file, Problem.Kind.INVALID, cause);
+    }
+
+    private static BackupException unexpectedContent(Path file, Problem.Kind kind, Exception cause) {
         return new BackupException(
                 file,
+                kind,
                 "Cannot read the backup " + file + ": " + cause.getMessage()
                         + ". Expected a complete, unmodified file written by ClusterBackup.writeTo.",
                 cause);

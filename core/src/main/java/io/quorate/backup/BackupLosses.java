@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.gap.GapSubjects;
+import io.quorate.problem.Subject;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -133,14 +134,13 @@ final class BackupLosses {
 
     private void addHiddenConfigs(ConfigScope scope, Predicate<String> topicMayExist) {
         Map<String, ConfigBackup> saved = older.configs(scope).orElse(Map.of());
-        Map<String, String> namesBySubject = new LinkedHashMap<>();
+        Map<Subject, String> namesBySubject = new LinkedHashMap<>();
         Stream.concat(
                         saved.keySet().stream(),
                         newer.racks().orElse(Map.of()).keySet().stream().map(String::valueOf))
                 .forEach(name -> namesBySubject.put(scope.subject(name), name));
-        Predicate<String> hasGap = mayHide(
-                newer.configs(scope).gaps(),
-                gap -> Optional.ofNullable(namesBySubject.get(gap.subject().text())));
+        Predicate<String> hasGap =
+                mayHide(newer.configs(scope).gaps(), gap -> Optional.ofNullable(namesBySubject.get(gap.subject())));
         // A broker that is down is not listed before Kafka 4.0, so its configs are missing without a gap of their own.
         // The brokers then have a gap, and the broker itself counts as lost.
         addHidden(
@@ -148,7 +148,7 @@ final class BackupLosses {
                 name -> !saved.getOrDefault(name, ConfigBackup.NONE).isEmpty()
                         && hasGap.test(name)
                         && (scope != ConfigScope.TOPIC || topicMayExist.test(name)),
-                scope::subject);
+                name -> scope.subject(name).text());
     }
 
     private void addHiddenOffsets(Predicate<String> topicMayExist) {
@@ -156,8 +156,7 @@ final class BackupLosses {
         groupIds.addAll(newer.groups().orElse(Map.of()).keySet());
         Predicate<String> mayHideGroup = mayHide(
                 groupGapsExceptStandingDenials(),
-                gap -> Optional.of(gap.subject().text().replaceFirst("^.*?\\bgroup ", ""))
-                        .filter(groupIds::contains));
+                gap -> GapSubjects.affectedGroup(gap).filter(groupIds::contains));
         for (String groupId : older.groups().orElse(Map.of()).keySet()) {
             Observed<Map<TopicPartition, OffsetBackup>> seen = offsets(newer, groupId);
             Predicate<String> hasGapInTopic =
@@ -185,13 +184,12 @@ final class BackupLosses {
      * itself, so a principal that may never see all groups would otherwise keep a file every night.
      */
     private List<Gap> groupGapsExceptStandingDenials() {
-        Set<String> deniedBefore = older.groups().gaps().stream()
+        Set<Subject> deniedBefore = older.groups().gaps().stream()
                 .filter(gap -> gap.category() == Gap.Category.DENIED)
-                .map(gap -> gap.subject().text())
+                .map(Gap::subject)
                 .collect(Collectors.toSet());
         return newer.groups().gaps().stream()
-                .filter(gap -> gap.category() != Gap.Category.DENIED
-                        || !deniedBefore.contains(gap.subject().text()))
+                .filter(gap -> gap.category() != Gap.Category.DENIED || !deniedBefore.contains(gap.subject()))
                 .toList();
     }
 

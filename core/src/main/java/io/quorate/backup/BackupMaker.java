@@ -79,7 +79,9 @@ final class BackupMaker {
                             .findFirst()
                             .map(index -> ReplicationFactorEvidence.describeDoubt(topic, index, state.reassignments()))
                             .ifPresent(doubt -> gaps.add(new Gap(
-                                    GapSubjects.replicationFactorSubject(topic.name()), unlisted.category(), doubt)));
+                                    unlisted.category(),
+                                    unlisted.withMessage(doubt)
+                                            .about(GapSubjects.replicationFactorSubject(topic.name())))));
                 }
             }
         }

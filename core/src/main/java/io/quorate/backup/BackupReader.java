@@ -3,13 +3,13 @@ package io.quorate.backup;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.file.TextFile;
 import io.quorate.internal.text.Text;
-import io.quorate.problem.StoredSubjects;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.common.acl.AclBinding;
 
@@ -42,7 +41,7 @@ final class BackupReader {
             sections.add(scope.section());
             parts.put(scope.section() + ".content.*", ContentReader::configs);
         }
-        sections.forEach(section -> parts.put(section + ".gaps.[]", BackupReader::gap));
+        sections.forEach(section -> parts.put(section + ".gaps.[]", StoredGaps::read));
         parts.put("schemaVersion", BackupReader::requireSupportedVersion);
         parts.put("topics.content.*", ContentReader::topic);
         parts.put("topics.content.*.partitions.*", ContentReader::replicas);
@@ -58,6 +57,8 @@ final class BackupReader {
         try (InputStream in = TextFile.openAsUtf8(file);
                 JsonParser json = JSON.createParser(in)) {
             return backup(JsonTree.parse(json, PARTS));
+        } catch (JsonProcessingException e) {
+            throw BackupException.malformed(file, e);
         } catch (IOException | IllegalArgumentException e) {
             throw BackupException.notRead(file, e);
         }
@@ -101,18 +102,6 @@ final class BackupReader {
 
     private static <T> Observed<List<T>> elements(JsonTree section, Class<T> type) {
         return section(section, content -> content.list(part -> part.valueAs(type)));
-    }
-
-    private static Gap gap(JsonTree json) {
-        Gap gap = new Gap(
-                StoredSubjects.parse(json.get("subject").text()),
-                json.get("kind").parse(Gap.Category::valueOf, "a gap kind"),
-                json.get("cause").text());
-        return new Gap(
-                gap.category(),
-                gap.reason(),
-                Optional.empty(),
-                gap.cause().startsWith("needs kafka-clients ")); // BRIDGE
     }
 
     static <T> Observed<T> section(JsonTree section, Function<JsonTree, T> translate) {

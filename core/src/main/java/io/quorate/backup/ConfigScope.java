@@ -2,6 +2,7 @@
 package io.quorate.backup;
 
 import io.quorate.internal.client.ClientFeature;
+import io.quorate.problem.Subject;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
@@ -45,7 +46,7 @@ public enum ConfigScope {
     public ConfigResource resource(String name) {
         if (this == GROUP && !ClientFeature.GROUP_CONFIGS.isAvailable()) {
             throw new IllegalStateException(
-                    ClientFeature.GROUP_CONFIGS.gap(subject(name)).describe());
+                    ClientFeature.GROUP_CONFIGS.gap(subject(name).text()).describe());
         }
         return new ConfigResource(ConfigResource.Type.valueOf(type), name.equals(EVERY_BROKER) ? "" : name);
     }
@@ -56,10 +57,32 @@ public enum ConfigScope {
      * @param name the resource name in the backup
      * @return the label, for example {@code configs of broker 1}
      */
-    public String subject(String name) {
-        return this == BROKER && name.equals(EVERY_BROKER)
-                ? "cluster-wide defaults"
-                : "configs of " + noun + " " + name;
+    public Subject subject(String name) {
+        Subject owner = owner(name);
+        return owner instanceof Subject.Cluster
+                ? new Subject.Other("cluster-wide defaults")
+                : new Subject.Part("configs", owner);
+    }
+
+    /**
+     * {@return the resource that has the configs, or the cluster for the defaults of all brokers}
+     *
+     * @param name the name of the resource
+     */
+    public Subject owner(String name) {
+        return switch (this) {
+            case TOPIC -> new Subject.Topic(name);
+            case GROUP -> new Subject.Group(name);
+            case BROKER -> name.equals(EVERY_BROKER) ? new Subject.Cluster() : brokerOrOther(name);
+            case CLIENT_METRICS -> new Subject.Other(noun + " " + name);
+        };
+    }
+
+    /** A backup file can have any name in the place of a node id. */
+    private Subject brokerOrOther(String name) {
+        return name.matches("0|[1-9]\\d{0,8}")
+                ? new Subject.Broker(Integer.parseInt(name))
+                : new Subject.Other(noun + " " + name);
     }
 
     /** The name of the section in the document. */

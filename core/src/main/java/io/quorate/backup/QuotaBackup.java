@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup;
 
+import io.quorate.problem.Subject;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
@@ -48,10 +49,15 @@ public record QuotaBackup(Map<String, Optional<String>> entity, Map<String, Doub
 
     /** {@return a human-readable label for the entity, for example {@code quota of client-id app, user <default>}} */
     public String subject() {
+        return new Subject.Quota(describeEntity()).text();
+    }
+
+    /** {@return whom the quota limits, for example {@code client-id app, user <default>}} */
+    public String describeEntity() {
         return entity.entrySet().stream()
                 .map(entry -> entry.getKey() + " "
                         + entry.getValue().map(QuotaBackup::quoteIfAmbiguous).orElse(ConfigScope.EVERY_BROKER))
-                .collect(Collectors.joining(", ", "quota of ", ""));
+                .collect(Collectors.joining(", "));
     }
 
     /** Quotes a name that could be mistaken for the default entity or for several names, so that every entity has a unique subject. */

@@ -2,7 +2,6 @@
 package io.quorate.backup;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import java.io.IOException;
 import java.util.Collection;
@@ -64,19 +63,11 @@ final class SectionWriter {
     private <T> void writeSection(String name, Observed<T> section, Part<T> content) throws IOException {
         json.writeObjectFieldStart(name);
         json.writeStringField("status", SectionStatus.of(section).name());
-        writeArrayField("gaps", section.gaps(), this::writeGap);
+        writeArrayField("gaps", section.gaps(), gap -> StoredGaps.write(gap, json));
         if (section.value().isPresent()) {
             json.writeFieldName("content");
             content.write(section.value().get());
         }
-        json.writeEndObject();
-    }
-
-    private void writeGap(Gap gap) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("subject", gap.subject().text());
-        json.writeStringField("kind", gap.category().name());
-        json.writeStringField("cause", gap.cause());
         json.writeEndObject();
     }
 }

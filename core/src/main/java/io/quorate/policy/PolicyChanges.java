@@ -5,8 +5,10 @@ import io.quorate.access.AccessChanges;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.planning.Approval;
+import io.quorate.internal.planning.ModeProblems;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.problem.Finding;
+import io.quorate.problem.Problem;
 import io.quorate.result.AbstractPlan;
 import io.quorate.result.Consent;
 import io.quorate.topic.PlanReport;
@@ -94,6 +96,17 @@ public final class PolicyChanges extends AbstractPlan {
     @Override
     public List<Finding> findings() {
         return Stream.concat(topics.findings().stream(), access.findings().stream())
+                .toList();
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return ModeProblems.listLast(topics, access);
+    }
+
+    @Override
+    public List<Problem> unverified() {
+        return Stream.<Problem>concat(topics.unverified().stream(), access.unverified().stream())
                 .toList();
     }
 

@@ -11,7 +11,10 @@ import io.quorate.access.AccessStep.CreateAcl;
 import io.quorate.access.apply.AccessResult;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.Observed;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
 import io.quorate.result.Consent;
+import io.quorate.result.OperationResult;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Ownership;
 import io.quorate.topic.Risk;
@@ -193,7 +196,10 @@ class AclGuardTest {
                 Mode.RECONCILE, Set.of(new AccessConsent("User:shop", Risk.AVAILABILITY)), Caller.superUser());
 
         assertThat(safe.waiting(before, List.of())).isEmpty();
-        assertThat(safe.waiting(now, List.of()).get(new CreateAcl(WIDE))).contains("first ACL", "AVAILABILITY");
+        assertThat(safe.waiting(now, List.of()).get(new CreateAcl(WIDE)))
+                .returns(Problem.Kind.NEEDS_CONSENT, Reason::kind)
+                .asString()
+                .contains("first ACL", "AVAILABILITY");
         assertThat(consented.waiting(now, List.of())).isEmpty();
     }
 
@@ -204,6 +210,12 @@ class AclGuardTest {
 
         assertThat(new AccessResult(report, changes, List.of(), report).describe())
                 .contains("it waits for the DENY ACL");
+        assertThat(new AccessResult(report, changes, List.of(), report).changed())
+                .isEqualTo(OperationResult.Changed.NOTHING);
+        assertThat(changes.problems()).extracting(Problem::kind).containsOnly(Problem.Kind.UNSAFE);
+        assertThat(report.plan(Mode.RECONCILE, Set.of(), Caller.superUser()).problems())
+                .extracting(Problem::kind)
+                .containsExactly(Problem.Kind.NEEDS_CONSENT, Problem.Kind.NEEDS_CONSENT);
         assertThat(new AccessResult(report, changes, List.of(), report).toJson())
                 .contains("\"access\": [", "\"status\": \"left-out\"");
         assertThat(changes.toJson()).contains("\"reason\": \"", "it waits for the DENY ACL");

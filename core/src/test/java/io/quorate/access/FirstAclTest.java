@@ -33,7 +33,16 @@ class FirstAclTest {
             for (AccessReport report : reports(acl, List.of(), WithoutAcls.PERHAPS_ALLOWED)) {
                 AccessChanges asking = plan(report, Set.of());
                 AccessChanges consented = plan(report, CONSENT);
-                assertThat(List.of(asking.describe(), asking.toJson(), consented.describe(), consented.toJson()))
+                // The typed problems of a ticket repeat what is left out, so they are checked apart from the rest.
+                String ticket = asking.toJson();
+                String beforeProblems = ticket.substring(0, ticket.indexOf("\"typedProblems\""));
+                String fromProblemsOn = ticket.substring(beforeProblems.length());
+                assertThat(List.of(
+                                asking.describe(),
+                                beforeProblems,
+                                fromProblemsOn,
+                                consented.describe(),
+                                consented.toJson()))
                         .allSatisfy(text -> {
                             assertThat(text).containsOnlyOnce(WARNING);
                             assertThat(text.contains("these can be the brokers"))

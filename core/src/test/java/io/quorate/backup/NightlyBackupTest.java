@@ -8,6 +8,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.GroupPhase;
+import io.quorate.problem.StoredSubjects;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.FileSystem;
@@ -275,6 +276,6 @@ class NightlyBackupTest {
     }
 
     private static Gap gap(String subject) {
-        return new Gap(subject, Gap.Category.UNREACHABLE, "no response");
+        return new Gap(StoredSubjects.parse(subject), Gap.Category.UNREACHABLE, "no response");
     }
 }

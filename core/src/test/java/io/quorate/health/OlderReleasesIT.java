@@ -8,6 +8,7 @@ import io.quorate.Quorate;
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigScope;
 import io.quorate.backup.execute.ClusterRestore;
+import io.quorate.backup.execute.RestoreResult;
 import io.quorate.backup.plan.Placement;
 import io.quorate.backup.plan.RestoreOptions;
 import io.quorate.backup.plan.RestorePlan;
@@ -80,7 +81,8 @@ class OlderReleasesIT {
                     .as(plan.describe())
                     .hasSize(commits ? 0 : 1)
                     .allSatisfy(step -> assertThat(step.describe()).contains("the cluster reports no topic ids"));
-            restore.apply(plan).throwIfIncomplete();
+            RestoreResult restored = restore.apply(plan);
+            assertThat(restored.isComplete()).as(restored.describe()).isTrue();
 
             ClusterBackup after = exported(live, backup -> isThere(backup, "wiped"));
             assertThat(replicas(after)).isEqualTo(replicas(before));

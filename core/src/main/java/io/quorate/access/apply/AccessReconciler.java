@@ -16,21 +16,25 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.acl.FirstAcls;
 import io.quorate.internal.admin.AdminCalls;
-import io.quorate.internal.admin.WriteOutcome;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.planning.ClusterMismatch;
 import io.quorate.internal.poll.Poller;
-import io.quorate.internal.text.Reasons;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
+import io.quorate.result.ChangeResult;
+import io.quorate.result.CombinedResult;
 import io.quorate.result.Consent;
 import io.quorate.result.OperationResult;
 import io.quorate.topic.Mode;
 import io.quorate.topic.PlanReport;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -221,12 +225,11 @@ public final class AccessReconciler {
             return new Applied(List.of(), List.of());
         }
         AccessState now = observe();
-        Optional<String> mismatch = ClusterMismatch.find(changes.clusterId(), now.clusterId());
+        Optional<Reason> mismatch = ClusterMismatch.findProblem(changes.clusterId(), now.clusterId());
         if (mismatch.isPresent()) {
             return new Applied(
                     changes.steps().stream()
-                            .map(step ->
-                                    new AccessStepResult(step, AccessStepResult.Outcome.REFUSED_STALE, mismatch.get()))
+                            .map(step -> new AccessStepResult(step, AccessStepResult.Outcome.REFUSED_STALE, mismatch))
                             .toList(),
                     List.of());
         }
@@ -244,12 +247,13 @@ public final class AccessReconciler {
     }
 
     /** A plan without steps reads nothing else, and its success would claim that the other cluster is as declared. */
-    private Optional<OperationResult> refuseEmptyPlanOfOtherCluster(AccessChanges changes) {
+    private Optional<CombinedResult> refuseEmptyPlanOfOtherCluster(AccessChanges changes) {
         return changes.steps().isEmpty()
-                ? ClusterMismatch.find(
+                ? ClusterMismatch.findProblem(
                                 changes.clusterId(),
                                 observeCluster(EnumSet.noneOf(Section.class)).clusterId())
-                        .map(reason -> WriteOutcome.refused("change access", reason))
+                        .map(reason -> OperationResult.allOf(
+                                List.of(ChangeResult.notMade("Did not change access: " + reason.message(), reason))))
                 : Optional.empty();
     }
 
@@ -260,41 +264,47 @@ public final class AccessReconciler {
      * @return a result that is successful if every step was applied, the plan fixes every policy violation, and no DENY that was created
      *     since planning entirely overrides one of its ALLOW ACLs
      */
-    public OperationResult applyPlan(AccessChanges changes) {
+    public CombinedResult applyPlan(AccessChanges changes) {
         return refuseEmptyPlanOfOtherCluster(changes)
                 .orElseGet(() -> summary(changes, run(changes, AccessReconciler::warnOfUnseen), List.of()));
     }
 
     /** As {@link #applyPlan}, and no success unless brokers report every change. */
-    OperationResult applyAndConfirm(AccessChanges changes) {
-        Optional<OperationResult> refusal = refuseEmptyPlanOfOtherCluster(changes);
+    CombinedResult applyAndConfirm(AccessChanges changes) {
+        Optional<CombinedResult> refusal = refuseEmptyPlanOfOtherCluster(changes);
         if (refusal.isPresent()) {
             return refusal.get();
         }
         List<OperationResult> doubts = new ArrayList<>();
         Applied applied = run(
                 changes,
-                unseen -> doubts.add(new WriteOutcome(
-                        false,
+                unseen -> doubts.add(AccessOutcomes.unconfirmed(
+                        new Subject.Cluster(),
                         "Not confirmed within " + SEEN_WITHIN.toSeconds() + " s: " + String.join("; ", unseen))));
         return summary(changes, applied, doubts);
     }
 
-    private static OperationResult summary(AccessChanges changes, Applied applied, List<OperationResult> doubts) {
+    private static CombinedResult summary(AccessChanges changes, Applied applied, List<OperationResult> doubts) {
         List<OperationResult> results = new ArrayList<>(applied.steps());
         results.addAll(doubts);
+        List<OperationResult> ofMode = new ArrayList<>();
         Stream.concat(
                         changes.leftOut().stream(),
-                        applied.cancelledGrants().stream()
-                                .map(drift -> new AccessChanges.LeftOut(drift, drift.remedy())))
-                .forEach(left -> results.add(OperationResult.ofFailures(List.of(new Gap(
-                        left.drift().subject(),
-                        Gap.Category.NOT_ASKED,
-                        Reasons.from(
-                                left.drift().describe() + " (" + left.reason() + ")",
-                                left.reason(),
-                                left.drift().describe()))))));
-        return OperationResult.allOf(results);
+                        applied.cancelledGrants().stream().map(AccessChanges.LeftOut::withoutFix))
+                .forEach(left -> {
+                    String text = "Not done: " + left.drift().subject() + ": "
+                            + left.drift().describe() + " (" + left.reason().message() + ")";
+                    OperationResult result =
+                            ChangeResult.notMade(text, left.reason().withMessage(text));
+                    results.add(result);
+                    if (left.obstacle() == AccessChanges.LeftOut.Obstacle.MODE) {
+                        ofMode.add(result);
+                    }
+                });
+        String text = OperationResult.allOf(results).describe();
+        // What the mode leaves out comes last, so that a more specific problem decides.
+        results.sort(Comparator.comparing(new HashSet<>(ofMode)::contains));
+        return new CombinedResult(text, results);
     }
 
     /**

@@ -2,15 +2,14 @@
 package io.quorate.access.apply;
 
 import io.quorate.access.AccessChanges;
+import io.quorate.access.AccessChanges.LeftOut.Obstacle;
 import io.quorate.access.AccessDrift;
 import io.quorate.access.AccessReport;
 import io.quorate.access.AccessStep;
 import io.quorate.internal.json.JsonWriter;
-import io.quorate.internal.planning.DriftText;
-import io.quorate.internal.planning.RefusalCause;
 import io.quorate.internal.result.ResultJson;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
+import io.quorate.problem.Problem;
 import io.quorate.result.OperationResult;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.PlanReport.Decision;
@@ -22,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The result of applying a policy that declares ACLs, quotas and users. A drift is a difference between the cluster and the policy. The
@@ -76,16 +74,38 @@ public record AccessResult(
                                 AccessStepResult::describe));
         // The report below has each remedy, and the caller knows the mode.
         String held = changes.leftOut().stream()
-                .filter(left ->
-                        !left.reason().equals(left.drift().remedy()) && !DriftText.isModeRequiredReason(left.reason()))
+                .filter(left -> left.obstacle() != Obstacle.NO_FIX && left.obstacle() != Obstacle.MODE)
                 .map(left -> "\nNot changed for " + left.drift().subject() + ": "
                         + left.drift().describe() + " (" + left.reason() + ")")
                 .collect(Collectors.joining());
-        Stream<Stream<String>> reasons = Stream.of(
-                results.stream().map(AccessStepResult::detail),
-                RefusalCause.decisiveTypedReasons(changes.leftOut().stream().map(AccessChanges.LeftOut::reason)),
-                after.violations().stream().map(AccessDrift::describe));
-        return Reasons.from(done + held + "\n" + after.describe(), reasons.flatMap(some -> some));
+        return done + held + "\n" + after.describe();
+    }
+
+    /** {@return the problems of the steps, the violations that are new since planning, and what the plan has left out} */
+    @Override
+    public List<Problem> problems() {
+        if (isSuccess()) {
+            return List.of();
+        }
+        Set<AccessDrift> seen = new HashSet<>(before.drifts());
+        List<Problem> problems = new ArrayList<>();
+        results.forEach(result -> problems.addAll(result.problems()));
+        after.violations().stream()
+                .filter(drift -> !seen.contains(drift))
+                .map(AccessDrift::toProblem)
+                .forEach(problems::add);
+        problems.addAll(changes.problems());
+        return problems.isEmpty()
+                ? after.violations().stream()
+                        .<Problem>map(AccessDrift::toProblem)
+                        .toList()
+                : List.copyOf(problems);
+    }
+
+    @Override
+    public Changed changed() {
+        Changed ofSteps = Changed.ofAll(results);
+        return ofSteps == Changed.ALL && !changes.leftOut().isEmpty() ? Changed.PART : ofSteps;
     }
 
     /** {@return the result as a JSON object with {@code success}, {@code text} and {@code report}; see {@code docs/json.md}} */

@@ -12,8 +12,8 @@ import io.quorate.access.Caller;
 import io.quorate.access.LockOut;
 import io.quorate.access.apply.AccessStepResult.Outcome;
 import io.quorate.cluster.Gap;
-import io.quorate.error.OutdatedPlanException;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -58,7 +58,7 @@ final class AccessRun {
                 lockOut.steps().isEmpty() && !lockOutIfClosed.steps().isEmpty();
         Optional<String> objection = needsOpenAccess ? objectionToOpenAccess.get() : Optional.empty();
         objection.ifPresent(why ->
-                lockOutIfClosed.steps().forEach(step -> recordResult(stale(step, describeLockOut(why)))));
+                lockOutIfClosed.steps().forEach(step -> recordResult(lockingOut(step, describeLockOut(why)))));
         Predicate<AccessStep> goesLast = step -> needsOpenAccess && objection.isEmpty() && isRemovalFromCluster(step);
         StepStates states = new StepStates(now.access());
         changes.steps()
@@ -76,17 +76,15 @@ final class AccessRun {
             removeTogetherOrRefuse(pendingSteps(goesLast));
         }
         pendingSteps(step -> true)
-                .forEach(step -> recordResult(stale(
+                .forEach(step -> recordResult(afterFailure(
                         step, "no ACL was removed, because some could not be created; fix that, and plan again")));
         return changes.steps().stream().map(results::get).toList();
     }
 
     private static String describeLockOut(String objection) {
-        return Reasons.typed(
-                "no ACL would be left on the cluster resource, which may lock the caller out: " + objection
-                        + "; keep an ACL that gives the caller 'operate', or apply it as a super user (Caller.superUser() or --as super-user)."
-                        + " To open the cluster to all principals instead, first add an ACL that allows User:* ALL on it, and keep that one",
-                OutdatedPlanException::new);
+        return "no ACL would be left on the cluster resource, which may lock the caller out: " + objection
+                + "; keep an ACL that gives the caller 'operate', or apply it as a super user (Caller.superUser() or --as super-user)."
+                + " To open the cluster to all principals instead, first add an ACL that allows User:* ALL on it, and keep that one";
     }
 
     private static boolean isRemovalFromCluster(AccessStep step) {
@@ -105,15 +103,14 @@ final class AccessRun {
         if (removals.isEmpty()) {
             return;
         }
-        Map<AccessStep, String> waiting = changes.waiting(
+        Map<AccessStep, Reason> waiting = changes.waiting(
                 now,
                 Stream.concat(doneSteps().stream(), removals.stream().filter(AccessRun::isRemovalOfAllow))
                         .toList());
-        Optional<String> reason =
+        Optional<Reason> reason =
                 removals.stream().filter(waiting::containsKey).map(waiting::get).findFirst();
         if (reason.isPresent()) {
-            String advice = Reasons.typed("; plan again", OutdatedPlanException::new);
-            removals.forEach(step -> recordResult(stale(step, Reasons.from(reason.get() + advice, advice))));
+            removals.forEach(step -> recordResult(stale(step, reason.get().message() + "; plan again")));
             return;
         }
         // A long list takes several requests, so the ALLOW ACLs are at its end.
@@ -137,37 +134,32 @@ final class AccessRun {
             return unseen.map(gap -> new AccessStepResult(
                     step,
                     AccessWrites.outcome(gap),
-                    Reasons.from("its current state is unknown: " + gap.describe(), gap.cause())));
+                    Optional.of(gap.withMessage("its current state is unknown: " + gap.describe())
+                            .about(step.subject()))));
         }
         if (lockOut.steps().contains(step)) {
-            return Optional.of(stale(step, Reasons.typed(lockOut.reason(), OutdatedPlanException::new)));
+            return Optional.of(lockingOut(step, lockOut.reason()));
         }
         if (states.isApplied(step)) {
-            return Optional.of(new AccessStepResult(step, Outcome.DONE_BY_ANOTHER, ""));
+            return Optional.of(new AccessStepResult(step, Outcome.DONE_BY_ANOTHER, Optional.empty()));
         }
         return states.valueIfChangedSincePlanning(step)
-                .map(value -> stale(
-                        step,
-                        Reasons.typed(
-                                "its value has changed to " + value + "; plan again", OutdatedPlanException::new)));
+                .map(value -> stale(step, "its value has changed to " + value + "; plan again"));
     }
 
     private void writeOrRefuse(Predicate<AccessStep> kind) {
-        Map<AccessStep, String> waiting = writeSafeSteps(kind);
-        // A step may wait for one that has failed.
-        Stream<String> failure = results.values().stream().map(AccessStepResult::detail);
-        String advice = Reasons.typed(Reasons.from("; plan again", failure), OutdatedPlanException::new);
-        pendingSteps(kind).forEach(step -> recordResult(stale(step, Reasons.from(waiting.get(step) + advice, advice))));
+        Map<AccessStep, Reason> waiting = writeSafeSteps(kind);
+        pendingSteps(kind).forEach(step -> recordResult(afterFailure(step, waiting.get(step) + "; plan again")));
     }
 
     /** Writes the pending steps of a kind that are safe now, and returns why the others must wait. */
     @CanIgnoreReturnValue
-    private Map<AccessStep, String> writeSafeSteps(Predicate<AccessStep> kind) {
+    private Map<AccessStep, Reason> writeSafeSteps(Predicate<AccessStep> kind) {
         List<AccessStep> open = pendingSteps(kind);
         if (open.isEmpty()) {
             return Map.of();
         }
-        Map<AccessStep, String> waiting = changes.waiting(now, doneSteps());
+        Map<AccessStep, Reason> waiting = changes.waiting(now, doneSteps());
         // A long list takes several requests. ACLs on the cluster resource go first, so that the caller's own
         // permissions arrive together with that resource's first ACL.
         List<AccessStep> safe = open.stream()
@@ -189,7 +181,28 @@ final class AccessRun {
     }
 
     private static AccessStepResult stale(AccessStep step, String reason) {
-        return new AccessStepResult(step, Outcome.REFUSED_STALE, reason);
+        return new AccessStepResult(step, Outcome.REFUSED_STALE, Optional.of(Reason.outdated(step.subject(), reason)));
+    }
+
+    private static AccessStepResult lockingOut(AccessStep step, String reason) {
+        return new AccessStepResult(
+                step, Outcome.REFUSED_LOCKOUT, Optional.of(Reason.of(Problem.Kind.UNSAFE, step.subject(), reason)));
+    }
+
+    /** A step may wait for one that has failed. It then has the same kind of problem, except that it is known not to be applied. */
+    private AccessStepResult afterFailure(AccessStep step, String reason) {
+        return changes.steps().stream()
+                .flatMap(other -> Stream.ofNullable(results.get(other)))
+                .flatMap(result -> result.problem().stream())
+                .findFirst()
+                .map(failure -> failure.kind() == Problem.Kind.OUTCOME_UNKNOWN
+                        ? failure.withKind(Problem.Kind.UNREACHABLE)
+                        : failure)
+                .map(failure -> new AccessStepResult(
+                        step,
+                        Outcome.REFUSED_STALE,
+                        Optional.of(failure.withMessage(reason).about(step.subject()))))
+                .orElseGet(() -> stale(step, reason));
     }
 
     private void recordResult(AccessStepResult result) {

@@ -14,12 +14,14 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.WriteMode;
 import io.quorate.internal.planning.Rejections;
+import io.quorate.problem.Reason;
 import io.quorate.topic.PlanReport.Decision;
 import io.quorate.topic.PlanReport.Status;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
@@ -53,10 +55,11 @@ final class AccessWrites {
             KafkaException error = failures.get(step);
             if (error == null) {
                 LOG.info("Changed access: {}", step.describe());
-                results.add(new AccessStepResult(step, Outcome.DONE, ""));
+                results.add(new AccessStepResult(step, Outcome.DONE, Optional.empty()));
             } else {
-                Gap gap = AdminErrors.gap(step.describe(), error);
-                results.add(new AccessStepResult(step, outcome(gap), gap.cause()));
+                Gap gap = AdminErrors.gap(step.subject(), error);
+                Reason problem = AdminErrors.writeProblem(step.subject(), error).withMessage(gap.cause());
+                results.add(new AccessStepResult(step, outcome(gap), Optional.of(problem)));
             }
         }
         return results;
@@ -69,8 +72,14 @@ final class AccessWrites {
                 .forEach((step, error) -> notes.put(
                         step,
                         AdminErrors.isRejection(error)
-                                ? new Decision(Status.FAILED, Rejections.rejectionReason(AdminErrors.reason(error)))
-                                : new Decision(Status.PLANNED, Rejections.unvalidatedNote(AdminErrors.reason(error)))));
+                                ? new Decision(
+                                        Status.FAILED,
+                                        Rejections.rejection(AdminErrors.problem(step.subject(), error))
+                                                .message())
+                                : new Decision(
+                                        Status.PLANNED,
+                                        Rejections.unvalidated(AdminErrors.problem(step.subject(), error))
+                                                .message())));
         return notes;
     }
 

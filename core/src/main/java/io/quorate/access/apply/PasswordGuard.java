@@ -2,9 +2,7 @@
 package io.quorate.access.apply;
 
 import io.quorate.access.Caller;
-import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.text.NearestName;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import java.time.Duration;
 import java.util.List;
@@ -62,25 +60,22 @@ record PasswordGuard(Caller caller, Set<String> brokerUsers) {
         if ((!brokerUsers.isEmpty() && holders.containsAll(brokerUsers)) || !brokersMayUse.getAsBoolean()) {
             return Optional.empty();
         }
-        return Optional.of(Reasons.typed(
+        return Optional.of(
                 "brokers may log in to each other with it: they use this mechanism, or their configs could not be read"
                         + " (DESCRIBE_CONFIGS on the cluster); "
                         + (brokerUsers.isEmpty()
                                 ? ""
                                 : "not all of " + new TreeSet<>(brokerUsers) + " have such a password; ")
-                        + "name their users with brokersLogInAs(...), or consent to AVAILABILITY",
-                ConsentRequiredException::new));
+                        + "name their users with brokersLogInAs(...), or consent to AVAILABILITY");
     }
 
     /** Why no password should be deleted before the {@linkplain FirstSnapshot first metadata snapshot}. */
     static String objectionInYoungCluster(Duration snapshotInterval) {
-        return Reasons.typed(
-                "the cluster is younger than its " + FirstSnapshot.SNAPSHOT_INTERVAL + " ("
-                        + Text.duration(snapshotInterval)
-                        + "), so a bug in Kafka can make a node lose all other users of this mechanism at its next start;"
-                        + " give the user a random password with setPassword(...) and delete it once every node has run for"
-                        + " that long, or consent to AVAILABILITY and restart no node for that long",
-                ConsentRequiredException::new);
+        return "the cluster is younger than its " + FirstSnapshot.SNAPSHOT_INTERVAL + " ("
+                + Text.duration(snapshotInterval)
+                + "), so a bug in Kafka can make a node lose all other users of this mechanism at its next start;"
+                + " give the user a random password with setPassword(...) and delete it once every node has run for"
+                + " that long, or consent to AVAILABILITY and restart no node for that long";
     }
 
     private Optional<String> callerName() {

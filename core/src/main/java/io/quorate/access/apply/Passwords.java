@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.access.apply;
 
-import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.Recheck;
-import io.quorate.internal.admin.WriteOutcome;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.text.NearestName;
-import io.quorate.internal.text.Reasons;
-import io.quorate.result.OperationResult;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
+import io.quorate.result.ChangeResult;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,7 +73,7 @@ final class Passwords {
         return holders;
     }
 
-    OperationResult set(
+    ChangeResult set(
             String user, ScramMechanism mechanism, Optional<Integer> wanted, String password, boolean consent) {
         String subject = validateAndDescribe(user, mechanism);
         require(
@@ -90,15 +90,14 @@ final class Passwords {
         try {
             holders = iterationsByUser(users(), mechanism);
         } catch (KafkaException e) {
-            return WriteOutcome.refused("set " + subject, unreadable(e));
+            return AccessOutcomes.refused("set " + subject, unreadable(user, e));
         }
         Optional<Integer> before = Optional.ofNullable(holders.get(user));
         Optional<String> objection = before.isEmpty() || consent
                 ? Optional.empty()
                 : guard.againstReplacing(user, holders.keySet(), () -> brokersMayUse(mechanism, readBrokerConfigs()));
         if (objection.isPresent()) {
-            return WriteOutcome.refused(
-                    "replace " + subject, Reasons.typed(objection.get(), ConsentRequiredException::new));
+            return AccessOutcomes.refused("replace " + subject, Reason.needsConsent(principal(user), objection.get()));
         }
         int iterations = wanted.or(() -> before).orElse(MIN_ITERATIONS);
         var upsertion =
@@ -107,41 +106,45 @@ final class Passwords {
             // No read shows which password is stored, and repeating the write is harmless.
             AdminCalls.writeAndRecheck(() -> calls.access().alterScramCredential(upsertion), () -> Recheck.NOT_APPLIED);
         } catch (KafkaException e) {
-            return WriteOutcome.failed("set " + subject, e);
+            return AccessOutcomes.failed("set " + subject, principal(user), e);
         }
         String done = (before.isEmpty() ? "Created " : "Replaced ") + subject;
         LOG.info("{}", done);
         // With the same iteration count, a read cannot show the change. A caller that has replaced its own password may
         // also be unable to read.
         return before.equals(Optional.of(iterations))
-                ? WriteOutcome.done(done + ".")
+                ? ChangeResult.made(principal(user), done + ".")
                 : awaitConfirmation(done, user, mechanism, Optional.of(iterations));
     }
 
-    OperationResult delete(String user, ScramMechanism mechanism, boolean consent) {
+    ChangeResult delete(String user, ScramMechanism mechanism, boolean consent) {
         String subject = validateAndDescribe(user, mechanism);
         String what = "delete " + subject;
         Map<String, List<ScramCredentialInfo>> users;
         try {
             users = users();
         } catch (KafkaException e) {
-            return WriteOutcome.refused(what, unreadable(e));
+            return AccessOutcomes.refused(what, unreadable(user, e));
         }
         Set<String> holders = iterationsByUser(users, mechanism).keySet();
         if (!holders.contains(user)) {
-            return WriteOutcome.refused(
+            return AccessOutcomes.refused(
                     what,
-                    Reasons.typed(
+                    Reason.of(
+                            ResourceNotFoundException.class,
+                            principal(user),
                             "it does not exist"
                                     + NearestName.find(user, holders)
                                             .map(meant -> "; did you mean " + meant + "?")
-                                            .orElse(""),
-                            ResourceNotFoundException::new));
+                                            .orElse("")));
         }
-        Optional<String> objection = guard.againstDeleting(user, users.keySet())
-                .or(() -> consent ? Optional.empty() : risksOfDeleting(mechanism, holders));
+        Optional<Reason> objection = guard.againstDeleting(user, users.keySet())
+                .map(text -> Reason.of(Problem.Kind.UNSAFE, principal(user), text))
+                .or(() -> consent
+                        ? Optional.empty()
+                        : risksOfDeleting(mechanism, holders).map(text -> Reason.needsConsent(principal(user), text)));
         if (objection.isPresent()) {
-            return WriteOutcome.refused(what, objection.get());
+            return AccessOutcomes.refused(what, objection.get());
         }
         try {
             AdminCalls.writeAndRecheck(
@@ -149,7 +152,7 @@ final class Passwords {
                     () -> Recheck.appliedIf(
                             !iterationsByUser(users(), mechanism).containsKey(user)));
         } catch (KafkaException e) {
-            return WriteOutcome.failed(what, e);
+            return AccessOutcomes.failed(what, principal(user), e);
         }
         LOG.info("Deleted {}", subject);
         String others = users.getOrDefault(user, List.of()).stream()
@@ -168,18 +171,23 @@ final class Passwords {
         Optional<String> toBrokers =
                 guard.objectionIfBrokersMayUseIt(holders, () -> brokersMayUse(mechanism, brokerConfigs));
         return Stream.concat(toOtherUsers.stream(), toBrokers.stream())
-                .reduce((first, second) -> Reasons.concat(first, "; also, ", second));
+                .reduce((first, second) -> first + "; also, " + second);
     }
 
-    private static String unreadable(KafkaException error) {
-        boolean unsupported = AdminErrors.classify(error) == AdminErrors.Kind.UNSUPPORTED;
-        return Reasons.concat(
-                unsupported ? "this needs the SCRAM API (Kafka 2.7 or later, 3.5 with KRaft): " : "",
-                AdminErrors.reason(error));
+    private static Reason unreadable(String user, KafkaException error) {
+        Reason problem = AdminErrors.problem(principal(user), error);
+        return problem.kind() == Problem.Kind.UNSUPPORTED
+                ? problem.withMessage(
+                        "this needs the SCRAM API (Kafka 2.7 or later, 3.5 with KRaft): " + problem.message())
+                : problem;
+    }
+
+    private static Subject principal(String user) {
+        return new Subject.Principal("User:" + user);
     }
 
     /** Polls until two reads in a row show the iteration count, or no credential if {@code iterations} is empty. */
-    private OperationResult awaitConfirmation(
+    private ChangeResult awaitConfirmation(
             String done, String user, ScramMechanism mechanism, Optional<Integer> iterations) {
         Supplier<String> doubt = () -> {
             try {
@@ -197,9 +205,9 @@ final class Passwords {
                 .until("the SCRAM credential of " + user, doubt, String::isEmpty)
                 .last();
         return last.isEmpty()
-                ? WriteOutcome.done(done + ".")
-                : new WriteOutcome(
-                        false,
+                ? ChangeResult.made(principal(user), done + ".")
+                : AccessOutcomes.unconfirmed(
+                        principal(user),
                         done + ", but brokers did not confirm it within " + SEEN_WITHIN.toSeconds() + " s: " + last);
     }
 
@@ -224,7 +232,7 @@ final class Passwords {
                     .toList();
             calls.configs()
                     .describe(brokers, ConfigCalls::brokerResource, (nodeId, config) -> config)
-                    .forEachValueCollectingGaps(String::valueOf, (nodeId, config) -> configs.add(config));
+                    .forEachValueCollectingGaps(Subject.Broker::new, (nodeId, config) -> configs.add(config));
         } catch (KafkaException _) {
             return List.of();
         }

@@ -12,23 +12,16 @@ import io.quorate.problem.Finding;
  * @param seen what was observed, including the actual values
  * @param remedy what to do about the finding. If the caller {@linkplain CutoverItem.Accepted accepted} that the rule cannot be verified,
  *     the text starts with {@code Optional:}
+ * @param level {@code WARNING} if the caller accepted that the rule cannot be verified, otherwise {@code ERROR}
  */
-public record CutoverFinding(String subject, String seen, String remedy) implements Finding {
-    // The record has no component for the level, so the remedy carries it.
-    private static final String OPTIONAL = "Optional: ";
+public record CutoverFinding(String subject, String seen, String remedy, Level level) implements Finding {
+    CutoverFinding(String subject, String seen, String remedy) {
+        this(subject, seen, remedy, Level.ERROR);
+    }
 
     /** Returns a copy with an optional remedy, for a rule that the caller has accepted as unknown. */
     CutoverFinding accepted() {
-        return new CutoverFinding(subject, seen, OPTIONAL + remedy);
-    }
-
-    /**
-     * {@return {@code WARNING} if the remedy is optional, otherwise {@code ERROR}} The remedy is optional if the caller accepted that the
-     * rule cannot be verified.
-     */
-    @Override
-    public Level level() {
-        return remedy.startsWith(OPTIONAL) ? Level.WARNING : Level.ERROR;
+        return new CutoverFinding(subject, seen, "Optional: " + remedy, Level.WARNING);
     }
 
     @Override

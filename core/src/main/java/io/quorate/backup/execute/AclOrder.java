@@ -4,6 +4,8 @@ package io.quorate.backup.execute;
 import io.quorate.access.AclCreationOrder;
 import io.quorate.backup.plan.RestoreStep;
 import io.quorate.cluster.Gap;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -45,7 +47,11 @@ final class AclOrder {
             Map<AclBinding, String> reasons = order.findWaiting(done);
             // These steps still wait and were never sent, which the kind NOT_ASKED expresses.
             left.forEach(step -> failures.put(
-                    step, new Gap(step.subject(), Gap.Category.NOT_ASKED, reasons.get(aclOf(step)) + "; plan again")));
+                    step,
+                    new Gap(
+                            Gap.Category.NOT_ASKED,
+                            Reason.of(
+                                    Problem.Kind.UNSAFE, step.subject(), reasons.get(aclOf(step)) + "; plan again"))));
         }
         return failures;
     }

@@ -19,6 +19,9 @@ import io.quorate.internal.admin.WriteMode;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.records.Records;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -28,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
 
 /**
  * Restores a backup to the same or another cluster. First create a plan, which changes nothing. Then review and apply the plan.
@@ -116,7 +120,12 @@ public final class ClusterRestore {
         ConfigWriteGuard guard = new ConfigWriteGuard(now, target);
         List<String> outdated = plan.outdatedBy(now);
         if (!outdated.isEmpty()) {
-            return new RestoreResult(plan, results(plan, Map.of()), outdated);
+            return new RestoreResult(
+                    plan,
+                    results(plan, Map.of()),
+                    outdated.stream()
+                            .map(text -> Reason.outdated(new Subject.Cluster(), text))
+                            .toList());
         }
         // The topics that this run creates in an empty target must not make its own ACLs and quotas need consent.
         RestoreOptions recheckOptions = target.isEmpty()
@@ -199,8 +208,17 @@ public final class ClusterRestore {
             Function<List<RestoreStep>, Function<RestoreStep, Recheck>> recheck) {
         Map<RestoreStep, Gap> failures = new HashMap<>();
         AdminCalls.writeAndRecheck(steps, some -> new RestoreWrites(calls).write(some, mode), recheck)
-                .forEach((step, error) -> failures.put(step, AdminErrors.gap(step.subject(), error)));
+                .forEach((step, error) -> failures.put(step, failure(step, error, mode)));
         return failures;
+    }
+
+    /** A validation without a response has changed nothing, but a write may have. */
+    private static Gap failure(RestoreStep step, KafkaException error, WriteMode mode) {
+        Gap gap = AdminErrors.gap(step.subject(), error);
+        Problem.Kind kind = mode == WriteMode.APPLY
+                ? AdminErrors.writeProblem(step.subject(), error).kind()
+                : gap.kind();
+        return new Gap(gap.category(), gap.reason().withKind(kind), gap.diagnosis(), gap.needsNewerClient());
     }
 
     private static List<StepResult> results(RestorePlan plan, Map<RestoreItem, StepResult> known) {

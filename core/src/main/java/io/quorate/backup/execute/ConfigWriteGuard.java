@@ -17,6 +17,7 @@ import io.quorate.internal.bugs.BlindPin;
 import io.quorate.internal.bugs.RetentionPins;
 import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.gap.GapSubjects;
+import io.quorate.problem.Reason;
 import io.quorate.topic.ConfigRisk;
 import java.util.HashMap;
 import java.util.List;
@@ -56,7 +57,8 @@ record ConfigWriteGuard(RestorePlan plan, RestoreTarget target) {
                     .or(() ->
                             outdated.getOrDefault(step, List.of()).stream().reduce((one, other) -> one + "; " + other))
                     .ifPresent(reason -> objections.put(
-                            step, new Gap(step.subject(), Gap.Category.FAILED, reason + "; plan again")));
+                            step,
+                            new Gap(Gap.Category.FAILED, Reason.outdated(step.subject(), reason + "; plan again"))));
         }
         return objections;
     }

@@ -4,16 +4,15 @@ package io.quorate.backup.execute;
 import io.quorate.backup.plan.RestorePlan;
 import io.quorate.backup.plan.RestoreSection;
 import io.quorate.backup.plan.RestoreStep;
-import io.quorate.error.OutdatedPlanException;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
-import io.quorate.internal.planning.RefusalCause;
 import io.quorate.internal.result.ResultJson;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
 import io.quorate.result.OperationResult;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The result of restoring a metadata backup to a cluster.
@@ -22,7 +21,7 @@ import java.util.stream.Stream;
  * @param steps the result of each write step, in order
  * @param outdated the reasons why the plan no longer matches the target cluster; if there are any, nothing was written
  */
-public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<String> outdated)
+public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Reason> outdated)
         implements OperationResult {
     /** Copies the lists. */
     public RestoreResult {
@@ -39,42 +38,30 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
     }
 
     /**
-     * Throws unless all planned writes were completed.
-     *
-     * @throws RestoreException if the restore is incomplete; the message lists every incomplete step
-     */
-    public void throwIfIncomplete() {
-        if (!isComplete()) {
-            throw new RestoreException(this);
-        }
-    }
-
-    /**
      * {@return a human-readable list of the steps and any reasons why the plan is stale} If there are many similar entries, they are
      * combined into one line.
      */
     @Override
     public String describe() {
         StringBuilder text = new StringBuilder();
-        Repeats.similar(outdated)
+        Repeats.similar(outdatedTexts())
                 .forEach(reason ->
                         text.append("the plan is stale: ").append(reason).append('\n'));
-        Repeats.same(steps, result -> result.step().subject(), StepResult::describe)
+        Repeats.same(steps, result -> result.step().subject().text(), StepResult::describe)
                 .forEach(line -> text.append(line).append('\n'));
         for (RestoreStep.Outcome left : List.of(RestoreStep.Outcome.REFUSED, RestoreStep.Outcome.NOT_POSSIBLE)) {
             Repeats.byKind(
                             plan.steps(left),
                             step -> step.section() == RestoreSection.OFFSETS
-                                    ? Repeats.shape(step.subject(), step.describe())
-                                    : Repeats.withoutName(Repeats.nameIn(step.subject()), step.describe()),
-                            RestoreStep::subject,
+                                    ? Repeats.shape(step.subject().text(), step.describe())
+                                    : Repeats.withoutName(
+                                            Repeats.nameIn(step.subject().text()), step.describe()),
+                            step -> step.subject().text(),
                             RestoreStep::describe)
                     .forEach(line -> text.append(line).append('\n'));
         }
         String kept = plan.kept().isEmpty() ? "" : ", apart from what the plan keeps";
-        String description =
-                text.isEmpty() ? "Nothing to restore: the cluster matches the backup" + kept + ".\n" : text.toString();
-        return Reasons.from(description, reasons());
+        return text.isEmpty() ? "Nothing to restore: the cluster matches the backup" + kept + ".\n" : text.toString();
     }
 
     /**
@@ -90,8 +77,8 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
                         JsonParts.array(
                                 steps,
                                 step -> ResultJson.begin(step)
-                                        .put("subject", step.step().subject())))
-                .put("outdated", outdated));
+                                        .put("subject", step.step().subject().text())))
+                .put("outdated", outdatedTexts()));
     }
 
     /**
@@ -103,12 +90,31 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Strin
         return isComplete() && plan.steps(RestoreStep.Outcome.REFUSED).isEmpty();
     }
 
-    private Stream<String> reasons() {
-        return Stream.of(
-                        outdated.stream().map(reason -> Reasons.typed(reason, OutdatedPlanException::new)),
-                        steps.stream().map(StepResult::describe),
-                        RefusalCause.decisiveTypedReasons(
-                                plan.steps(RestoreStep.Outcome.REFUSED).stream().map(RestoreStep::detail)))
-                .flatMap(some -> some);
+    /** {@return why the plan is stale, the steps that have failed, and those that the plan has refused} */
+    @Override
+    public List<Problem> problems() {
+        // A step is not attempted because of a stale plan or another step's failure, which then explains it.
+        boolean isExplained = !outdated.isEmpty() || steps.stream().anyMatch(StepResult.Failed.class::isInstance);
+        List<Problem> problems = new ArrayList<>(outdated);
+        steps.stream()
+                .filter(step -> !(isExplained && step instanceof StepResult.NotTried))
+                .forEach(step -> problems.addAll(step.problems()));
+        problems.addAll(plan.problems());
+        return List.copyOf(problems);
+    }
+
+    @Override
+    public Changed changed() {
+        return Changed.of(
+                steps.stream().filter(StepResult.Done.class::isInstance).count(), problems());
+    }
+
+    @Override
+    public List<Problem> unverified() {
+        return plan.unverified();
+    }
+
+    private List<String> outdatedTexts() {
+        return outdated.stream().map(Reason::message).toList();
     }
 }

@@ -3,8 +3,10 @@ package io.quorate.backup.execute;
 
 import io.quorate.backup.plan.RestoreStep;
 import io.quorate.cluster.Gap;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
 import io.quorate.result.OperationResult;
+import java.util.List;
 
 /** The result of one step of restoring a metadata backup to a cluster. */
 public sealed interface StepResult extends OperationResult {
@@ -21,6 +23,20 @@ public sealed interface StepResult extends OperationResult {
             case Done _, AlreadyDone _ -> true;
             case Failed _, NotTried _ -> false;
         };
+    }
+
+    @Override
+    default List<Problem> problems() {
+        return switch (this) {
+            case Done _, AlreadyDone _ -> List.of();
+            case Failed failed -> List.of(failed.gap().withMessage(describe()));
+            case NotTried _ -> List.of(Reason.of(Problem.Kind.FAILED, step().subject(), describe()));
+        };
+    }
+
+    @Override
+    default Changed changed() {
+        return Changed.of(this instanceof Done ? 1 : 0, problems());
     }
 
     /**
@@ -56,8 +72,7 @@ public sealed interface StepResult extends OperationResult {
     record Failed(RestoreStep step, Gap gap) implements StepResult {
         @Override
         public String describe() {
-            return Reasons.from(
-                    "failed: " + step.describe() + ": " + gap.category() + " (" + gap.cause() + ")", gap.cause());
+            return "failed: " + step.describe() + ": " + gap.category() + " (" + gap.cause() + ")";
         }
     }
 

@@ -20,6 +20,7 @@ import io.quorate.internal.poll.BackgroundRead;
 import io.quorate.internal.unit.Durations;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
+import io.quorate.problem.Subject;
 import io.quorate.records.Records;
 import io.quorate.time.Time;
 import java.time.Duration;
@@ -145,10 +146,13 @@ public final class ClusterExport {
                 observeGroupsIntoBackup(state, missedIds::contains).groups();
         groups.putAll(missed.orElse(Map.of()));
         for (Gap gap : missed.gaps()) {
-            String id = gap.subject().text().replaceFirst("^group ", "");
+
             // A short-lived group that is already deleted leaves nothing to save. One that has changed its type still
             // has offsets.
-            if (gap.category() == Gap.Category.VANISHED && missedIds.contains(id) && !hasOffsets(groups.get(id))) {
+            if (gap.category() == Gap.Category.VANISHED
+                    && gap.subject() instanceof Subject.Group(String id)
+                    && missedIds.contains(id)
+                    && !hasOffsets(groups.get(id))) {
                 groups.remove(id);
             } else {
                 gaps.add(gap);

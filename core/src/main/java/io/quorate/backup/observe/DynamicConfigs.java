@@ -85,7 +85,7 @@ final class DynamicConfigs {
     }
 
     private static Supplier<Observed<Set<String>>> names(AdminCalls calls, ConfigScope scope) {
-        String subject = "names of " + scope.subject("*");
+        String subject = "names of " + scope.subject("*").text();
         if (ClientFeature.CONFIG_RESOURCES.isAvailable()) {
             ConfigResource.Type type = scope.resource("").type();
             return calls.configs()

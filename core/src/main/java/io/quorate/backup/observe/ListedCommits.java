@@ -10,6 +10,7 @@ import io.quorate.cluster.TopicVisibility;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.ListedGroup;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.problem.Subject;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +58,7 @@ final class ListedCommits {
                         listed.values().stream().map(ListedGroup::type).toList())
                 .fetchOffsets(listed.keySet())
                 .forEachValueCollectingGaps(
-                        id -> id,
+                        Subject.Group::new,
                         (id, offsets) -> groups.put(id, group(Objects.requireNonNull(listed.get(id)), offsets)));
         // A commit in a topic that the state lacks also sends the caller to the slower path.
         boolean ofKnownTopics = groups.values().stream()

@@ -78,7 +78,7 @@ final class LogOffsets {
         Map<TopicPartition, Observed<Found>> answers = new HashMap<>();
         leaders.listOffsets(question, partitions, found -> new Found(found.offset(), found.timestamp()))
                 .forEach((partition, reply) ->
-                        answers.put(partition, reply.observed(() -> question.subjectPrefix() + partition)));
+                        answers.put(partition, reply.observed(() -> question.subject(partition))));
         return answers;
     }
 }

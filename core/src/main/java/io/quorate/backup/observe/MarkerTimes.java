@@ -47,7 +47,7 @@ record MarkerTimes(LeaderCalls leaders, RecordWindows windows) {
         var producers = leaders.describeProducers(logs.keySet().stream()
                         .filter(one -> readable.contains(one.topic()))
                         .toList())
-                .observed(TopicPartition::toString)
+                .observed(Subject.Partition::new)
                 .orElse(Map.of());
         Instant producerExpiryCutoff = windows.time().now().minus(PRODUCER_EXPIRY);
         Set<Position> transactional = new HashSet<>();

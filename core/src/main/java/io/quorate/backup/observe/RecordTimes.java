@@ -5,6 +5,7 @@ import io.quorate.backup.LogRange;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.problem.Subject;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.time.Instant;
@@ -164,7 +165,8 @@ final class RecordTimes {
                 millis.isPresent() ? Optional.of(Instant.ofEpochMilli(millis.getAsLong())) : Optional.empty());
     }
 
-    private static String subject(Position position) {
-        return "time of the record at " + position.offset() + " of " + position.partition();
+    private static Subject subject(Position position) {
+        return new Subject.Part(
+                "time of the record at " + position.offset(), new Subject.Partition(position.partition()));
     }
 }

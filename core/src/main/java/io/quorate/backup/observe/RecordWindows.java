@@ -9,6 +9,7 @@ import io.quorate.internal.admin.KafkaClients;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.admin.RecordSource;
 import io.quorate.internal.client.Consumers;
+import io.quorate.problem.Subject;
 import io.quorate.records.Records;
 import io.quorate.time.Time;
 import java.time.Duration;
@@ -48,7 +49,7 @@ record RecordWindows(AdminCalls calls, @Nullable Records records, Time time) {
                     .readAuthorizedOperations(
                             partitions.map(TopicPartition::topic).distinct().toList())
                     .forEach((topic, reply) -> {
-                        var allowed = reply.observed(topic);
+                        var allowed = reply.observed(() -> new Subject.Topic(topic));
                         if (allowed.orElse(Set.of()).contains(AclOperation.READ)
                                 || allowed.gaps().stream()
                                         .anyMatch(gap -> gap.category() == Gap.Category.UNREACHABLE)) {
@@ -99,7 +100,7 @@ record RecordWindows(AdminCalls calls, @Nullable Records records, Time time) {
     private Map<TopicPartition, Long> offsets(OffsetQuery query, Set<TopicPartition> partitions) {
         return calls.leaders(List.of())
                 .listOffsets(query, partitions)
-                .observed(TopicPartition::toString)
+                .observed(Subject.Partition::new)
                 .orElse(Map.of());
     }
 

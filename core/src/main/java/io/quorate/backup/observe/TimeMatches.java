@@ -14,6 +14,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.gap.Observations;
 import io.quorate.internal.topic.RecordTime;
+import io.quorate.problem.Subject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -133,7 +134,8 @@ record TimeMatches(ClusterBackup backup, ClusterState target, RecordWindows wind
 
     private static Observed<Long> withDoubtGap(
             PartitionTime at, Observed<Long> answer, Gap.Category kind, String sign) {
-        Gap gap = new Gap("record of " + at.time() + " in " + at.partition(), kind, sign);
+        Gap gap = new Gap(
+                new Subject.Part("record of " + at.time(), "in", new Subject.Partition(at.partition())), kind, sign);
         return Observations.withOnlyGaps(answer, List.of(gap));
     }
 

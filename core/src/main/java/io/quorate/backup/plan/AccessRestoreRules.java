@@ -6,11 +6,10 @@ import io.quorate.access.AclCreationOrder;
 import io.quorate.access.LimitChange;
 import io.quorate.backup.AccessBackup;
 import io.quorate.backup.QuotaBackup;
-import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.acl.FirstAcls;
 import io.quorate.internal.text.EncodedUserNames;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -100,8 +99,9 @@ final class AccessRestoreRules {
         harm.ifPresent(_ -> steps.addRiskyAccess(item));
         steps.refuse(
                 item,
+                Problem.Kind.NEEDS_CONSENT,
                 wait + harm.map(text -> "; " + text).orElse(""),
-                Reasons.typed("consent to that DENY ACL, or use " + ACCEPT_ALL, ConsentRequiredException::new));
+                "consent to that DENY ACL, or use " + ACCEPT_ALL);
     }
 
     private static Optional<String> describeHarm(AclBinding acl, Predicate<ResourcePattern> getsFirstAcl) {
@@ -144,10 +144,10 @@ final class AccessRestoreRules {
         }
         steps.refuse(
                 item,
+                Problem.Kind.NEEDS_CONSENT,
                 harm.get(),
-                Reasons.concat(
-                        steps.askForConsent(item, List.of(Risk.AVAILABILITY)),
-                        ", or " + ACCEPT_ALL + " for all ACLs and quotas"));
+                steps.askForConsent(item, List.of(Risk.AVAILABILITY)) + ", or " + ACCEPT_ALL
+                        + " for all ACLs and quotas");
         return false;
     }
 
@@ -172,7 +172,7 @@ final class AccessRestoreRules {
                     planQuotaLimits(quota, now == null ? Map.of() : now.limits(), tightening, steps);
                 }
             });
-            there.keySet().forEach(item -> steps.keep(item.subject()));
+            there.keySet().forEach(item -> steps.keep(item.subject().text()));
         });
     }
 

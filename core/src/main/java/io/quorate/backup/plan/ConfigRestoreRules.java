@@ -14,8 +14,8 @@ import io.quorate.internal.bugs.RetentionPins;
 import io.quorate.internal.bugs.RetentionReset;
 import io.quorate.internal.bugs.ThreadCounts;
 import io.quorate.internal.config.BrokerSettings;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
@@ -261,6 +261,7 @@ final class ConfigRestoreRules {
         if (target.state().onlineBrokers().stream().map(String::valueOf).noneMatch(name::equals)) {
             steps.refuse(
                     item,
+                    Problem.Kind.UNREACHABLE,
                     "the broker is not online",
                     "start it, and plan again; if it is permanently lost, set them on its replacement: "
                             + saved.values());
@@ -290,16 +291,18 @@ final class ConfigRestoreRules {
                                 .toList();
                         steps.refuse(
                                 item,
+                                needed.stream().allMatch(Risk::canBeConsentedTo)
+                                        ? Problem.Kind.NEEDS_CONSENT
+                                        : Problem.Kind.UNSAFE,
                                 both
                                         + risks.stream()
                                                 .map(ConfigRisk::reason)
                                                 .distinct()
                                                 .collect(Collectors.joining("; ")),
-                                Reasons.concat(
-                                        steps.askForConsent(item, needed),
-                                        (key.equals(ElrImpact.CONFIG)
+                                steps.askForConsent(item, needed)
+                                        + (key.equals(ElrImpact.CONFIG)
                                                 ? ", or pass " + needed + " to minIsrRisks"
-                                                : "")));
+                                                : ""));
                         return;
                     }
                     set.put(key, value);
@@ -321,7 +324,10 @@ final class ConfigRestoreRules {
             steps.addSame(item(scope, name, Optional.empty()));
         }
         AccessRestoreRules.keepTargetOnlyKeys(
-                scope.subject(name), there.values().keySet(), saved.values().keySet(), steps);
+                scope.subject(name).text(),
+                there.values().keySet(),
+                saved.values().keySet(),
+                steps);
     }
 
     private static boolean hasSameValue(Map.Entry<String, String> saved, ConfigBackup there) {

@@ -14,8 +14,9 @@ import io.quorate.group.GroupPhase;
 import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.gap.Observations;
 import io.quorate.internal.gap.UnknownGroups;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
 import io.quorate.topic.Risk;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.function.BiFunction;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,6 +91,7 @@ final class OffsetRules {
                 if (there != null && isShare(there) != isShare(group)) {
                     steps.refuse(
                             item,
+                            Problem.Kind.CONFLICT,
                             "it is of type " + there.typeName() + " at the target, but of type " + group.typeName()
                                     + " in the backup",
                             "delete it (GroupChanges) if it is not needed, and plan again");
@@ -123,9 +126,12 @@ final class OffsetRules {
         Map<TopicPartition, CommittedOffset> now = Map.of();
         if (there.isPresent()) {
             if (!there.get().offsets().isComplete()) {
-                String unseen = there.get().offsets().gaps().getFirst().describe();
+                Gap unseen = there.get().offsets().gaps().getFirst();
                 steps.refuse(
-                        item(id, Optional.empty()), "its committed offsets could not be read: " + unseen, "plan again");
+                        item(id, Optional.empty()),
+                        unseen,
+                        "its committed offsets could not be read: " + unseen.describe(),
+                        "plan again");
                 return;
             }
             now = there.get().commits().orElse(Map.of());
@@ -147,7 +153,9 @@ final class OffsetRules {
                 }
             };
             switch (action) {
-                case Refusal not -> steps.refuse(item, not.reason(), not.remedy());
+                case Refusal not ->
+                    steps.refuse(
+                            item, new Reason(not.kind(), item.subject(), not.reason(), not.errorType()), not.remedy());
                 case Inapplicable not ->
                     steps.addNotPossible(
                             item, not.reason() + "; " + not.remedy() + stalePositionWarning(partition, there));
@@ -206,8 +214,12 @@ final class OffsetRules {
             steps.commitsAwaitingStop().add(commit);
             steps.refuse(
                     commit.item(),
-                    "the group is " + there.orElseThrow().phase()
-                            + ", and its active members would ignore or overwrite the offsets: " + commit.detail(),
+                    Reason.of(
+                            GroupNotEmptyException.class,
+                            commit.subject(),
+                            "the group is " + there.orElseThrow().phase()
+                                    + ", and its active members would ignore or overwrite the offsets: "
+                                    + commit.detail()),
                     "stop its members, and plan again");
         } else {
             steps.add(commit);
@@ -235,7 +247,21 @@ final class OffsetRules {
     private record WithWarning(OffsetAction anyway, String warning, List<Risk> accepted) implements OffsetDecision {}
 
     /** A refusal: the saved position may exist at the target, but the restore cannot safely commit it. */
-    private record Refusal(String reason, String remedy) implements OffsetAction {}
+    private record Refusal(
+            Problem.Kind kind, Optional<Class<? extends Throwable>> errorType, String reason, String remedy)
+            implements OffsetAction {
+        Refusal(Problem.Kind kind, String reason, String remedy) {
+            this(kind, Optional.empty(), reason, remedy);
+        }
+
+        static Refusal unread(String what, List<Gap> gaps, String remedy) {
+            String reason = what + " could not be read";
+            return gaps.stream()
+                    .findFirst()
+                    .map(gap -> new Refusal(gap.kind(), gap.errorType(), reason + ": " + gap.describe(), remedy))
+                    .orElseGet(() -> new Refusal(Problem.Kind.FAILED, reason, remedy));
+        }
+    }
 
     /** A warning: the target does not have the saved position. */
     private record Inapplicable(String reason, String remedy) implements OffsetAction {}
@@ -261,8 +287,7 @@ final class OffsetRules {
                     : "the partition does not exist";
             return gaps.isEmpty()
                     ? new Inapplicable(reason + ", so offset " + offset + " does not apply", BY_TIME)
-                    : new Refusal(
-                            "its topic could not be read: " + gaps.getFirst().describe(), Steps.READ_ACCESS_REMEDY);
+                    : Refusal.unread("its topic", gaps, Steps.READ_ACCESS_REMEDY);
         }
         boolean sameTopic = ClusterIdentityRules.isSameTopic(backup, target, topic);
         boolean unidentified = sameCluster && !sameTopic && !hasIds(topic);
@@ -277,11 +302,9 @@ final class OffsetRules {
             // saved offset, which can be compared only if it is not looked up by time.
             return !byTime && current != null && current.offset() >= offset
                     ? new Reached(current.offset() > offset)
-                    : new Refusal(
-                            "its log could not be read"
-                                    + (log == null
-                                            ? ""
-                                            : ": " + log.gaps().getFirst().describe()),
+                    : Refusal.unread(
+                            "its log",
+                            log == null ? List.of() : log.gaps(),
                             "plan again when it has a leader; if its brokers are lost, elect one (elections().planUnclean)");
         }
         LogRange range = log.value().get();
@@ -305,12 +328,12 @@ final class OffsetRules {
         return current != null && current.offset() == offset
                 ? new Reached(false)
                 : new Refusal(
+                        Problem.Kind.NEEDS_CONSENT,
                         (topic.id().equals(Uuid.ZERO_UUID) ? "the cluster reports" : "the backup has")
                                 + " no topic ids (Kafka 2.8 added them), so offset " + offset
                                 + " may refer to a different record",
-                        Reasons.concat(
-                                askForConsent.apply(item, List.of(Risk.DATA_LOSS)),
-                                " if you know that it is the same topic; or, " + BY_TIME));
+                        askForConsent.apply(item, List.of(Risk.DATA_LOSS))
+                                + " if you know that it is the same topic; or, " + BY_TIME);
     }
 
     /** The brokers move a share group from an expired offset to the log start. Without an offset, it starts at the end by default. */
@@ -343,8 +366,7 @@ final class OffsetRules {
             @Nullable CommittedOffset current) {
         // A position that is not found is a refusal if the group has no committed offset and the log has records,
         // because the group could then skip them. Otherwise it is only a warning.
-        BiFunction<String, String, OffsetDecision> notFound =
-                current == null && range.start() < range.end() ? Refusal::new : Inapplicable::new;
+        boolean maySkip = current == null && range.start() < range.end();
         if (saved.recordTime().isEmpty()) {
             String reason = "the backup has no timestamp for this offset";
             boolean wasOutside = saved.log()
@@ -355,24 +377,17 @@ final class OffsetRules {
                             reason
                                     + ", which was outside its log, so consumers without a commit follow auto.offset.reset and may skip records",
                             RESET + ", with createGroup() and topics(...) if it does not exist")
-                    : notFound.apply(reason, RESET);
+                    : notFound(maySkip, new Refusal(Problem.Kind.UNSAFE, reason, RESET));
         }
         Observed<Long> found = target.byTime()
                 .get(new PartitionTime(partition, saved.recordTime().get()));
         if (found == null || found.value().isEmpty()) {
-            return new Refusal(
-                    "the offset for the timestamp could not be read"
-                            + (found == null
-                                    ? ""
-                                    : ": " + found.gaps().getFirst().describe()),
-                    "plan again");
+            return Refusal.unread(
+                    "the offset for the timestamp", found == null ? List.of() : found.gaps(), "plan again");
         }
         Observed<Long> bound = new AppendTimeBound(backup, target).find(partition, saved, range);
         if (bound.value().isEmpty()) {
-            return new Refusal(
-                    "the offset for the time of the backup could not be read: "
-                            + bound.gaps().getFirst().describe(),
-                    "plan again");
+            return Refusal.unread("the offset for the time of the backup", bound.gaps(), "plan again");
         }
         // The lookup returns a negative offset if no record is at or after the timestamp.
         boolean allOlder = found.value().get() < 0;
@@ -394,7 +409,7 @@ final class OffsetRules {
                     || saved.log()
                             .filter(log -> log.end() - saved.commit().offset() <= 1)
                             .isEmpty()) {
-                return notFound.apply(reason, remedy);
+                return notFound(maySkip, new Refusal(Problem.Kind.UNSAFE, reason, remedy));
             }
             reason +=
                     ". The group had a lag of at most 1, and resuming at the end skips that and any records written after the backup";
@@ -404,7 +419,7 @@ final class OffsetRules {
             // A group with a commit only gets a warning, so the plan does not require that it be moved to the end.
             String consent =
                     current == null ? askForConsent.apply(item, SKIPPING) : Steps.consentRemedy(item, SKIPPING);
-            return notFound.apply(reason, Reasons.concat(consent, "; or " + remedy));
+            return notFound(maySkip, new Refusal(Problem.Kind.NEEDS_CONSENT, reason, consent + "; or " + remedy));
         }
         Optional<String> unchecked =
                 uncheckedTimes.findCause(item, partition, saved.commit().offset());
@@ -430,7 +445,12 @@ final class OffsetRules {
                 ? "to accept all unchecked times, which is safe for topics that never had transactions, use"
                         + " RestoreOptions.Builder.acceptUncheckedRecordTimes(); or "
                 : "take a new backup with this release, and use Quorate.connect with READ on the topic at both clusters; or ";
-        return new Refusal(doubt, Reasons.concat(remedy + RESET + "; or, ", askForConsent.apply(item, SKIPPING)));
+        return new Refusal(
+                Problem.Kind.NEEDS_CONSENT, doubt, remedy + RESET + "; or, " + askForConsent.apply(item, SKIPPING));
+    }
+
+    private static OffsetAction notFound(boolean maySkip, Refusal refusal) {
+        return maySkip ? refusal : new Inapplicable(refusal.reason(), refusal.remedy());
     }
 
     /** Compares the offset to restore with the group's current offset and the log's range. Never moves the group backwards. */
@@ -441,7 +461,9 @@ final class OffsetRules {
             return current.offset() <= range.end()
                     ? new Reached(true)
                     : new Refusal(
-                            "its committed offset " + current.offset() + outside + ", so it may skip records", RESET);
+                            Problem.Kind.UNSAFE,
+                            "its committed offset " + current.offset() + outside + ", so it may skip records",
+                            RESET);
         }
         if (range.contains(commit.offset())) {
             return commit.equals(current) ? new Reached(false) : new CommitAt(commit);

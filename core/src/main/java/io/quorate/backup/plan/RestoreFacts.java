@@ -25,7 +25,7 @@ import org.apache.kafka.common.Uuid;
  */
 record RestoreFacts(
         Map<String, Uuid> topicIds,
-        List<String> warnings,
+        List<RestoreWarning> warnings,
         Map<String, List<String>> offlineTopics,
         List<String> riskyAccess) {
     static RestoreFacts of(ClusterState target, Steps steps) {

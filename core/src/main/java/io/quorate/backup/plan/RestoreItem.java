@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.plan;
 
+import io.quorate.access.AclText;
 import io.quorate.backup.ConfigScope;
 import io.quorate.backup.QuotaBackup;
+import io.quorate.problem.Subject;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
@@ -17,7 +19,7 @@ public sealed interface RestoreItem {
     RestoreSection section();
 
     /** {@return a human-readable label, for example {@code topic orders}} */
-    String subject();
+    Subject subject();
 
     /**
      * A topic.
@@ -31,8 +33,8 @@ public sealed interface RestoreItem {
         }
 
         @Override
-        public String subject() {
-            return "topic " + name;
+        public Subject subject() {
+            return new Subject.Topic(name);
         }
     }
 
@@ -50,8 +52,9 @@ public sealed interface RestoreItem {
         }
 
         @Override
-        public String subject() {
-            return scope.subject(name) + part(" ", key);
+        public Subject subject() {
+            return key.<Subject>map(named -> new Subject.Config(scope.owner(name), named))
+                    .orElseGet(() -> scope.subject(name));
         }
     }
 
@@ -73,8 +76,9 @@ public sealed interface RestoreItem {
         }
 
         @Override
-        public String subject() {
-            return new QuotaBackup(entity, Map.of()).subject() + part(" ", key);
+        public Subject subject() {
+            return new Subject.Quota(new QuotaBackup(entity, Map.of()).describeEntity()
+                    + key.map(" "::concat).orElse(""));
         }
     }
 
@@ -90,8 +94,8 @@ public sealed interface RestoreItem {
         }
 
         @Override
-        public String subject() {
-            return Phrases.acl(acl);
+        public Subject subject() {
+            return new Subject.Acl(AclText.of(acl));
         }
     }
 
@@ -108,8 +112,8 @@ public sealed interface RestoreItem {
         }
 
         @Override
-        public String subject() {
-            return "user " + user + " (" + mechanism + ")";
+        public Subject subject() {
+            return new Subject.Other("user " + user + " (" + mechanism + ")");
         }
     }
 
@@ -126,8 +130,10 @@ public sealed interface RestoreItem {
         }
 
         @Override
-        public String subject() {
-            return Phrases.group(groupId) + part(" in ", partition);
+        public Subject subject() {
+            return partition
+                    .<Subject>map(one -> new Subject.GroupOffset(groupId, one))
+                    .orElseGet(() -> new Subject.Group(groupId));
         }
     }
 
@@ -137,9 +143,15 @@ public sealed interface RestoreItem {
      * @param section the restore section
      * @param subject a human-readable label
      */
-    record Other(RestoreSection section, String subject) implements RestoreItem {}
-
-    private static String part(String before, Optional<?> part) {
-        return part.map(named -> before + named).orElse("");
+    record Other(RestoreSection section, Subject subject) implements RestoreItem {
+        /**
+         * Creates an item whose subject is only words.
+         *
+         * @param section its section
+         * @param subject the words
+         */
+        public Other(RestoreSection section, String subject) {
+            this(section, new Subject.Other(subject));
+        }
     }
 }

@@ -100,8 +100,10 @@ public final class RestoreOptions {
      *     {@link Builder#minIsrRisks}
      */
     public Set<Risk> acceptedRisks(RestoreItem item) {
-        Set<Risk> accepted =
-                new HashSet<>(acceptsAll ? EnumSet.allOf(Risk.class) : consents.getOrDefault(item.subject(), Set.of()));
+        Set<Risk> accepted = new HashSet<>(
+                acceptsAll
+                        ? EnumSet.allOf(Risk.class)
+                        : consents.getOrDefault(item.subject().text(), Set.of()));
         if (item instanceof RestoreItem.OfConfigs config && config.key().equals(Optional.of(ElrImpact.CONFIG))) {
             accepted.addAll(minIsrRisks);
 
@@ -127,7 +129,7 @@ public final class RestoreOptions {
     }
 
     boolean skips(RestoreItem item) {
-        return skipped.contains(item.subject());
+        return skipped.contains(item.subject().text());
     }
 
     @Override
@@ -275,7 +277,7 @@ public final class RestoreOptions {
          * Accepts the risks of one step, so that the step is applied instead of refused. The refusal message shows the arguments to pass.
          * Calls are cumulative, and an unnecessary call has no effect.
          *
-         * @param subject the {@link RestoreStep#subject()} of the refused step, such as {@code "configs of topic orders retention.ms"} for
+         * @param subject the text of the {@link RestoreStep#subject()} of the refused step, such as {@code "configs of topic orders retention.ms"} for
          *     the step that restores {@code retention.ms} of the topic {@code orders}
          * @param risks the accepted risks; the step stays refused if it has a risk that is not accepted
          * @return this builder
@@ -303,7 +305,7 @@ public final class RestoreOptions {
          * Skips the given step if it is refused. The step is then reported as {@link RestoreStep.NotPossible}, which is a warning, and the
          * restore can succeed without it. Calls are cumulative. Has no effect on a step that is not refused.
          *
-         * @param subject the {@link RestoreStep#subject()} of the refused step, such as {@code group billing}
+         * @param subject the text of the {@link RestoreStep#subject()} of the refused step, such as {@code group billing}
          * @return this builder
          */
         public Builder skipIfRefused(String subject) {

@@ -14,6 +14,8 @@ import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.internal.text.ReadableTimes;
 import io.quorate.internal.text.Repeats;
 import io.quorate.problem.Finding;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
 import io.quorate.result.AbstractPlan;
 import io.quorate.result.Consent;
 import java.util.ArrayList;
@@ -120,7 +122,7 @@ public final class RestorePlan extends AbstractPlan {
      */
     public List<String> outdatedBy(RestorePlan now) {
         List<String> differences = new ArrayList<>();
-        ClusterMismatch.find(targetId, now.targetId).ifPresent(differences::add);
+        ClusterMismatch.findProblem(targetId, now.targetId).map(Reason::message).ifPresent(differences::add);
         Map<RestoreItem, RestoreStep> fresh = new HashMap<>();
         now.steps.forEach(step -> fresh.put(step.item(), step));
         for (RestoreStep step : writes()) {
@@ -235,20 +237,21 @@ public final class RestorePlan extends AbstractPlan {
         return Optional.ofNullable(basis.topicIds().get(name)).filter(id -> !id.equals(Uuid.ZERO_UUID));
     }
 
-    private List<String> describeAddedPartitionsBeyond(List<String> plannedWarnings) {
+    private List<String> describeAddedPartitionsBeyond(List<RestoreWarning> plannedWarnings) {
         List<RestoreStep> writes = writes();
         // A run compares the config writes of each resource separately, and each such part has the warnings of the
         // whole plan.
         if (writes.stream().noneMatch(RestoreStep.CommitOffsets.class::isInstance)) {
             return List.of();
         }
-        Set<String> shownWarnings = Set.copyOf(plannedWarnings);
+        Set<RestoreWarning> shownWarnings = Set.copyOf(plannedWarnings);
         return basis.warnings().stream()
                 .filter(warning -> !shownWarnings.contains(warning))
                 .filter(warning -> writes.stream()
                         .anyMatch(step -> step instanceof RestoreStep.CommitOffsets commit
-                                && UncommittedPartitions.isWarningOfAddedPartitions(warning, commit.group())))
-                .map(warning -> "new since the plan was made: " + warning)
+                                && warning.kind() == RestoreWarning.Kind.ADDED_PARTITIONS
+                                && warning.item().equals(new RestoreItem.OfGroup(commit.group(), Optional.empty()))))
+                .map(warning -> "new since the plan was made: " + warning.describe())
                 .toList();
     }
 
@@ -276,7 +279,9 @@ public final class RestorePlan extends AbstractPlan {
         for (RestoreStep step : steps) {
             if (step instanceof RestoreStep.SetConfigs set) {
                 for (String key : set.values().keySet()) {
-                    String subject = new RestoreItem.OfConfigs(set.scope(), set.name(), Optional.of(key)).subject();
+                    String subject = new RestoreItem.OfConfigs(set.scope(), set.name(), Optional.of(key))
+                            .subject()
+                            .text();
                     Optional.ofNullable(planned.get(subject))
                             .flatMap(listed -> OfflineTopics.describeAdded(
                                     "restoring " + subject,
@@ -325,7 +330,7 @@ public final class RestorePlan extends AbstractPlan {
                         RestorePlan::name,
                         RestoreStep::describe)
                 .forEach(line -> text.append("  ").append(line).append('\n'));
-        Repeats.same(basis.warnings())
+        Repeats.same(warningTexts())
                 .forEach(warning -> text.append("  warning: ").append(warning).append('\n'));
         Repeats.similar(kept)
                 .forEach(thing -> text.append("  keep ").append(thing).append('\n'));
@@ -343,7 +348,7 @@ public final class RestorePlan extends AbstractPlan {
     private static String groupingKey(RestoreStep step) {
         return step.isWrite() || (step.outcome() == Outcome.REFUSED && step.section() != RestoreSection.OFFSETS)
                 ? Repeats.withoutName(name(step), step.describe())
-                : Repeats.shape(step.subject(), step.describe());
+                : Repeats.shape(step.subject().text(), step.describe());
     }
 
     /** Returns the name in which steps that share a line may differ. For an ACL that is its resource name, unless it is the wildcard. */
@@ -356,7 +361,7 @@ public final class RestorePlan extends AbstractPlan {
             case RestoreItem.OfConfigs configs -> configs.name();
             case RestoreItem.OfTopic topic -> topic.name();
             case RestoreItem.OfQuota _, RestoreItem.OfScramUser _, RestoreItem.OfGroup _, RestoreItem.Other _ ->
-                step.subject();
+                step.subject().text();
         };
     }
 
@@ -368,13 +373,13 @@ public final class RestorePlan extends AbstractPlan {
                         JsonParts.array(
                                 steps,
                                 step -> JsonObject.of("section", step.section().name())
-                                        .put("subject", step.subject())
+                                        .put("subject", step.subject().text())
                                         .put("outcome", step.outcome().name())
                                         .put("detail", step.detail())))
                 .put("kept", kept)
                 .put(OfflineTopics.FIELD, Optional.of(basis.offlineTopics()).filter(all -> !all.isEmpty()))
                 .put(RISKY_ACCESS_FIELD, riskyAccess())
-                .put("warnings", Optional.of(basis.warnings()).filter(all -> !all.isEmpty()));
+                .put("warnings", Optional.of(warningTexts()).filter(all -> !all.isEmpty()));
     }
 
     @Override
@@ -386,8 +391,33 @@ public final class RestorePlan extends AbstractPlan {
     public List<Finding> findings() {
         return Stream.concat(
                         steps.stream().filter(Finding.class::isInstance).map(Finding.class::cast),
-                        Finding.of(List.of(), basis.warnings()).stream())
+                        Finding.of(List.of(), warningTexts()).stream())
                 .toList();
+    }
+
+    /** {@return the steps that are refused} */
+    @Override
+    public List<RestoreStep.Refused> problems() {
+        return steps.stream()
+                .filter(RestoreStep.Refused.class::isInstance)
+                .map(RestoreStep.Refused.class::cast)
+                .toList();
+    }
+
+    /** {@return what cannot be restored or is skipped, and what planning could not read and went on without} */
+    @Override
+    public List<Problem> unverified() {
+        Stream<Problem> notRestored = steps.stream()
+                .flatMap(step -> step instanceof RestoreStep.NotPossible item
+                        ? Stream.of(item.reason().withMessage(item.message()))
+                        : Stream.empty());
+        Stream<Problem> unread = basis.warnings().stream()
+                .flatMap(warning -> warning.gap().map(gap -> gap.withMessage(warning.describe())).stream());
+        return Stream.concat(notRestored, unread).toList();
+    }
+
+    private List<String> warningTexts() {
+        return basis.warnings().stream().map(RestoreWarning::describe).toList();
     }
 
     @Override

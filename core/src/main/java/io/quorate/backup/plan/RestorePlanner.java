@@ -137,7 +137,7 @@ public final class RestorePlanner {
                             .filter(topic -> !ClusterIdentityRules.isSameTopic(backup, target, topic))
                             .isPresent()) {
                 steps.warn(
-                        "topic " + name,
+                        new RestoreItem.OfTopic(name),
                         "the copy has LogAppendTime, so its groups may skip records if producers wrote after the backup and"
                                 + " the target's clock is behind that of the backup; run the cutover check, or reset them to an"
                                 + " earlier time");

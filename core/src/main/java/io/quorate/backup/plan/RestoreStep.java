@@ -5,10 +5,12 @@ import io.quorate.backup.ConfigScope;
 import io.quorate.backup.QuotaBackup;
 import io.quorate.group.CommittedOffset;
 import io.quorate.internal.planning.DriftText;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.ByPartition;
 import io.quorate.problem.Finding;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -51,8 +53,8 @@ public sealed interface RestoreStep {
         return item().section();
     }
 
-    /** {@return a human-readable label for the item, for example {@code topic orders}} */
-    default String subject() {
+    /** {@return what the step is about; its text is, for example, {@code topic orders}} */
+    default Subject subject() {
         return item().subject();
     }
 
@@ -284,7 +286,22 @@ public sealed interface RestoreStep {
      * @param reason the reason for the refusal, with the observed state
      * @param remedy the recommended action
      */
-    record Refused(RestoreItem item, String reason, String remedy) implements RestoreStep, Finding {
+    record Refused(RestoreItem item, Reason reason, String remedy) implements RestoreStep, Problem {
+        @Override
+        public Kind kind() {
+            return reason.kind();
+        }
+
+        @Override
+        public Subject subject() {
+            return item.subject();
+        }
+
+        @Override
+        public Optional<Class<? extends Throwable>> errorType() {
+            return reason.errorType();
+        }
+
         @Override
         public Outcome outcome() {
             return Outcome.REFUSED;
@@ -292,17 +309,12 @@ public sealed interface RestoreStep {
 
         @Override
         public String detail() {
-            return Reasons.concat(reason, "; ", remedy);
-        }
-
-        @Override
-        public Level level() {
-            return Level.ERROR;
+            return reason.message() + "; " + remedy;
         }
 
         @Override
         public String message() {
-            return subject() + ": " + reason;
+            return subject() + ": " + reason.message();
         }
     }
 
@@ -312,7 +324,7 @@ public sealed interface RestoreStep {
      * @param item the affected item
      * @param reason why it cannot be restored
      */
-    record NotPossible(RestoreItem item, String reason) implements RestoreStep, Finding {
+    record NotPossible(RestoreItem item, Reason reason) implements RestoreStep, Finding {
         @Override
         public Outcome outcome() {
             return Outcome.NOT_POSSIBLE;
@@ -320,7 +332,7 @@ public sealed interface RestoreStep {
 
         @Override
         public String detail() {
-            return reason;
+            return reason.message();
         }
 
         @Override
@@ -330,7 +342,7 @@ public sealed interface RestoreStep {
 
         @Override
         public String message() {
-            return subject() + ": " + reason;
+            return subject() + ": " + reason.message();
         }
 
         @Override

@@ -6,8 +6,8 @@ import io.quorate.backup.GroupBackup;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.group.GroupPhase;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -71,7 +71,8 @@ final class RunningConsumers {
                         + (gaps.isEmpty() ? "" : " (" + gaps.getFirst().describe() + ")");
                 // Creating a topic needs no access to groups, so a denial must not prevent it.
                 if (!gaps.isEmpty() && gaps.stream().allMatch(gap -> gap.category() == Gap.Category.DENIED)) {
-                    steps.warn(item, unseen + "; " + HARM);
+                    steps.warn(new RestoreWarning(
+                            item, RestoreWarning.Kind.OTHER, unseen + "; " + HARM, Optional.of(gaps.getFirst())));
                 } else if (!gaps.isEmpty() || there != null) {
                     victims.add(unseen);
                     remedy = "stop the consumers, and plan again when their groups can be read";
@@ -88,7 +89,8 @@ final class RunningConsumers {
             steps.warn(item, reason);
             steps.add(creation);
         } else {
-            steps.refuse(item, reason, Reasons.concat(remedy + "; or, ", steps.askForConsent(item, SKIPPING)));
+            steps.refuse(
+                    item, Problem.Kind.NEEDS_CONSENT, reason, remedy + "; or, " + steps.askForConsent(item, SKIPPING));
         }
     }
 

@@ -3,9 +3,8 @@ package io.quorate.backup.plan;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.error.ConsentRequiredException;
-import io.quorate.internal.text.Reasons;
-import io.quorate.problem.Subject;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
 import io.quorate.result.Consent;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
@@ -26,7 +25,7 @@ final class Steps {
 
     private final List<RestoreStep> steps = new ArrayList<>();
     private final List<String> kept = new ArrayList<>();
-    private final List<String> warnings = new ArrayList<>();
+    private final List<RestoreWarning> warnings = new ArrayList<>();
     private final List<String> terms = new ArrayList<>();
     private final List<RestoreStep.CommitOffsets> afterStop = new ArrayList<>();
     private final Map<String, List<String>> offlineTopics = new TreeMap<>();
@@ -46,13 +45,23 @@ final class Steps {
         steps.add(new RestoreStep.Same(item));
     }
 
-    void refuse(RestoreItem item, String reason, String remedy) {
+    void refuse(RestoreItem item, Problem.Kind kind, String reason, String remedy) {
+        refuse(item, Reason.of(kind, item.subject(), reason), remedy);
+    }
+
+    /** Refuses an item because of something that could not be read. */
+    void refuse(RestoreItem item, Gap unread, String reason, String remedy) {
+        refuse(item, unread.withMessage(reason).about(item.subject()), remedy);
+    }
+
+    void refuse(RestoreItem item, Reason reason, String remedy) {
         if (options.skips(item)) {
-            addNotPossible(item, "skipped as requested: " + reason);
+            steps.add(
+                    new RestoreStep.NotPossible(item, reason.withMessage("skipped as requested: " + reason.message())));
         } else {
             String skip =
                     "; to restore the rest without it, use RestoreOptions.Builder.skipIfRefused(" + literal(item) + ")";
-            steps.add(new RestoreStep.Refused(item, reason, Reasons.concat(remedy, skip)));
+            steps.add(new RestoreStep.Refused(item, reason, remedy + skip));
         }
     }
 
@@ -62,26 +71,15 @@ final class Steps {
             Set<Risk> accepted = options.acceptedRisks(item);
             risks.stream()
                     .filter(risk -> risk.canBeConsentedTo() && !accepted.contains(risk))
-                    .forEach(risk -> lackingConsents.add(Consent.of(subjectOf(item), risk)));
+                    .forEach(risk -> lackingConsents.add(Consent.of(item.subject(), risk)));
         }
         return consentRemedy(item, risks);
     }
 
     /** The remedy that names a consent. Use {@link #askForConsent} if a write waits for it. */
     static String consentRemedy(RestoreItem item, List<Risk> risks) {
-        return Reasons.typed(
-                "to accept that, use RestoreOptions.Builder.consent(" + literal(item)
-                        + risks.stream().map(risk -> ", Risk." + risk.name()).collect(Collectors.joining()) + ")",
-                ConsentRequiredException::new);
-    }
-
-    /** A group's id can look like any other text, so it is not parsed. */
-    private static Subject subjectOf(RestoreItem item) {
-        return item instanceof RestoreItem.OfGroup group
-                ? group.partition()
-                        .<Subject>map(partition -> new Subject.GroupOffset(group.groupId(), partition))
-                        .orElseGet(() -> new Subject.Group(group.groupId()))
-                : Subject.parse(item.subject());
+        return "to accept that, use RestoreOptions.Builder.consent(" + literal(item)
+                + risks.stream().map(risk -> ", Risk." + risk.name()).collect(Collectors.joining()) + ")";
     }
 
     List<Consent> lackingConsents() {
@@ -89,11 +87,11 @@ final class Steps {
     }
 
     private static String literal(RestoreItem item) {
-        return '"' + item.subject().replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+        return '"' + item.subject().text().replace("\\", "\\\\").replace("\"", "\\\"") + '"';
     }
 
     void addNotPossible(RestoreItem item, String reason) {
-        steps.add(new RestoreStep.NotPossible(item, reason));
+        steps.add(new RestoreStep.NotPossible(item, Reason.of(Problem.Kind.UNSUPPORTED, item.subject(), reason)));
     }
 
     /** Lists something that the restore leaves as it is at the target. */
@@ -115,9 +113,9 @@ final class Steps {
     <T> Optional<T> savedOrReportGaps(RestoreSection section, Observed<T> saved) {
         for (Gap gap : saved.gaps()) {
             if (gap.category() != Gap.Category.UNSUPPORTED || gap.needsNewerClient()) {
-                addNotPossible(
-                        new RestoreItem.Other(section, gap.subject().text()),
-                        "not in the backup: " + gap.category() + " (" + gap.cause() + ")");
+                steps.add(new RestoreStep.NotPossible(
+                        new RestoreItem.Other(section, gap.subject()),
+                        gap.withMessage("not in the backup: " + gap.category() + " (" + gap.cause() + ")")));
             }
         }
         return saved.value();
@@ -128,7 +126,7 @@ final class Steps {
         if (seen.value().isEmpty()) {
             Gap gap = seen.gaps().getFirst();
             String all = section.name().toLowerCase(Locale.ROOT);
-            refuse(new RestoreItem.Other(section, all), gap.describe(), remedy(gap));
+            refuse(new RestoreItem.Other(section, all), gap, gap.describe(), remedy(gap));
         }
         return seen.value();
     }
@@ -150,12 +148,11 @@ final class Steps {
         if (seen.isComplete()) {
             return true;
         }
+        Gap gap = seen.gaps().getFirst();
         refuse(
                 item,
-                Reasons.from(
-                        "it may exist, because the target could be read only in part: "
-                                + seen.gaps().getFirst().describe(),
-                        seen.gaps().getFirst().cause()),
+                gap,
+                "it may exist, because the target could be read only in part: " + gap.describe(),
                 READ_ACCESS_REMEDY);
         return false;
     }
@@ -170,14 +167,14 @@ final class Steps {
 
     /** A consequence of a step that needs no consent of its own. */
     void warn(RestoreItem item, String warning) {
-        warn(item.subject(), warning);
+        warn(new RestoreWarning(item, RestoreWarning.Kind.OTHER, warning, Optional.empty()));
     }
 
-    void warn(String subject, String warning) {
-        warnings.add(subject + ": " + warning);
+    void warn(RestoreWarning warning) {
+        warnings.add(warning);
     }
 
-    List<String> warnings() {
+    List<RestoreWarning> warnings() {
         return List.copyOf(warnings);
     }
 
@@ -193,7 +190,7 @@ final class Steps {
 
     /** Records the offline topics that a config write may cost records, whether or not it has its consent. */
     void putOfflineTopics(RestoreItem item, List<String> topics) {
-        offlineTopics.put(item.subject(), topics);
+        offlineTopics.put(item.subject().text(), topics);
     }
 
     Map<String, List<String>> offlineTopics() {
@@ -202,7 +199,7 @@ final class Steps {
 
     /** Records an ACL or a quota that needs consent, whether or not it has it. */
     void addRiskyAccess(RestoreItem item) {
-        riskyAccess.add(item.subject());
+        riskyAccess.add(item.subject().text());
     }
 
     List<String> riskyAccess() {

@@ -11,10 +11,10 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.gap.GapSubjects;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.ReplicationFactorEvidence;
 import io.quorate.internal.topic.StreamsApplications;
+import io.quorate.problem.Problem;
 import io.quorate.problem.Subject;
 import io.quorate.topic.Risk;
 import java.util.List;
@@ -95,28 +95,33 @@ final class TopicRestoreRules {
         if (configs == null) {
             steps.refuse(
                     item,
+                    Problem.Kind.UNSAFE,
                     "its configs are not in the backup, and the defaults might delete records",
                     "create it manually with the right configs");
         } else if (factors.contains(0)) {
             steps.refuse(
                     item,
+                    Problem.Kind.UNSAFE,
                     "its replication factor is unknown: the source cluster did not report replica lists",
                     "create the topic, and plan again");
         } else if (options.placement() == Placement.AS_IN_BACKUP && !unavailableBrokers.isEmpty()) {
             steps.refuse(
                     item,
+                    Problem.Kind.INVALID,
                     "it had replicas on brokers " + unavailableBrokers + ", but the online brokers are "
                             + new TreeSet<>(online),
                     "start these brokers, or let the brokers choose (Placement.BROKERS_CHOOSE)");
         } else if (factors.stream().anyMatch(factor -> factor > online.size())) {
             steps.refuse(
                     item,
+                    Problem.Kind.INVALID,
                     "its replication factor is " + Text.and(factors) + ", but only "
                             + Text.count(online.size(), "broker is", "brokers are") + " online",
                     "start more brokers, or create it with fewer replicas" + " and raise the replication factor later");
         } else if (factors.size() != 1) {
             steps.refuse(
                     item,
+                    Problem.Kind.UNSUPPORTED,
                     "its partitions have different replication factors: " + factors,
                     "Kafka cannot create such a topic: create it manually"
                             + " with the lowest, and add replicas by reassignment");
@@ -139,16 +144,16 @@ final class TopicRestoreRules {
             String reason = "it is compacted and has fewer partitions; more would leave old values of keys behind";
             steps.refuse(
                     item,
+                    Problem.Kind.NEEDS_CONSENT,
                     reason,
-                    Reasons.concat(
-                            steps.askForConsent(item, risks),
-                            "; for a topic of Kafka Streams, reset the" + " application instead, which recreates it"));
+                    steps.askForConsent(item, risks) + "; for a topic of Kafka Streams, reset the"
+                            + " application instead, which recreates it");
         } else if (wanted > now && accepted) {
             steps.addAcceptedRisks(item, risks);
             ReplicationFactorEvidence.objectionToAddingPartitions(
                             there, target.state().reassignments())
                     .ifPresentOrElse(
-                            reason -> steps.refuse(item, reason, "then plan again"),
+                            reason -> steps.refuse(item, Problem.Kind.UNSAFE, reason, "then plan again"),
                             () -> steps.add(new RestoreStep.AddPartitions(there.name(), now, wanted)));
             target.cluster().groups().orElse(Map.of()).forEach((groupId, group) -> {
                 if (group.offsets().orElse(Map.of()).keySet().stream()
@@ -160,6 +165,7 @@ final class TopicRestoreRules {
         } else if (wanted > now) {
             steps.refuse(
                     item,
+                    Problem.Kind.NEEDS_CONSENT,
                     "expected " + Text.count(wanted, "partition") + ", found " + now
                             + "; adding partitions maps keys to different partitions",
                     steps.askForConsent(item, risks));
@@ -169,6 +175,7 @@ final class TopicRestoreRules {
         } else if (wanted < now) {
             steps.refuse(
                     item,
+                    Problem.Kind.UNSUPPORTED,
                     "expected " + Text.count(wanted, "partition") + ", found " + now
                             + "; Kafka cannot remove partitions",
                     "keep it, or delete it with its records and plan again");
@@ -191,6 +198,7 @@ final class TopicRestoreRules {
             int first = partitionsWithFewerReplicas.getFirst();
             steps.refuse(
                     new RestoreItem.Other(SECTION, item.subject() + " replicas"),
+                    Problem.Kind.UNSUPPORTED,
                     "fewer replicas than in the backup in " + Text.named("partition", partitionsWithFewerReplicas)
                             + " (partition " + first
                             + " has " + there.targetReplicationFactor(first) + " instead of "

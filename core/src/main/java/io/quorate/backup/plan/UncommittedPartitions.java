@@ -16,13 +16,6 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Reports for {@link OffsetRules} the partitions of a group's topics in which a restore leaves it without a committed offset. */
 record UncommittedPartitions(ClusterBackup backup, RestoreTarget target) {
-    private static final String NO_COMMIT = "it has no committed offset in ";
-
-    /** Returns whether a warning of a plan says that the group would skip records in partitions added since the backup. */
-    static boolean isWarningOfAddedPartitions(String warning, String groupId) {
-        return warning.startsWith(Phrases.group(groupId) + ": " + NO_COMMIT);
-    }
-
     void report(String id, GroupBackup saved, Optional<GroupBackup> there, Steps steps) {
         keepPartitionsWithoutCommit(id, saved, there, steps);
         // If the group's commits could not be read, it is refused, and may well have them.
@@ -54,11 +47,13 @@ record UncommittedPartitions(ClusterBackup backup, RestoreTarget target) {
                 .filter(partition -> !savedOffsets.containsKey(partition) && !currentOffsets.containsKey(partition))
                 .toList();
         if (!added.isEmpty()) {
-            steps.warn(
-                    Phrases.group(id),
-                    NO_COMMIT + Text.list(added)
+            steps.warn(new RestoreWarning(
+                    new RestoreItem.OfGroup(id, Optional.empty()),
+                    RestoreWarning.Kind.ADDED_PARTITIONS,
+                    "it has no committed offset in " + Text.list(added)
                             + ", which the backup does not have, so by default its consumers skip the records that are already"
-                            + " there. Before you start them, reset the group to earliest in those partitions (GroupChanges)");
+                            + " there. Before you start them, reset the group to earliest in those partitions (GroupChanges)",
+                    Optional.empty()));
         }
     }
 

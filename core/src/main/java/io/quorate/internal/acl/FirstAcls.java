@@ -20,7 +20,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * could silently stop all others.
  */
 public final class FirstAcls {
-    public static final String LOCKOUT_RISK = "may lock out all other principals";
+    private static final String LOCKOUT_RISK = "may lock out all other principals";
     public static final String OPEN_WITHOUT_ACLS = "allow.everyone.if.no.acl.found";
 
     private final Set<ResourcePattern> existingPatterns;

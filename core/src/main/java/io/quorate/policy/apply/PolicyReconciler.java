@@ -7,6 +7,7 @@ import io.quorate.access.apply.AccessResult;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.policy.PolicyChanges;
 import io.quorate.policy.PolicyReport;
+import io.quorate.result.CombinedResult;
 import io.quorate.result.Consent;
 import io.quorate.result.OperationResult;
 import io.quorate.topic.Mode;
@@ -141,7 +142,7 @@ public final class PolicyReconciler {
      * @param changes the plan
      * @return a success if every step was done and the plan fixes every policy violation
      */
-    public OperationResult applyPlan(PolicyChanges changes) {
+    public CombinedResult applyPlan(PolicyChanges changes) {
         List<OperationResult> results = new ArrayList<>();
         boolean hasAccessPart = !changes.access().steps().isEmpty()
                 || !changes.access().leftOut().isEmpty();

@@ -3,11 +3,14 @@ package io.quorate.policy.apply;
 
 import io.quorate.access.apply.AccessResult;
 import io.quorate.internal.json.JsonWriter;
+import io.quorate.internal.planning.ModeProblems;
 import io.quorate.internal.result.ResultJson;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
 import io.quorate.result.OperationResult;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.apply.ReconcileResult;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The result of applying a policy, which declares a cluster's desired topics, ACLs, quotas and users. The result lists the differences
@@ -30,7 +33,23 @@ public record PolicyResult(ReconcileResult topics, AccessResult access) implemen
     /** {@return a human-readable summary of the changes made and the remaining differences} */
     @Override
     public String describe() {
-        return Reasons.concat(topics.describe(), "\n", access.describe());
+        return topics.describe() + "\n" + access.describe();
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return ModeProblems.listLast(topics, access);
+    }
+
+    @Override
+    public Changed changed() {
+        return Changed.ofAll(List.of(topics, access));
+    }
+
+    @Override
+    public List<Problem> unverified() {
+        return Stream.<Problem>concat(topics.unverified().stream(), access.unverified().stream())
+                .toList();
     }
 
     /** {@return the result as a JSON object with {@code success}, {@code text} and {@code report}; see {@code docs/json.md}} */

@@ -131,7 +131,7 @@ class AclSafetyProperties {
                     }
                     afterEach.run();
                 }
-                results.add(new AccessStepResult(step, fails ? Outcome.UNREACHABLE : Outcome.DONE, ""));
+                results.add(new AccessStepResult(step, fails ? Outcome.UNREACHABLE : Outcome.DONE, Optional.empty()));
             }
             return results;
         };

@@ -124,7 +124,7 @@ class ClusterRestoreIT {
         RestoreResult result = restore.apply(plan);
 
         assertThat(result.describe()).contains("done: create topic wiped: 3 partitions");
-        result.throwIfIncomplete();
+        assertThat(result.isComplete()).as(result.describe()).isTrue();
         assertThat(plan.steps(RestoreStep.Outcome.REFUSED)).as(plan.describe()).isEmpty();
         ClusterBackup after = exported(backup -> comparable(backup).equals(comparable(saved)));
         assertThat(comparable(after)).isEqualTo(comparable(saved));

@@ -14,6 +14,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.GroupPhase;
 import io.quorate.internal.gap.UnknownGroups;
+import io.quorate.problem.StoredSubjects;
 import io.quorate.topic.Risk;
 import java.util.HashMap;
 import java.util.List;
@@ -236,7 +237,10 @@ class OffsetRulesTest {
         target.billed(2);
         GroupBackup saved =
                 Objects.requireNonNull(source.backup().groups().orElseThrow().get("billing"));
-        Gap stored = new Gap("check for transaction markers at 6 of orders-0", Gap.Category.UNREACHABLE, "too late");
+        Gap stored = new Gap(
+                StoredSubjects.parse("check for transaction markers at 6 of orders-0"),
+                Gap.Category.UNREACHABLE,
+                "too late");
         var group = new GroupBackup(
                 saved.typeName(), saved.phase(), Observed.of(saved.offsets().orElseThrow(), List.of(stored)));
         ClusterBackup backup = source.backup().toBuilder()

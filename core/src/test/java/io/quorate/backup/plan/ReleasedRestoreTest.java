@@ -124,8 +124,9 @@ class ReleasedRestoreTest {
         Map<String, String> defaults = Map.of("log.index.interval.bytes", "8192");
         RestoreItem item = new RestoreItem.OfConfigs(
                 ConfigScope.BROKER, ConfigScope.EVERY_BROKER, Optional.of("log.index.interval.bytes"));
-        RestoreOptions options =
-                RestoreOptions.builder().consent(item.subject(), Risk.DATA_LOSS).build();
+        RestoreOptions options = RestoreOptions.builder()
+                .consent(item.subject().text(), Risk.DATA_LOSS)
+                .build();
 
         ticket.assertIsOf(
                 BrokerDefaultsBackup.create(defaults, Map.of(1, "2160")).plan(options));
@@ -155,7 +156,7 @@ class ReleasedRestoreTest {
                 RestoreOptions.builder().only(Set.of("orders"), Set.of()).offsets(OffsetRestore.BY_TIMESTAMP);
 
         assertThat(target.plan(backup, byTime.build()).writes())
-                .map(RestoreStep::subject)
+                .map(restoreStep -> restoreStep.subject().text())
                 .containsExactly("group checked");
         assertThat(target.plan(backup, byTime.acceptUncheckedRecordTimes().build())
                         .facts())

@@ -128,7 +128,7 @@ class RestoreProperties {
         assertThat(answer)
                 .allMatch(consent -> filed.steps(RestoreStep.Outcome.REFUSED).stream()
                         .anyMatch(step -> step.section() == RestoreSection.OFFSETS
-                                || step.subject().equals(consent.subject().text())));
+                                || step.subject().equals(consent.subject())));
         assertThat(answer).noneMatch(consent -> consent.subject() instanceof Subject.Other);
         filed.steps().forEach(EqualValues::assertCopyBehavesAlike);
         EqualValues.assertCopyBehavesAlike(backup.groups());
@@ -173,13 +173,13 @@ class RestoreProperties {
 
         for (RestoreStep refused : plan.steps(RestoreStep.Outcome.REFUSED)) {
             assertThat(refused.detail()).contains("skipIfRefused(\"");
-            skipping = skipping.skipIfRefused(refused.subject());
+            skipping = skipping.skipIfRefused(refused.subject().text());
             Risk[] named = Arrays.stream(Risk.values())
                     .filter(risk -> refused.detail().contains("Risk." + risk.name()))
                     .toArray(Risk[]::new);
             if (named.length > 0) {
                 RestoreOptions consent = RestoreOptions.builder()
-                        .consent(refused.subject(), named)
+                        .consent(refused.subject().text(), named)
                         .build();
                 assertThat(target.plan(backup, consent).steps(RestoreStep.Outcome.REFUSED))
                         .as(refused.describe())

@@ -8,6 +8,7 @@ import io.quorate.backup.execute.RestoreResult;
 import io.quorate.backup.plan.SimulatedCluster.SimulatedTopic;
 import io.quorate.problem.Finding;
 import io.quorate.problem.Finding.Level;
+import io.quorate.result.OperationResult;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +31,10 @@ class RestoreTextsTest {
             RestorePlan one = RestorePlans.of(plan.backup(), plan.targetId(), plan.options(), List.of(step), List.of());
             assertThat(((Finding) step).level() == Level.ERROR)
                     .isEqualTo(!new RestoreResult(one, List.of(), List.of()).isSuccess());
+            RestoreResult result = new RestoreResult(one, List.of(), List.of());
+            assertThat(result.problems()).hasSize(step instanceof RestoreStep.Refused ? 1 : 0);
+            assertThat(result.unverified()).hasSize(step instanceof RestoreStep.NotPossible ? 1 : 0);
+            assertThat(result.changed()).isEqualTo(OperationResult.Changed.NOTHING);
         }
     }
 

@@ -119,7 +119,7 @@ class RestoredAccessTest {
                 .extracting(RestoreStep::detail)
                 .containsExactly("consumer_byte_rate = 1024.0");
         assertThat(plan(DEFAULTS).steps(Outcome.REFUSED))
-                .extracting(RestoreStep::subject)
+                .extracting(restoreStep -> restoreStep.subject().text())
                 .containsExactly("quota of user shop producer_byte_rate");
     }
 

@@ -32,7 +32,7 @@ class RestoredBrokerDefaultsTest {
         assertThat(refused.describe()).contains("start broker 2", "DATA_LOSS");
         assertThat(written(refused)).containsOnlyKeys("log.cleaner.backoff.ms");
         assertThat(written(outage.plan(RestoreOptions.builder()
-                        .consent(item.subject(), Risk.DATA_LOSS)
+                        .consent(item.subject().text(), Risk.DATA_LOSS)
                         .build())))
                 .isEqualTo(defaults);
         assertThat(written(BrokerDefaultsBackup.create(defaults, Map.of(1, "336", 2, "2160"))
@@ -61,7 +61,7 @@ class RestoredBrokerDefaultsTest {
 
         assertThat(old.plan(RestoreOptions.defaults()).writes().isEmpty()).isEqualTo(needsConsent);
         assertThat(written(old.plan(RestoreOptions.builder()
-                        .consent(item.subject(), Risk.DATA_LOSS)
+                        .consent(item.subject().text(), Risk.DATA_LOSS)
                         .build())))
                 .isEqualTo(defaults);
     }
@@ -80,8 +80,9 @@ class RestoredBrokerDefaultsTest {
         Map<String, String> defaults = Map.of(INTERVAL, "8192");
         RestoreItem item =
                 new RestoreItem.OfConfigs(ConfigScope.BROKER, ConfigScope.EVERY_BROKER, Optional.of(INTERVAL));
-        RestoreOptions consent =
-                RestoreOptions.builder().consent(item.subject(), Risk.DATA_LOSS).build();
+        RestoreOptions consent = RestoreOptions.builder()
+                .consent(item.subject().text(), Risk.DATA_LOSS)
+                .build();
         BrokerDefaultsBackup outage = BrokerDefaultsBackup.create(defaults, Map.of(1, "2160"));
 
         for (RestoreOptions whenFiled : List.of(consent, RestoreOptions.defaults())) {

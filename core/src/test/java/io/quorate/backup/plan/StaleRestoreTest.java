@@ -140,8 +140,9 @@ class StaleRestoreTest {
         ofBrokers.put(ConfigScope.EVERY_BROKER, new HashMap<>(Map.of(key, value)));
         ClusterBackup backup = cluster.backup();
         ofBrokers.put(ConfigScope.EVERY_BROKER, new HashMap<>());
-        String subject =
-                new RestoreItem.OfConfigs(ConfigScope.BROKER, ConfigScope.EVERY_BROKER, Optional.of(key)).subject();
+        String subject = new RestoreItem.OfConfigs(ConfigScope.BROKER, ConfigScope.EVERY_BROKER, Optional.of(key))
+                .subject()
+                .text();
         RestoreOptions options = RestoreOptions.builder()
                 .consent(subject, Risk.DATA_LOSS, Risk.DURABILITY, Risk.AVAILABILITY)
                 .build();

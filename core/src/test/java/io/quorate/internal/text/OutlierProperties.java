@@ -29,6 +29,7 @@ import io.quorate.group.ResetRequest;
 import io.quorate.group.ResetTarget;
 import io.quorate.group.transaction.OpenTransaction;
 import io.quorate.group.transaction.TransactionPlans;
+import io.quorate.problem.Reason;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicChanges;
 import io.quorate.topic.TopicDrift;
@@ -256,7 +257,9 @@ class OutlierProperties {
                 restore(each(
                         all,
                         one -> new RestoreStep.Refused(
-                                one.config(), "would become " + one.value(), "consent for " + one.name()))));
+                                one.config(),
+                                Reason.needsConsent(one.config().subject(), "would become " + one.value()),
+                                "consent for " + one.name()))));
         return texts;
     }
 
@@ -265,7 +268,10 @@ class OutlierProperties {
                         "c",
                         List.of(),
                         drifts.stream()
-                                .map(drift -> new AccessChanges.LeftOut(drift, "needs consent"))
+                                .map(drift -> new AccessChanges.LeftOut(
+                                        drift,
+                                        AccessChanges.LeftOut.Obstacle.CONSENT,
+                                        drift.toProblem().withMessage("needs consent")))
                                 .toList())
                 .describe();
     }

@@ -5,6 +5,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Subject;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.HashMap;
@@ -104,7 +105,7 @@ final class LogEndProbe {
         consumer.pause(List.of(partition));
     }
 
-    private static String subject(TopicPartition partition) {
-        return "end of the log of " + partition;
+    private static Subject subject(TopicPartition partition) {
+        return new Subject.Part("end of the log", new Subject.Partition(partition));
     }
 }

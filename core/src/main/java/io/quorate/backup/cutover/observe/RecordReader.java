@@ -7,6 +7,7 @@ import io.quorate.backup.cutover.SeenLog;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.topic.ByPartition;
+import io.quorate.problem.Subject;
 import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,7 +73,7 @@ final class RecordReader {
         open.forEach((partition, log) -> found.put(
                 partition,
                 Observed.unavailable(new Gap(
-                        "last record of " + partition,
+                        new Subject.Part("last record", new Subject.Partition(partition)),
                         Gap.Category.FAILED,
                         "none among the " + TAIL_LENGTHS[TAIL_LENGTHS.length - 1] + " offsets before " + log.end()))));
         return found;
@@ -171,7 +172,10 @@ final class RecordReader {
     }
 
     private static Gap withoutConsumer(TopicPartition partition) {
-        return new Gap("records of " + partition, Gap.Category.NOT_ASKED, "the observer has no consumer");
+        return new Gap(
+                new Subject.Part("records", new Subject.Partition(partition)),
+                Gap.Category.NOT_ASKED,
+                "the observer has no consumer");
     }
 
     private static <T> List<Map<TopicPartition, T>> chunks(Map<TopicPartition, T> all) {
