@@ -2,13 +2,15 @@
 package io.quorate.topic;
 
 import io.quorate.cluster.Topic;
-import io.quorate.error.ConsentRequiredException;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.DriftText;
 import io.quorate.internal.planning.MissingConsents;
 import io.quorate.internal.planning.Rejections;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.result.Consent;
+import io.quorate.topic.TopicChanges.LeftOut;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -33,7 +35,7 @@ final class ChangePlanning {
     private final Mode mode;
     private final Set<Consent> consents;
     private final List<TopicStep> steps = new ArrayList<>();
-    private final List<TopicChanges.LeftOut> leftOut = new ArrayList<>();
+    private final List<LeftOut> leftOut = new ArrayList<>();
     private final DriftRisks risks;
     private final List<TopicDrift> configDrifts = new ArrayList<>();
     private final Map<String, TopicStep.ChangeReplicationFactor> reassigned = new TreeMap<>();
@@ -69,7 +71,10 @@ final class ChangePlanning {
     }
 
     static TopicChanges plan(TopicReport report, Mode mode, Collection<? extends Consent> consents) {
-        return new ChangePlanning(report, mode, Set.copyOf(consents)).buildChanges();
+        ChangePlanning planning = new ChangePlanning(report, mode, Set.copyOf(consents));
+        planning.decide();
+        planning.markDriftsThatWaitForConsent();
+        return planning.toChanges();
     }
 
     private Set<Consent> findAllMissingConsents() {
@@ -78,7 +83,7 @@ final class ChangePlanning {
                 : MissingConsents.findAll(consents, given -> {
                     ChangePlanning planning = new ChangePlanning(report, mode, given);
                     return planning.buildChanges().leftOut().stream()
-                            .map(TopicChanges.LeftOut::drift)
+                            .map(LeftOut::drift)
                             .filter(drift -> segmentConfigRejection(drift).isEmpty())
                             .flatMap(drift -> planning.unacceptedRisks.getOrDefault(drift, List.of()).stream()
                                     .<Consent>map(risk -> new TopicConsent(drift.topic(), risk)))
@@ -136,19 +141,46 @@ final class ChangePlanning {
     }
 
     private TopicChanges buildChanges() {
+        decide();
+        return toChanges();
+    }
+
+    /**
+     * A drift may be left out only because another change lacks a consent, such as a broken rule that this change would repair. It must
+     * not hide that giving the consent is enough.
+     */
+    private void markDriftsThatWaitForConsent() {
+        if (unacceptedRisks.isEmpty()
+                || leftOut.stream()
+                        .allMatch(left -> left.kind() == Problem.Kind.NEEDS_CONSENT
+                                || left.errorType().isPresent())) {
+            return;
+        }
+        Set<Consent> all = new HashSet<>(consents);
+        all.addAll(findAllMissingConsents());
+        Set<TopicDrift> remaining = new ChangePlanning(report, mode, all)
+                .buildChanges().leftOut().stream().map(LeftOut::drift).collect(Collectors.toSet());
+        leftOut.replaceAll(left -> remaining.contains(left.drift())
+                ? left
+                : new LeftOut(left.drift(), left.reason().withKind(Problem.Kind.NEEDS_CONSENT)));
+    }
+
+    private void decide() {
         planReplicationFactorChanges();
         for (TopicDrift drift : report.drifts()) {
-            Optional<String> reason = reasonToLeaveOut(drift);
+            Optional<LeftOut> reason = reasonToLeaveOut(drift);
             if (reason.isEmpty()) {
                 addFix(drift);
             } else if (drift.severity() == TopicDrift.Severity.VIOLATION) {
-                leftOut.add(new TopicChanges.LeftOut(
-                        drift, segmentConfigRejection(drift).orElse(reason.get())));
+                leftOut.add(segmentConfigRejection(drift).orElse(reason.get()));
             }
         }
         risks.editsByTopic(configDrifts).forEach(this::addAlterConfigsStep);
         steps.addAll(reassigned.values());
         dropRepairedRules();
+    }
+
+    private TopicChanges toChanges() {
         StepReview review = new StepReview(report.state(), consents, plannedEdits);
         Map<TopicStep, StepReview> reviews = new HashMap<>();
         steps.forEach(step -> reviews.put(step, review));
@@ -179,37 +211,42 @@ final class ChangePlanning {
     }
 
     /** Returns why the drift is not fixed in this plan; empty if it may be fixed. */
-    private Optional<String> reasonToLeaveOut(TopicDrift drift) {
+    private Optional<LeftOut> reasonToLeaveOut(TopicDrift drift) {
         boolean changesReplicas = mode == Mode.REASSIGN && drift instanceof TopicDrift.ReplicationFactor;
         if (!drift.isFixableOnline() && !changesReplicas) {
-            return Optional.of(Reasons.from(drift.remedy(), drift.describe()));
+            return Optional.of(LeftOut.withoutFix(drift));
         }
         if (recreated.contains(drift.topic())) {
-            return Optional.of("the topic was recreated and no longer has the declared id");
+            return Optional.of(LeftOut.of(
+                    drift, Problem.Kind.CONFLICT, "the topic was recreated and no longer has the declared id"));
         }
         Optional<String> contradiction = contradictions.contradictionBlocking(drift);
         if (contradiction.isPresent()) {
-            return contradiction;
+            return Optional.of(LeftOut.of(drift, Problem.Kind.INVALID, contradiction.get()));
         }
         if (drift instanceof TopicDrift.ReplicationFactor replicas) {
-            Optional<String> despiteConsent = ReplicaPlanning.refusal(replicas, report, true);
+            Optional<Reason> despiteConsent = ReplicaPlanning.refusal(replicas, report, true);
             if (despiteConsent.isPresent() || !replicas.dropsReplicas() || isAccepted(drift.topic(), Risk.DURABILITY)) {
-                return despiteConsent;
+                return despiteConsent.map(reason -> new LeftOut(drift, reason));
             }
             unacceptedRisks.put(drift, List.of(Risk.DURABILITY));
-            return ReplicaPlanning.refusal(replicas, report, false);
+            return ReplicaPlanning.refusal(replicas, report, false).map(reason -> new LeftOut(drift, reason));
         }
         Optional<String> waits = ReplicaPlanning.waitsForReplicas(drift, reassigned);
         if (waits.isPresent()) {
-            return Optional.of(waits.get() + askForConsentsOfSecondPass(drift));
+            return Optional.of(
+                    LeftOut.of(drift, Problem.Kind.CONFLICT, waits.get() + askForConsentsOfSecondPass(drift)));
         }
         if (drift instanceof TopicDrift.Missing && colliding.contains(drift.topic())) {
-            return Optional.of(Reasons.typed(
-                    "its name collides with another topic ('.' and '_' are interchangeable)",
-                    InvalidTopicException::new));
+            return Optional.of(new LeftOut(
+                    drift,
+                    Reason.of(
+                            InvalidTopicException.class,
+                            new Subject.Topic(drift.topic()),
+                            "its namecollides with another topic ('.' and '_' are interchangeable)")));
         }
         if (drift instanceof TopicDrift.Missing && breakingRules.contains(drift.topic())) {
-            return Optional.of("it would not be co-partitioned as declared");
+            return Optional.of(LeftOut.of(drift, Problem.Kind.INVALID, "it would not be co-partitioned as declared"));
         }
         return missingModeOrConsent(drift, risks.of(drift));
     }
@@ -234,7 +271,7 @@ final class ChangePlanning {
      * Returns why brokers would reject a declared {@code segment.*} value, in the modes that set configs. This reason replaces any other: a
      * segment size below Kafka's minimum is also a risk, but consent to that risk would not help.
      */
-    private Optional<String> segmentConfigRejection(TopicDrift drift) {
+    private Optional<LeftOut> segmentConfigRejection(TopicDrift drift) {
         if (mode.compareTo(Mode.RECONCILE_SAFE) < 0
                 || !(drift instanceof TopicDrift.Config config)
                 || !config.key().startsWith("segment.")) {
@@ -242,13 +279,20 @@ final class ChangePlanning {
         }
         return new KafkaLimits(report.state())
                 .rangeProblem(config.key(), config.declared().trim())
-                .map(Rejections::rejectionReason);
+                .map(cause -> new LeftOut(
+                        drift,
+                        Rejections.rejection(new Subject.Topic(drift.topic()), cause),
+                        LeftOut.Ground.REJECTION));
     }
 
-    private Optional<String> missingModeOrConsent(TopicDrift drift, List<Risk> all) {
+    private Optional<LeftOut> missingModeOrConsent(TopicDrift drift, List<Risk> all) {
         Mode needed = neededMode(drift, all);
         if (mode.compareTo(needed) < 0) {
-            return Optional.of(DriftText.modeRequiredReason(needed.word(), mode.word()));
+            Reason byMode = DriftText.modeRequired(new Subject.Topic(drift.topic()), needed.word(), mode.word());
+            // That a topic is missing tells a caller more than that the mode does not create it.
+            Reason reason =
+                    drift instanceof TopicDrift.Missing ? drift.toProblem().withMessage(byMode.message()) : byMode;
+            return Optional.of(new LeftOut(drift, reason, LeftOut.Ground.MODE));
         }
         List<Risk> missing = all.stream()
                 .filter(risk -> risk != Risk.SAFE && !isAccepted(drift.topic(), risk))
@@ -258,11 +302,12 @@ final class ChangePlanning {
         }
         return missing.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Reasons.typed(
+                : Optional.of(LeftOut.of(
+                        drift,
+                        Problem.Kind.NEEDS_CONSENT,
                         "the fix " + risks.cost(drift, missing)
                                 + "; consent to " + DriftRisks.names(missing) + " is required for this topic"
-                                + risks.detail(drift),
-                        ConsentRequiredException::new));
+                                + risks.detail(drift)));
     }
 
     private boolean isAccepted(String topic, Risk risk) {
@@ -334,11 +379,10 @@ final class ChangePlanning {
             List<Risk> found = judged.getOrDefault(edit.drift(), List.of()).stream()
                     .map(ConfigRisk::risk)
                     .toList();
-            missingModeOrConsent(edit.drift(), DriftRisks.gravestFirst(found))
-                    .ifPresentOrElse(reason -> leftOut.add(new TopicChanges.LeftOut(edit.drift(), reason)), () -> {
-                        made.add(edit);
-                        terms.addAll(riskTerms(found, edit.key(), topic));
-                    });
+            missingModeOrConsent(edit.drift(), DriftRisks.gravestFirst(found)).ifPresentOrElse(leftOut::add, () -> {
+                made.add(edit);
+                terms.addAll(riskTerms(found, edit.key(), topic));
+            });
         }
         Map<String, String> set = new TreeMap<>();
         Set<String> removed = new TreeSet<>();
@@ -348,8 +392,9 @@ final class ChangePlanning {
                 .ifPresent(accepted -> elrRisks.put(topic, accepted.risk())));
         if (!made.isEmpty()) {
             plannedEdits.put(topic, made);
-            TopicStep step =
-                    new TopicStep.AlterConfigs(topic, observedTopic(topic).id(), set, removed, effects.premises(made));
+            ConfigEffects.Premises premises = effects.premises(made);
+            TopicStep step = new TopicStep.AlterConfigs(
+                    topic, observedTopic(topic).id(), set, removed, premises.values(), premises.brokerDefaults());
             steps.add(step);
             termsByStep.put(step, terms);
         }

@@ -76,14 +76,14 @@ final class CoPartitioning {
         for (String name : policy.coPartitionedWith()) {
             Optional<Topic> partner = state.topic(name);
             if (partner.isPresent() && partner.get().partitionCount() != topic.partitionCount()) {
-                drifts.add(new TopicDrift.RuleBroken(
+                drifts.add(BrokenRule.CO_PARTITIONING.drift(
                         topic.name(),
                         "expected " + Text.count(partner.get().partitionCount(), "partition")
                                 + " as in co-partitioned topic " + name + ", found " + topic.partitionCount(),
                         "copy one topic to a new one with the other's partition count; adding partitions leaves the"
                                 + " existing records of a key in their old partition"));
             } else if (partner.isEmpty() && !policies.byName().containsKey(name) && !hasGap(name, state)) {
-                drifts.add(new TopicDrift.RuleBroken(
+                drifts.add(BrokenRule.CO_PARTITIONING.drift(
                         topic.name(),
                         "co-partitioned topic " + name + " does not exist",
                         "create it, or correct the name"));
@@ -100,14 +100,14 @@ final class CoPartitioning {
         for (String name : partners(topic, policies)) {
             int found = state.topic(name).map(Topic::partitionCount).orElse(count);
             if (found < count) {
-                drifts.add(new TopicDrift.RuleBroken(
+                drifts.add(BrokenRule.CO_PARTITIONING.drift(
                         topic,
                         "it would be created with " + Text.count(count, "partition") + ", but co-partitioned topic "
                                 + name + " has " + found,
                         "declare " + Text.count(found, "partition")));
             } else if (state.topic(name).isEmpty()
                     && (hasGap(name, state) || !policies.byName().containsKey(name))) {
-                drifts.add(new TopicDrift.RuleBroken(
+                drifts.add(BrokenRule.CO_PARTITIONING.drift(
                         topic,
                         "co-partitioned topic " + name + " does not exist or could not be described",
                         "create it, correct the name, or allow Describe on it (ACL)"));

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
@@ -76,29 +75,32 @@ final class ConfigEffects {
     }
 
     /** The values that must still hold when these edits are made, because their risks depend on them. */
-    Map<String, String> premises(List<ConfigEdit> edits) {
-        Map<String, String> values = new TreeMap<>();
+    Premises premises(List<ConfigEdit> edits) {
+        Premises premises = new Premises(new TreeMap<>(), new TreeMap<>());
         for (ConfigEdit edit : edits) {
-            addPremise(edit.key(), values);
+            addPremise(edit.key(), premises);
             if (edit.value().isEmpty()) {
                 inherited
-                        .describeValueWithoutOverride(topic, edit.key())
-                        .ifPresent(value -> values.put(InheritedConfigs.recordedDefaultName(edit.key()), value));
+                        .valuesWithoutOverride(topic, edit.key())
+                        .ifPresent(defaults -> premises.brokerDefaults().put(edit.key(), defaults));
             }
             for (Set<String> context : CONTEXTS) {
                 if (!risks(edit, edits, Set.of()).equals(risks(edit, edits, context))) {
-                    context.stream().filter(observedConfigs::containsKey).forEach(key -> addPremise(key, values));
+                    context.stream().filter(observedConfigs::containsKey).forEach(key -> addPremise(key, premises));
                 }
             }
         }
-        return values;
+        return premises;
     }
 
-    private void addPremise(String key, Map<String, String> values) {
-        values.put(key, value(key));
+    /** The {@code before} and the {@code brokerDefaults} of a {@link TopicStep.AlterConfigs}. */
+    record Premises(Map<String, String> values, Map<String, List<String>> brokerDefaults) {}
+
+    private void addPremise(String key, Premises premises) {
+        premises.values().put(key, value(key));
         Set<String> defaults = inheritedValues(key);
         if (!defaults.isEmpty()) {
-            values.put(InheritedConfigs.recordedDefaultName(key), String.join(" or ", defaults));
+            premises.brokerDefaults().put(key, List.copyOf(defaults));
         }
     }
 
@@ -119,7 +121,7 @@ final class ConfigEffects {
         }
         StringBuilder text = new StringBuilder();
         Set<String> keys = new LinkedHashSet<>(List.of(edit.key()));
-        keys.addAll(new TreeSet<>(premises(List.of(edit)).keySet()));
+        keys.addAll(premises(List.of(edit)).values().keySet());
         boolean inherits = false;
         for (String key : keys) {
             Map<String, List<Integer>> known = inherited.brokersByDefaultValue(key);

@@ -11,7 +11,6 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.ConfigType;
 import io.quorate.internal.config.EffectiveConfigs;
-import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -307,7 +306,8 @@ record ConfigRules(Topic topic, EffectiveConfigs before, EffectiveConfigs after)
         values.putAll(alter.set());
         alter.removed()
                 .forEach(key -> values.compute(
-                        key, (removed, override) -> alter.before().get(InheritedConfigs.recordedDefaultName(removed))));
+                        key,
+                        (removed, override) -> alter.describeDefaults(removed).orElse(null)));
         EffectiveConfigs before = EffectiveConfigs.of(alter.before());
         EffectiveConfigs after = EffectiveConfigs.of(values);
         if (before.is(CLEANUP_POLICY, "compact") && !after.mayBe(CLEANUP_POLICY, "compact")) {

@@ -29,7 +29,7 @@ final class Contradictions {
     Optional<String> contradictionBlocking(TopicDrift drift) {
         return key(drift)
                 .flatMap(key -> byTopic.getOrDefault(drift.topic(), List.of()).stream()
-                        .filter(one -> BrokenRule.CONTRADICTION.details(one).startsWith(key + ":"))
+                        .filter(one -> one.concerns(key))
                         .map(TopicDrift::describe)
                         .findFirst());
     }
@@ -52,10 +52,14 @@ final class Contradictions {
                 for (Clash clash : clashes(one, other)) {
                     found.putIfAbsent(
                             clash.key(),
-                            BrokenRule.CONTRADICTION.drift(
+                            new TopicDrift.RuleBroken(
                                     topic,
+                                    BrokenRule.CONTRADICTION,
+                                    clash.key(),
                                     clash.key() + ": " + one.subject() + " declares " + clash.one() + ", and "
-                                            + other.subject() + " declares " + clash.other()));
+                                            + other.subject() + " declares " + clash.other(),
+                                    "",
+                                    List.of()));
                 }
             }
         }

@@ -7,7 +7,8 @@ import io.quorate.internal.config.BrokerRelease;
 import io.quorate.internal.config.ConfigType;
 import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.TopicOverrides;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 
 /**
@@ -43,11 +45,13 @@ final class KafkaLimits {
         this.isAtLeastKafka41 = BrokerRelease.finalizedMetadataVersion(state.features()) >= KAFKA_4_1;
     }
 
-    Optional<String> rejection(TopicStep step) {
+    Optional<Reason> rejection(TopicStep step) {
         List<String> problems = new ArrayList<>();
+        Optional<String> tooFewBrokers = Optional.empty();
         switch (step) {
             case TopicStep.Create creation -> {
-                tooFewBrokersProblem(creation.replicationFactor()).ifPresent(problems::add);
+                tooFewBrokers = tooFewBrokersProblem(creation.replicationFactor());
+                tooFewBrokers.ifPresent(problems::add);
                 problems.addAll(configProblems(creation.configs(), creation.configs()));
             }
             case TopicStep.GrowPartitions growth -> {
@@ -56,10 +60,10 @@ final class KafkaLimits {
                     problems.add("the controller adds at most " + MAX_RECORDS_PER_OPERATION
                             + " partitions in one operation, not " + added);
                 }
-                state.topic(step.topic())
+                tooFewBrokers = state.topic(step.topic())
                         .map(KafkaLimits::replicationFactor)
-                        .flatMap(this::tooFewBrokersProblem)
-                        .ifPresent(problems::add);
+                        .flatMap(this::tooFewBrokersProblem);
+                tooFewBrokers.ifPresent(problems::add);
             }
             case TopicStep.AlterConfigs alteration -> {
                 Map<String, String> overrides = TopicOverrides.of(state, step.topic());
@@ -74,7 +78,14 @@ final class KafkaLimits {
             }
             case TopicStep.ChangeReplicationFactor _ -> {}
         }
-        return problems.isEmpty() ? Optional.empty() : Optional.of(Reasons.join("; ", problems));
+        return problems.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Reason.of(
+                        tooFewBrokers.isPresent()
+                                ? InvalidReplicationFactorException.class
+                                : InvalidConfigurationException.class,
+                        new Subject.Topic(step.topic()),
+                        String.join("; ", problems)));
     }
 
     private static int replicationFactor(Topic topic) {
@@ -85,9 +96,7 @@ final class KafkaLimits {
     private Optional<String> tooFewBrokersProblem(int factor) {
         int brokers = state.brokers().orElse(List.of()).size();
         return state.brokers().isComplete() && factor > brokers
-                ? Optional.of(Reasons.typed(
-                        "replication factor " + factor + " needs " + factor + " brokers, found " + brokers,
-                        InvalidReplicationFactorException::new))
+                ? Optional.of("replication factor " + factor + " needs " + factor + " brokers, found " + brokers)
                 : Optional.empty();
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
-import io.quorate.internal.planning.Rejections;
 import io.quorate.topic.PlanReport.Decision;
 import io.quorate.topic.PlanReport.Entry;
 import io.quorate.topic.PlanReport.Status;
@@ -30,13 +29,16 @@ final class PlanEntries {
         for (TopicChanges.LeftOut left : changes.leftOut()) {
             TopicDrift drift = left.drift();
             leftOut.add(drift);
-            if (Rejections.isRejection(left.reason())) {
+            if (left.ground() == TopicChanges.LeftOut.Ground.REJECTION) {
                 entries.add(new Entry(
-                        drift.topic(), drift.describe(), Risk.IMPOSSIBLE, new Decision(Status.FAILED, left.reason())));
+                        drift.topic(),
+                        drift.describe(),
+                        Risk.IMPOSSIBLE,
+                        new Decision(Status.FAILED, left.reason().message())));
                 continue;
             }
             Status status = drift instanceof TopicDrift.NotReadable ? Status.UNKNOWN : Status.LEFT_OUT;
-            entries.add(entry(risks, drift, status, left.reason().replace(risks.detail(drift), "")));
+            entries.add(entry(risks, drift, status, left.reason().message().replace(risks.detail(drift), "")));
         }
         for (TopicDrift drift : report.drifts()) {
             if (!leftOut.contains(drift)) {

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
-import io.quorate.error.ConsentRequiredException;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -14,13 +15,14 @@ final class ReplicaPlanning {
     private ReplicaPlanning() {}
 
     /** Returns why the replication factor may not be changed; empty if it may. */
-    static Optional<String> refusal(
+    static Optional<Reason> refusal(
             TopicDrift.ReplicationFactor drift, TopicReport report, boolean acceptsLessDurability) {
-        Optional<String> tooFew = report.tooFewBrokers(drift);
+        Optional<Reason> tooFew = report.tooFewBrokers(drift);
         if (tooFew.isPresent()) {
             return tooFew;
         }
         return refusalByRisk(
+                new Subject.Topic(drift.topic()),
                 drift.declared(),
                 drift.dropsReplicas(),
                 report.state().minInSyncReplicas(drift.topic()),
@@ -28,23 +30,28 @@ final class ReplicaPlanning {
     }
 
     /** Returns why a topic with this min ISR may not get this many replicas; empty if it may. {@link StepReview} asks again before the write. */
-    static Optional<String> refusalByRisk(
-            int replicas, boolean dropsReplicas, OptionalInt minIsr, boolean acceptsLessDurability) {
+    static Optional<Reason> refusalByRisk(
+            Subject topic, int replicas, boolean dropsReplicas, OptionalInt minIsr, boolean acceptsLessDurability) {
         if (!dropsReplicas) {
             return minIsr.isPresent() && minIsr.getAsInt() > replicas
-                    ? Optional.of(tooHigh(minIsr.getAsInt(), replicas) + ", or all writes with acks=all would fail")
+                    ? Optional.of(Reason.of(
+                            Problem.Kind.UNSAFE,
+                            topic,
+                            tooHigh(minIsr.getAsInt(), replicas) + ", or all writes with acks=allwould fail"))
                     : Optional.empty();
         }
         if (!acceptsLessDurability) {
-            return Optional.of(Reasons.typed(
-                    "partitions would lose replicas; consent to DURABILITY is required for this topic",
-                    ConsentRequiredException::new));
+            return Optional.of(Reason.needsConsent(
+                    topic, "partitions would lose replicas; consent to DURABILITY is required for this topic"));
         }
         if (minIsr.isEmpty()) {
-            return Optional.of(MIN_ISR + " of the topic is unknown");
+            return Optional.of(Reason.of(Problem.Kind.UNSAFE, topic, MIN_ISR + " of the topic is unknown"));
         }
         return minIsr.getAsInt() > highestSafeMinIsr(replicas)
-                ? Optional.of(tooHigh(minIsr.getAsInt(), replicas) + ", or the loss of one broker would stop writes")
+                ? Optional.of(Reason.of(
+                        Problem.Kind.UNSAFE,
+                        topic,
+                        tooHigh(minIsr.getAsInt(), replicas) + ", or the lossof one broker would stopwrites"))
                 : Optional.empty();
     }
 

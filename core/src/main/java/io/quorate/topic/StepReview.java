@@ -9,6 +9,7 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.ControllerElections;
 import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.problem.Subject;
 import io.quorate.result.Consent;
 import java.util.HashMap;
 import java.util.List;
@@ -122,10 +123,11 @@ final class StepReview {
                 .anyMatch(index -> topic.targetReplicationFactor(index) > step.to());
         OptionalInt minIsr = now.minInSyncReplicas(step.topic());
         return ReplicaPlanning.refusalByRisk(
+                        new Subject.Topic(step.topic()),
                         step.to(),
                         dropsReplicas,
                         minIsr.isPresent() ? minIsr : planned.minInSyncReplicas(step.topic()),
                         consents.contains(new TopicConsent(step.topic(), Risk.DURABILITY)))
-                .map(reason -> "the topic has changed: " + reason + "; plan again");
+                .map(reason -> "the topic has changed: " + reason.message() + "; plan again");
     }
 }

@@ -1,28 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic;
 
-import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.planning.Approval;
+import io.quorate.internal.planning.DriftText;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.text.ReadableTimes;
 import io.quorate.internal.text.Repeats;
 import io.quorate.problem.Finding;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.result.AbstractPlan;
 import io.quorate.result.Consent;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.logging.Level;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.errors.InvalidPartitionsException;
 
 /**
  * A plan that changes topics to match their declared settings. A difference that requires action is called a violation. If the plan does
@@ -83,10 +88,77 @@ public final class TopicChanges extends AbstractPlan {
      *
      * @param drift the violation
      * @param reason why it is not fixed
+     * @param ground whether the mode, a rejection or something else is the ground
      */
-    public record LeftOut(TopicDrift drift, String reason) {
-        private String text() {
-            return "will not change " + drift.topic() + ": " + drift.describe() + " (" + reason + ")";
+    public record LeftOut(TopicDrift drift, Reason reason, Ground ground) implements Problem {
+        /** What keeps a plan from fixing a drift. */
+        public enum Ground {
+            /** The mode allows too little. */
+            MODE,
+            /** Brokers would reject the fix, so the declaration is wrong. */
+            REJECTION,
+            /** Anything else, such as a missing consent. */
+            OTHER
+        }
+
+        /**
+         * Creates an entry whose ground is neither the mode nor a rejection.
+         *
+         * @param drift the violation
+         * @param reason why it is not fixed
+         */
+        public LeftOut(TopicDrift drift, Reason reason) {
+            this(drift, reason, Ground.OTHER);
+        }
+
+        static LeftOut of(TopicDrift drift, Kind kind, String reason) {
+            return new LeftOut(drift, Reason.of(kind, new Subject.Topic(drift.topic()), reason));
+        }
+
+        /** For a drift that has no fix in this mode, or none at all. Its remedy is the reason. */
+        static LeftOut withoutFix(TopicDrift drift) {
+            Reason reason = drift.toProblem().withMessage(drift.remedy());
+            return switch (drift) {
+                case TopicDrift.TooManyPartitions _ ->
+                    new LeftOut(drift, Reason.of(InvalidPartitionsException.class, reason.subject(), reason.message()));
+                case TopicDrift.ReplicationFactor _ -> new LeftOut(drift, reason.withKind(Kind.UNSAFE), Ground.MODE);
+                case TopicDrift.TooFewPartitions _,
+                        TopicDrift.Config _,
+                        TopicDrift.Inherited _,
+                        TopicDrift.Undeclared _,
+                        TopicDrift.UndeclaredOverride _ -> new LeftOut(drift, reason.withKind(Kind.UNSAFE));
+                case TopicDrift.Missing _,
+                        TopicDrift.NotReadable _,
+                        TopicDrift.Recreated _,
+                        TopicDrift.NameCollision _,
+                        TopicDrift.RuleBroken _ -> new LeftOut(drift, reason);
+            };
+        }
+
+        @Override
+        public Kind kind() {
+            return reason.kind();
+        }
+
+        @Override
+        public Subject subject() {
+            return reason.subject();
+        }
+
+        @Override
+        public Optional<Class<? extends Throwable>> errorType() {
+            return reason.errorType();
+        }
+
+        /** {@return {@code WARNING}, because the rest of the plan can be applied} */
+        @Override
+        public Level level() {
+            return Level.WARNING;
+        }
+
+        @Override
+        public String message() {
+            return "will not change " + drift.topic() + ": " + drift.describe() + " (" + reason.message() + ")";
         }
     }
 
@@ -141,10 +213,10 @@ public final class TopicChanges extends AbstractPlan {
             throw new IllegalArgumentException(
                     "Did not combine plans for the clusters " + clusterId + " and " + next.clusterId + ".");
         }
-        Map<String, String> laterChanges = new HashMap<>(next.facts());
-        laterChanges.values().removeIf(value -> !PlanFacts.isChange(value));
+        Set<Subject> laterChanges =
+                next.steps.stream().flatMap(TopicChanges::changedSettings).collect(Collectors.toSet());
         List<TopicStep> earlier = steps.stream()
-                .filter(step -> Collections.disjoint(factsOf(List.of(step)).keySet(), laterChanges.keySet()))
+                .filter(step -> changedSettings(step).noneMatch(laterChanges::contains))
                 .toList();
         return new TopicChanges(
                 clusterId,
@@ -154,6 +226,17 @@ public final class TopicChanges extends AbstractPlan {
                 some -> approvalOfSteps.apply(some).addPart(next.approvalOfSteps.apply(some)),
                 () -> approvalOfSteps.apply(earlier).addPart(next.approval()),
                 next.missingConsents);
+    }
+
+    private static Stream<Subject> changedSettings(TopicStep step) {
+        Stream<String> names = switch (step) {
+            case TopicStep.Create create ->
+                Stream.concat(Stream.of("partitions", "replication factor"), create.configs().keySet().stream());
+            case TopicStep.GrowPartitions _ -> Stream.of("partitions");
+            case TopicStep.ChangeReplicationFactor _ -> Stream.of("replication factor");
+            case TopicStep.AlterConfigs alter -> Stream.concat(alter.set().keySet().stream(), alter.removed().stream());
+        };
+        return names.map(name -> new Subject.Part(name, new Subject.Topic(step.topic())));
     }
 
     /**
@@ -184,7 +267,7 @@ public final class TopicChanges extends AbstractPlan {
             return "Nothing to change.";
         }
         List<String> lines = new ArrayList<>(Repeats.same(steps, TopicStep::topic, step -> "will " + text(step)));
-        lines.addAll(Repeats.same(leftOut, left -> left.drift().topic(), LeftOut::text));
+        lines.addAll(Repeats.same(leftOut, left -> left.drift().topic(), LeftOut::message));
         return ReadableTimes.addTo(String.join("\n", lines));
     }
 
@@ -209,7 +292,7 @@ public final class TopicChanges extends AbstractPlan {
                                 left -> JsonObject.of("topic", left.drift().topic())
                                         .put("risk", left.drift().risk())
                                         .put("text", left.drift().describe())
-                                        .put("reason", left.reason())));
+                                        .put("reason", left.reason().message())));
     }
 
     @Override
@@ -227,12 +310,39 @@ public final class TopicChanges extends AbstractPlan {
                         ConfigRules.cleanupPolicyWarning(step)
                                 .map(warning -> "topic " + step.topic() + ": " + warning)
                                 .stream());
-        return Finding.of(
-                List.of(),
-                Stream.concat(
-                                Stream.concat(streams, compaction),
-                                leftOut.stream().map(LeftOut::text))
-                        .toList());
+        return Stream.<Finding>concat(
+                        Finding.of(List.of(), Stream.concat(streams, compaction).toList()).stream(), leftOut.stream())
+                .toList();
+    }
+
+    /** {@return the violations that are left out; those that only the mode forbids come last, so that a more specific problem decides} */
+    @Override
+    public List<LeftOut> problems() {
+        return leftOut.stream()
+                .sorted(Comparator.comparing(left -> DriftText.isModeRequired(left)))
+                .toList();
+    }
+
+    /** {@return a problem for each step that brokers have not validated, for example because this principal may not make it} */
+    @Override
+    public List<Problem> unverified() {
+        return steps.stream().flatMap(step -> basis.unvalidated(step).stream()).toList();
+    }
+
+    /**
+     * {@return this plan, with the steps that brokers have not validated}
+     *
+     * @param unvalidated why each of these steps was not validated
+     */
+    public TopicChanges withUnverified(Map<TopicStep, ? extends Problem> unvalidated) {
+        return new TopicChanges(
+                clusterId,
+                steps,
+                leftOut,
+                basis.withUnvalidated(unvalidated),
+                approvalOfSteps,
+                approval,
+                missingConsents);
     }
 
     @Override
@@ -247,12 +357,9 @@ public final class TopicChanges extends AbstractPlan {
 
     @Override
     public SortedMap<String, String> facts() {
-        return factsOf(steps);
-    }
 
-    private SortedMap<String, String> factsOf(List<TopicStep> selectedSteps) {
         PlanFacts facts = new PlanFacts("topics", clusterId);
-        for (TopicStep step : selectedSteps) {
+        for (TopicStep step : steps) {
             String of = " of topic " + step.topic();
             switch (step) {
                 case TopicStep.Create create -> {
@@ -274,10 +381,7 @@ public final class TopicChanges extends AbstractPlan {
                             .forEach(key -> facts.putChange(
                                     key + of,
                                     alter.before().get(key),
-                                    "default "
-                                            + alter.before()
-                                                    .getOrDefault(
-                                                            InheritedConfigs.recordedDefaultName(key), "unknown")));
+                                    "default " + alter.describeDefaults(key).orElse("unknown")));
                 }
             }
         }

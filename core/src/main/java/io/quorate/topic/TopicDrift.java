@@ -4,15 +4,18 @@ package io.quorate.topic;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.gap.FailedLogins;
-import io.quorate.internal.text.Reasons;
+import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.InvalidPartitionsException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
@@ -67,6 +70,42 @@ public sealed interface TopicDrift extends Finding {
     }
 
     /**
+     * {@return whether the drift is about this topic config}
+     *
+     * @param key the name of the config, such as {@code min.insync.replicas}
+     */
+    default boolean concerns(String key) {
+        return switch (this) {
+            case Config config -> config.key().equals(key);
+            case Inherited inherited -> inherited.key().equals(key);
+            case UndeclaredOverride override -> override.key().equals(key);
+            case RuleBroken broken -> broken.setting().equals(key);
+            case NotReadable unread -> unread.gap().subject().equals(GapSubjects.configKeySubject(key, topic()));
+            case Missing _,
+                    Recreated _,
+                    NameCollision _,
+                    TooFewPartitions _,
+                    TooManyPartitions _,
+                    ReplicationFactor _,
+                    Undeclared _ -> false;
+        };
+    }
+
+    /** {@return the drift as a problem of a caller who needs the topic as it is declared} */
+    default Reason toProblem() {
+        Subject subject = new Subject.Topic(topic());
+        return switch (this) {
+            case Missing _ -> Reason.of(UnknownTopicOrPartitionException.class, subject, message());
+            case NotReadable unread -> unread.gap().withMessage(message());
+            case NameCollision _ -> Reason.of(InvalidTopicException.class, subject, message());
+            case Recreated _ -> Reason.of(Problem.Kind.CONFLICT, subject, message());
+            case TooManyPartitions _, RuleBroken _ -> Reason.of(Problem.Kind.INVALID, subject, message());
+            case TooFewPartitions _, ReplicationFactor _, Config _, Inherited _, Undeclared _, UndeclaredOverride _ ->
+                Reason.of(Problem.Kind.FAILED, subject, message());
+        };
+    }
+
+    /**
      * A declared topic does not exist.
      *
      * @param policy the policy that declares the topic
@@ -84,9 +123,7 @@ public sealed interface TopicDrift extends Finding {
 
         @Override
         public String describe() {
-            return Reasons.typed(
-                    "topic does not exist" + (policy.owner().isEmpty() ? "" : "; its owner is " + policy.owner()),
-                    UnknownTopicOrPartitionException::new);
+            return "topic does not exist" + (policy.owner().isEmpty() ? "" : "; its owner is " + policy.owner());
         }
 
         @Override
@@ -112,8 +149,29 @@ public sealed interface TopicDrift extends Finding {
      * @param topic the topic name
      * @param gap what could not be read and why, for example because the request was denied or the cluster was unreachable. A gap does not
      *     mean that the topic is absent
+     * @param scope what {@code topic} names
      */
-    record NotReadable(String topic, Gap gap) implements TopicDrift {
+    record NotReadable(String topic, Gap gap, Scope scope) implements TopicDrift {
+        /** What could not be verified. */
+        public enum Scope {
+            /** The topic that the drift names. */
+            NAMED_TOPIC,
+            /** The subject of the gap, which no policy declares by name. The drift has its text instead of a topic's name. */
+            SUBJECT_OF_GAP,
+            /** All topics. */
+            ALL_TOPICS
+        }
+
+        /**
+         * Creates the drift of one topic.
+         *
+         * @param topic the topic name
+         * @param gap what could not be read, and why
+         */
+        public NotReadable(String topic, Gap gap) {
+            this(topic, gap, Scope.NAMED_TOPIC);
+        }
+
         @Override
         public Risk risk() {
             return Risk.IMPOSSIBLE;
@@ -121,7 +179,7 @@ public sealed interface TopicDrift extends Finding {
 
         @Override
         public String describe() {
-            return Reasons.from("not verified: " + gap.describe(), gap.cause());
+            return "not verified: " + gap.describe();
         }
 
         @Override
@@ -130,7 +188,7 @@ public sealed interface TopicDrift extends Finding {
                 case DENIED ->
                     FailedLogins.remedyForDenial(
                             gap,
-                            gap.subject().text().equals(TopicValidation.REASSIGNMENTS)
+                            gap.subject().equals(TopicValidation.REASSIGNMENTS)
                                     ? "grant this principal DESCRIBE on the cluster (ACL),"
                                             + " or reassign the replicas of a lost broker and check again when all are in sync"
                                     : "grant this principal DESCRIBE and DESCRIBE_CONFIGS on the topic (ACLs)");
@@ -183,9 +241,7 @@ public sealed interface TopicDrift extends Finding {
 
         @Override
         public String describe() {
-            return Reasons.typed(
-                    "its name collides with existing topic " + existing + ": the names differ only in '.' and '_'",
-                    InvalidTopicException::new);
+            return "its name collideswith existing topic " + existing + ": the names differ only in '.' and '_'";
         }
 
         @Override
@@ -241,10 +297,8 @@ public sealed interface TopicDrift extends Finding {
 
         @Override
         public String remedy() {
-            return Reasons.typed(
-                    "declare " + Text.count(seen, "partition")
-                            + ", or copy the data to a new topic: Kafka cannot remove partitions",
-                    InvalidPartitionsException::new);
+            return "declare " + Text.count(seen, "partition")
+                    + ", or copy the data to a new topic: Kafka cannot remove partitions";
         }
     }
 
@@ -406,10 +460,38 @@ public sealed interface TopicDrift extends Finding {
      * The topic breaks a rule that applies to all topics, or is not co-partitioned as declared.
      *
      * @param topic the topic name
-     * @param describe the requirement and the observed state
-     * @param remedy the recommended action
+     * @param rule which kind of rule is broken
+     * @param setting the config that the rule is about, or the setting in which patterns contradict each other; otherwise empty
+     * @param details what the rule requires and what was found, as far as the kind of rule does not say it
+     * @param advice what to do, as far as the kind of rule does not say it
+     * @param conflicts how the patterns that govern the topic declare what the rules forbid
      */
-    record RuleBroken(String topic, String describe, String remedy) implements TopicDrift {
+    record RuleBroken(
+            String topic, BrokenRule rule, String setting, String details, String advice, List<String> conflicts)
+            implements TopicDrift {
+        /** Copies the conflicts. */
+        public RuleBroken {
+            conflicts = List.copyOf(conflicts);
+        }
+
+        @Override
+        public String describe() {
+            return rule.finding() + details;
+        }
+
+        @Override
+        public String remedy() {
+            return rule.remedy()
+                    + advice
+                    + (conflicts.isEmpty()
+                            ? ""
+                            : "; also change the pattern or the rule, because " + String.join(", and ", conflicts));
+        }
+
+        RuleBroken withConflicts(List<String> found) {
+            return new RuleBroken(topic, rule, setting, details, advice, found);
+        }
+
         @Override
         public Risk risk() {
             return Risk.IMPOSSIBLE;

@@ -2,6 +2,7 @@
 package io.quorate.topic;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.problem.Problem;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -22,11 +23,23 @@ public final class TopicPlanBasis {
     /** The steps of a plan that combines two passes were judged in different states. */
     private final Map<TopicStep, StepReview> reviews;
 
+    private final Map<TopicStep, Problem> unvalidated;
+
     TopicPlanBasis(
             Set<String> uncompactedTopics,
             Map<String, Risk> eligibleLeadersRisks,
             Map<String, GrowthWarning> growthWarnings,
             Map<TopicStep, StepReview> reviews) {
+        this(uncompactedTopics, eligibleLeadersRisks, growthWarnings, reviews, Map.of());
+    }
+
+    private TopicPlanBasis(
+            Set<String> uncompactedTopics,
+            Map<String, Risk> eligibleLeadersRisks,
+            Map<String, GrowthWarning> growthWarnings,
+            Map<TopicStep, StepReview> reviews,
+            Map<TopicStep, ? extends Problem> unvalidated) {
+        this.unvalidated = Map.copyOf(unvalidated);
         this.uncompactedTopics = Set.copyOf(uncompactedTopics);
         this.eligibleLeadersRisks = Map.copyOf(eligibleLeadersRisks);
         this.growthWarnings = Map.copyOf(growthWarnings);
@@ -87,7 +100,17 @@ public final class TopicPlanBasis {
                 allUncompacted,
                 merge(eligibleLeadersRisks, next.eligibleLeadersRisks),
                 merge(growthWarnings, next.growthWarnings),
-                merge(reviews, next.reviews));
+                merge(reviews, next.reviews),
+                merge(unvalidated, next.unvalidated));
+    }
+
+    /** Returns why brokers have not validated the step, if they were asked and have not. */
+    Optional<Problem> unvalidated(TopicStep step) {
+        return Optional.ofNullable(unvalidated.get(step));
+    }
+
+    TopicPlanBasis withUnvalidated(Map<TopicStep, ? extends Problem> steps) {
+        return new TopicPlanBasis(uncompactedTopics, eligibleLeadersRisks, growthWarnings, reviews, steps);
     }
 
     private static <K, V> Map<K, V> merge(Map<K, V> earlier, Map<K, V> later) {

@@ -3,9 +3,10 @@ package io.quorate.topic;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.internal.planning.DriftText;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.result.Consent;
 import java.util.Comparator;
 import java.util.List;
@@ -81,7 +82,7 @@ public record TopicReport(
      * @param drift one of {@link #drifts()}
      * @return the problem and its remedy; empty if there are enough brokers
      */
-    public Optional<String> tooFewBrokers(TopicDrift drift) {
+    public Optional<Reason> tooFewBrokers(TopicDrift drift) {
         int declared = 0;
         if (drift instanceof TopicDrift.Missing missing) {
             declared = missing.policy().replicationFactor().orElse(0);
@@ -90,11 +91,12 @@ public record TopicReport(
         }
         int online = state.onlineBrokers().size();
         return declared > online
-                ? Optional.of(Reasons.typed(
+                ? Optional.of(Reason.of(
+                        InvalidReplicationFactorException.class,
+                        new Subject.Topic(drift.topic()),
                         "replication factor " + declared + " requires " + Text.count(declared, "broker")
                                 + ", found " + online + " online; start more brokers, or declare replication factor "
-                                + Math.max(1, online),
-                        InvalidReplicationFactorException::new))
+                                + Math.max(1, online)))
                 : Optional.empty();
     }
 
@@ -104,7 +106,7 @@ public record TopicReport(
      * @param step a step planned from this report
      * @return why Kafka would reject it; empty if no reason is known
      */
-    public Optional<String> rejection(TopicStep step) {
+    public Optional<Reason> rejection(TopicStep step) {
         return new KafkaLimits(state).rejection(step);
     }
 
@@ -127,7 +129,10 @@ public record TopicReport(
      */
     public void throwIfViolated() {
         if (!isAsDeclared()) {
-            throw new TopicsViolatedException(this, describe());
+            throw new TopicsViolatedException(
+                    this,
+                    describe(),
+                    violations().stream().map(TopicDrift::toProblem).toList());
         }
     }
 
@@ -136,12 +141,11 @@ public record TopicReport(
      * summarizes similar drifts with a count. {@link #drifts()} returns every drift.
      */
     public String describe() {
-        String text = describeDrifts()
+        return describeDrifts()
                 + state.topicVisibility()
                         .gap(topic -> of(topic).isEmpty())
                         .map(gap -> "\nNot checked: " + gap.cause() + ".")
                         .orElse("");
-        return Reasons.from(text, violations().stream().map(TopicDrift::describe));
     }
 
     private String describeDrifts() {

@@ -2,10 +2,11 @@
 package io.quorate.topic;
 
 import io.quorate.internal.config.EffectiveConfigs;
-import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.text.Text;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -107,16 +108,25 @@ public sealed interface TopicStep {
      * @param set the configs to set
      * @param removed the keys that revert to the broker default
      * @param before the effective values, at planning time, of the changed configs, and of related configs that affect whether the change
-     *     is safe, such as {@code cleanup.policy}. For each of these configs that the topic inherits or the step removes, the map also
-     *     contains the broker default, if known, under a key such as {@code default of retention.ms}
+     *     is safe, such as {@code cleanup.policy}
+     * @param brokerDefaults for each config of {@code before} that the topic inherits or the step removes, the defaults of the brokers, if
+     *     known. There are several if brokers differ
      */
-    record AlterConfigs(String topic, Uuid id, Map<String, String> set, Set<String> removed, Map<String, String> before)
+    record AlterConfigs(
+            String topic,
+            Uuid id,
+            Map<String, String> set,
+            Set<String> removed,
+            Map<String, String> before,
+            Map<String, List<String>> brokerDefaults)
             implements TopicStep {
         /** Copies the maps. */
         public AlterConfigs {
             set = Map.copyOf(set);
             removed = Set.copyOf(removed);
             before = Map.copyOf(before);
+            brokerDefaults = brokerDefaults.entrySet().stream()
+                    .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, entry -> List.copyOf(entry.getValue())));
         }
 
         @Override
@@ -143,13 +153,20 @@ public sealed interface TopicStep {
 
         /** Names every default if brokers differ, because the change may shorten the retention on only one of them. */
         private String current(String key) {
-            String defaults = before.getOrDefault(InheritedConfigs.recordedDefaultName(key), "");
-            return defaults.contains(" or ") ? defaults : String.valueOf(before.get(key));
+            return describeDefaults(key)
+                    .filter(_ -> brokerDefaults.getOrDefault(key, List.of()).size() > 1)
+                    .orElse(String.valueOf(before.get(key)));
         }
 
         private String inherits(String key) {
-            String inherited = before.get(InheritedConfigs.recordedDefaultName(key));
-            return inherited == null ? "" : " (" + before.get(key) + " -> " + inherited + ")";
+            return describeDefaults(key)
+                    .map(inherited -> " (" + before.get(key) + " -> " + inherited + ")")
+                    .orElse("");
+        }
+
+        /** The facts of a plan have this text, so it must not change. */
+        Optional<String> describeDefaults(String key) {
+            return Optional.ofNullable(brokerDefaults.get(key)).map(defaults -> String.join(" or ", defaults));
         }
     }
 }

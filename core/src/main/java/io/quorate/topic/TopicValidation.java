@@ -10,9 +10,9 @@ import io.quorate.internal.config.ConfigType;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.config.ThrottleKeys;
 import io.quorate.internal.gap.GapSubjects;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.topic.InternalTopics;
 import io.quorate.internal.topic.StreamsApplications;
+import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * builds one report.
  */
 final class TopicValidation {
-    static final String REASSIGNMENTS = "ongoing reassignments";
+    static final Subject REASSIGNMENTS = new Subject.Other("ongoing reassignments");
 
     private final TopicPolicies policies;
     private final ClusterState state;
@@ -58,7 +58,7 @@ final class TopicValidation {
         });
         if (state.topics().value().isEmpty()) {
             drifts.add(new TopicDrift.NotReadable(
-                    "(all topics)", state.topics().gaps().getFirst()));
+                    "(all topics)", state.topics().gaps().getFirst(), TopicDrift.NotReadable.Scope.ALL_TOPICS));
             return new TopicReport(state, drifts, 0, Map.of());
         }
         Map<String, TopicPolicy> byName = policies.byName();
@@ -125,10 +125,11 @@ final class TopicValidation {
         Gap gap = topicGaps.remove(Gap.topicSubject(name));
         if (gap == null && state.topicVisibility().hiddenTopics().contains(name)) {
             gap = new Gap(
-                    Gap.topicSubject(name),
                     Gap.Category.DENIED,
-                    Reasons.typed(
-                            "it exists, but this principal may not describe it", TopicAuthorizationException::new));
+                    Reason.of(
+                            TopicAuthorizationException.class,
+                            Gap.topicSubject(name),
+                            "it exists, but this principal may not describe it"));
         }
         if (gap != null) {
             drifts.add(new TopicDrift.NotReadable(name, gap));
@@ -144,8 +145,8 @@ final class TopicValidation {
     private void addRemainingTopicGaps() {
         topicGaps
                 .values()
-                .forEach(gap ->
-                        drifts.add(new TopicDrift.NotReadable(gap.subject().text(), gap)));
+                .forEach(gap -> drifts.add(new TopicDrift.NotReadable(
+                        gap.subject().text(), gap, TopicDrift.NotReadable.Scope.SUBJECT_OF_GAP)));
     }
 
     private void compare(TopicPolicy policy, Topic topic) {
@@ -217,13 +218,12 @@ final class TopicValidation {
                 reassignmentMayExplain
                         ? new TopicDrift.NotReadable(
                                 topic.name(),
-                                new Gap(
-                                        REASSIGNMENTS,
-                                        reassignmentsGap.orElseThrow().category(),
-                                        "expected replication factor " + declared + ", found "
+                                reassignmentsGap
+                                        .orElseThrow()
+                                        .about(REASSIGNMENTS)
+                                        .reworded(cause -> "expected replication factor " + declared + ", found "
                                                 + partitionCountByFactor.lastKey()
-                                                + " replicas, which a reassignment would explain; "
-                                                + reassignmentsGap.orElseThrow().cause()))
+                                                + " replicas, which a reassignment would explain; " + cause))
                         : new TopicDrift.ReplicationFactor(topic.name(), declared, partitionCountByFactor));
     }
 

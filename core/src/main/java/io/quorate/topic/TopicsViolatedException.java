@@ -2,7 +2,8 @@
 package io.quorate.topic;
 
 import io.quorate.error.KafkaOperationException;
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
+import java.util.List;
 
 /** Thrown if topics violate your declarations. The application should not start. The message lists each violation and its remedy. */
 public final class TopicsViolatedException extends KafkaOperationException {
@@ -15,9 +16,10 @@ public final class TopicsViolatedException extends KafkaOperationException {
      *
      * @param report the differences between the declared topics and the cluster
      * @param details the violations, and why any attempt to fix them failed
+     * @param problems why the topics are not as declared
      */
-    public TopicsViolatedException(TopicReport report, String details) {
-        super(Reasons.from("Topics are not as declared: " + details, details), (Throwable) null); // BRIDGE
+    public TopicsViolatedException(TopicReport report, String details, List<? extends Problem> problems) {
+        super("Topics are not as declared: " + details, problems);
         this.report = report;
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Observed;
+import io.quorate.problem.Reason;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,10 +100,10 @@ class KafkaLimitsTest {
     }
 
     private Optional<String> alter(Map<String, String> set, Set<String> removed) {
-        return rejection(old, new TopicStep.AlterConfigs("tiered", Uuid.ZERO_UUID, set, removed, Map.of()));
+        return rejection(old, new TopicStep.AlterConfigs("tiered", Uuid.ZERO_UUID, set, removed, Map.of(), Map.of()));
     }
 
     private static Optional<String> rejection(ClusterState state, TopicStep step) {
-        return new TopicReport(state, List.of(), 0, Map.of()).rejection(step);
+        return new TopicReport(state, List.of(), 0, Map.of()).rejection(step).map(Reason::message);
     }
 }

@@ -4,6 +4,7 @@ package io.quorate.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.problem.Problem;
 import io.quorate.result.Consent;
 import io.quorate.result.PlanChangedException;
 import java.util.List;
@@ -65,7 +66,7 @@ class PartOfTopicPlanTest {
         TopicChanges whole = report.plan(Mode.RECONCILE, BOTH);
         List<TopicChanges.LeftOut> rejected = report.violations().stream()
                 .filter(drift -> drift.topic().equals("orders"))
-                .map(drift -> new TopicChanges.LeftOut(drift, "brokers reject it"))
+                .map(drift -> TopicChanges.LeftOut.of(drift, Problem.Kind.INVALID, "brokers reject it"))
                 .toList();
 
         whole.requireSameAs(whole.leavingOut(

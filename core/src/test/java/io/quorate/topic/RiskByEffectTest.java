@@ -16,6 +16,7 @@ import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.Rejections;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.policy.PolicyChanges;
+import io.quorate.problem.Subject;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -246,8 +247,10 @@ class RiskByEffectTest {
     void aStepThatBrokersWouldRejectFailsTheCheck() {
         TopicReport report = TopicValidationTest.report(
                 new Seen().state(), TopicPolicy.named("a").partitions(1));
-        TopicChanges.LeftOut left =
-                new TopicChanges.LeftOut(report.drifts().getFirst(), Rejections.rejectionReason("no"));
+        TopicChanges.LeftOut left = new TopicChanges.LeftOut(
+                report.drifts().getFirst(),
+                Rejections.rejection(new Subject.Cluster(), "no"),
+                TopicChanges.LeftOut.Ground.REJECTION);
 
         PlanReport plan = TopicPlans.of("here", List.of(), List.of(left)).explain(report);
 

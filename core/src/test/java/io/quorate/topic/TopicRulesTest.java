@@ -253,8 +253,8 @@ class TopicRulesTest {
     @Test
     void noKindOfBrokenRuleIsTakenForAnother() {
         for (BrokenRule rule : BrokenRule.values()) {
-            TopicDrift drift = rule.drift("a", "3, found 1");
-            TopicDrift conflicting = BrokenRule.withConflicts(drift, List.of("a pattern declares 1"));
+            TopicDrift.RuleBroken drift = rule.drift("a", "3, found 1");
+            TopicDrift.RuleBroken conflicting = drift.withConflicts(List.of("a pattern declares 1"));
 
             assertThat(BrokenRule.values())
                     .filteredOn(kind -> kind.matches(drift))
@@ -263,10 +263,11 @@ class TopicRulesTest {
                     .filteredOn(kind -> kind.matches(conflicting))
                     .containsExactly(rule);
             assertThat(List.of(drift, conflicting))
-                    .filteredOn(BrokenRule::hasConflicts)
+                    .filteredOn(one -> one.remedy().endsWith("because a pattern declares 1"))
                     .containsExactly(conflicting);
-            assertThat(rule.matches(new TopicDrift.RuleBroken("a", "the rules require racks", "spread them")))
-                    .isFalse();
+            assertThat(rule.matches(new TopicDrift.NameCollision("a.b", "a_b"))).isFalse();
+            assertThat(drift.concerns("min.insync.replicas"))
+                    .isEqualTo(drift.describe().contains("min.insync.replicas"));
         }
     }
 

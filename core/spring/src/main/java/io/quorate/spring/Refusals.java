@@ -5,6 +5,7 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Repeats;
 import io.quorate.observe.ConnectionDiagnosis;
 import io.quorate.observe.ConnectionProblem;
+import io.quorate.topic.apply.StartUpResult;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -18,15 +19,16 @@ final class Refusals {
 
     private Refusals() {}
 
-    static StartRefusedException drift(String drifts, List<String> hints) {
+    static StartRefusedException drift(StartUpResult result, List<String> hints) {
         return new StartRefusedException(
-                drifts,
+                result.describe(),
                 Repeats.similar(hints).stream().map(hint -> hint + "\n").collect(Collectors.joining())
                         + "Apply the fixes above, or correct the declaration (quorate.topics, or the NewTopic bean). Set"
                         + " the mode with quorate.startup.mode. To accept a risk, set"
                         + " quorate.startup.consents.<topic>=<risk> together with"
                         + " quorate.startup.mode=reconcile.\nquorate.startup.on-drift=warn starts the application with a"
-                        + " warning; " + WITHOUT_CHECK);
+                        + " warning; " + WITHOUT_CHECK,
+                result.problems());
     }
 
     static StartRefusedException topicKey(String written, String bound) {

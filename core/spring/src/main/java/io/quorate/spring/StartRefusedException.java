@@ -2,8 +2,10 @@
 package io.quorate.spring;
 
 import io.quorate.error.KafkaOperationException;
-import io.quorate.internal.text.Reasons;
-import org.jspecify.annotations.Nullable;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
+import java.util.List;
 
 /** Stops the application from starting. {@link StartRefusedAnalyzer} lets Spring Boot show what is wrong and what to do. */
 final class StartRefusedException extends KafkaOperationException {
@@ -13,11 +15,17 @@ final class StartRefusedException extends KafkaOperationException {
     private final String action;
 
     StartRefusedException(String problem, String action) {
-        this(problem, action, null);
+        this(problem, action, List.of(Reason.of(Problem.Kind.INVALID, new Subject.Cluster(), problem)));
     }
 
-    StartRefusedException(String problem, String action, @Nullable Throwable cause) {
-        super(Reasons.from(problem + "\n\n" + action, problem), cause);
+    StartRefusedException(String problem, String action, List<Problem> problems) {
+        super(problem + "\n\n" + action, problems);
+        this.problem = problem;
+        this.action = action;
+    }
+
+    StartRefusedException(String problem, String action, Throwable cause) {
+        super(problem + "\n\n" + action, cause);
         this.problem = problem;
         this.action = action;
     }

@@ -360,12 +360,11 @@ final class TopicCheck {
                 hints.add("To start with a warning instead, for example after a rollback, set"
                         + " quorate.startup.on-drift=fail-if-unsafe. It fails only if a topic is unusable or less"
                         + " durable than declared.");
-            } else if (result.violations().stream()
-                    .allMatch(drift -> drift.describe().contains("min.insync.replicas"))) {
+            } else if (result.violations().stream().allMatch(drift -> drift.concerns("min.insync.replicas"))) {
                 hints.add("If min.insync.replicas was lowered for an outage, leave it until the replicas are back."
                         + " To start meanwhile, set QUORATE_STARTUP_ONDRIFT=warn in the environment.");
             }
-            throw Refusals.drift(result.describe(), hints);
+            throw Refusals.drift(result, hints);
         }
         if (result.isSuccess() && !result.hasWarnings()) {
             LOGGER.info(result.describe());

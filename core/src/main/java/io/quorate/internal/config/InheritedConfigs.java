@@ -40,8 +40,6 @@ public final class InheritedConfigs {
                     .build())
             .build();
 
-    private static final String RECORDED_DEFAULT_PREFIX = "default of ";
-
     /** The broker configs behind each topic config, strongest first, as in Kafka's {@code ServerTopicConfigSynonyms}. */
     private static final Map<String, List<String>> BROKER_KEYS_BY_TOPIC_KEY = buildSynonymTable();
 
@@ -294,6 +292,11 @@ public final class InheritedConfigs {
      * empty if any of the {@link #possibleDefaults} lacks the value.
      */
     public Optional<String> describeValueWithoutOverride(Topic topic, String key) {
+        return valuesWithoutOverride(topic, key).map(values -> String.join(" or ", values));
+    }
+
+    /** Returns the values that {@link #describeValueWithoutOverride} names, in its order. */
+    public Optional<List<String>> valuesWithoutOverride(Topic topic, String key) {
         List<Optional<String>> values = possibleDefaults(topic).stream()
                 .map(defaults -> valueWithoutOverride(defaults, key))
                 .toList();
@@ -303,14 +306,6 @@ public final class InheritedConfigs {
                         .flatMap(Optional::stream)
                         .distinct()
                         .sorted()
-                        .collect(Collectors.joining(" or ")));
-    }
-
-    /**
-     * Returns the name, such as {@code default of retention.ms}, under which a step of a topic plan records the default that it was planned
-     * with. The step is stale if that default changes before it is applied.
-     */
-    public static String recordedDefaultName(String key) {
-        return RECORDED_DEFAULT_PREFIX + key;
+                        .toList());
     }
 }

@@ -5,6 +5,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.topic.ReplicationFactorEvidence;
+import io.quorate.problem.Reason;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,7 +14,7 @@ final class PartitionGrowth {
     private PartitionGrowth() {}
 
     /** Returns why new partitions could get a wrong replication factor, and the remedy: a clause without a final period. */
-    static Optional<String> objection(Topic topic, Observed<List<OngoingReassignment>> reassignments) {
-        return ReplicationFactorEvidence.objectionToAddingPartitions(topic, reassignments);
+    static Optional<Reason> objection(Topic topic, Observed<List<OngoingReassignment>> reassignments) {
+        return ReplicationFactorEvidence.findObjectionToAddingPartitions(topic, reassignments);
     }
 }

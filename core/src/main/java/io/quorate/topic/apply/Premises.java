@@ -16,14 +16,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 
 /**
  * Checks whether the premises of planned steps still hold. The premises are the topic configs, broker defaults and replicas by which the risk
  * of a step was judged. {@link TopicChangeRun} asks before it writes a step, and before it repeats the write.
  */
 final class Premises {
-    private static final Pattern OR = Pattern.compile(" or ");
 
     private final ClusterState now;
     private final InheritedConfigs inherited;
@@ -50,35 +48,36 @@ final class Premises {
      * Describes the premises of a config change that no longer hold; empty if all hold. A config that already has the value that the step
      * sets does not count as changed.
      *
-     * <p>{@code step.before()} has the effective value of each config at planning time. Under {@link InheritedConfigs#recordedDefaultName} it may
-     * also have the broker defaults, joined with " or " if brokers differed.
+     * <p>{@code step.before()} has the effective value of each config at planning time. {@code step.brokerDefaults()} may
+     * also have the broker defaults, of which there are several if brokers differed.
      */
     Optional<String> describeChangedPremises(TopicStep.AlterConfigs step, Topic topic) {
         ConfigSet configs = now.topicConfigs().orElse(Map.of()).getOrDefault(topic.name(), new ConfigSet(Map.of()));
         Map<String, String> plannedValues = new TreeMap<>(step.before());
-        step.before().keySet().forEach(key -> plannedValues.remove(InheritedConfigs.recordedDefaultName(key)));
+
         List<String> changes = new ArrayList<>();
         plannedValues.forEach((key, planned) -> {
             ConfigValue found = configs.values().get(key);
             String value = found == null ? "" : found.value();
             boolean isOverride = found != null && found.source() == ConfigValue.Source.DYNAMIC_TOPIC;
             String target = step.set().get(key);
-            String plannedDefaults = step.before().get(InheritedConfigs.recordedDefaultName(key));
+            List<String> plannedDefaults = step.brokerDefaults().get(key);
             boolean isRemoved = step.removed().contains(key);
             boolean isDone = isOverride ? target != null && ConfigRisk.isSame(key, target, value) : isRemoved;
             List<String> acceptedValues = new ArrayList<>(List.of(planned));
             if (plannedDefaults != null && isRemoved) {
                 // The step removes the override, so the default that then applies must be exactly the planned one.
-                String present = inherited
-                        .describeValueWithoutOverride(topic, key)
-                        .orElse("unknown (reading it needs DESCRIBE_CONFIGS on the cluster)");
+                List<String> present = inherited
+                        .valuesWithoutOverride(topic, key)
+                        .orElse(List.of("unknown (reading it needs DESCRIBE_CONFIGS on the cluster)"));
                 if (!present.equals(plannedDefaults) && !differsOnlyByStoppedBrokers(topic, key, plannedDefaults)) {
-                    changes.add("expected default " + key + "=" + plannedDefaults + ", found " + present);
+                    changes.add("expected default " + key + "=" + String.join(" or ", plannedDefaults) + ", found "
+                            + String.join(" or ", present));
                 }
             } else if (plannedDefaults != null) {
                 // The topic inherits the config, and any broker may have described it, so each planned default is
                 // accepted. A default that is gone because its broker has stopped is no change.
-                acceptedValues.addAll(List.of(OR.split(plannedDefaults, -1)));
+                acceptedValues.addAll(plannedDefaults);
             }
             boolean isAnotherBrokersView = !isOverride && !isRemoved && areDescribedDefaults(key, planned, value);
             if (!isDone && !isAnotherBrokersView && !isAmong(key, value, acceptedValues)) {
@@ -87,8 +86,8 @@ final class Premises {
                 // The topic was described by one broker, so also check the defaults of the others.
                 inherited.brokersByDefaultValue(key).forEach((present, brokers) -> {
                     if (!isAmong(key, present, acceptedValues)) {
-                        changes.add("expected default " + key + "=" + plannedDefaults + ", found " + present
-                                + " on brokers " + brokers);
+                        changes.add("expected default " + key + "=" + String.join(" or ", plannedDefaults) + ", found "
+                                + present + " on brokers " + brokers);
                     }
                 });
             }
@@ -112,9 +111,9 @@ final class Premises {
      * Whether a broker of the topic has stopped, and every broker that was read has a planned default. The planner's rules then judge what
      * the unread default may risk.
      */
-    private boolean differsOnlyByStoppedBrokers(Topic topic, String key, String plannedDefaults) {
+    private boolean differsOnlyByStoppedBrokers(Topic topic, String key, List<String> planned) {
         Set<String> readDefaults = inherited.brokersByDefaultValue(key).keySet();
-        List<String> planned = List.of(OR.split(plannedDefaults, -1));
+
         return !now.onlineBrokers().containsAll(InheritedConfigs.replicaBrokers(topic, Set.of()))
                 && !readDefaults.isEmpty()
                 && readDefaults.stream().allMatch(value -> isAmong(key, value, planned));

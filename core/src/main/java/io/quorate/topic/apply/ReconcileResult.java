@@ -2,12 +2,15 @@
 package io.quorate.topic.apply;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.json.JsonWriter;
-import io.quorate.internal.planning.RefusalCause;
+import io.quorate.internal.planning.DriftText;
 import io.quorate.internal.result.ResultJson;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.result.OperationResult;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.PlanReport.Decision;
@@ -19,6 +22,7 @@ import io.quorate.topic.TopicReport;
 import io.quorate.topic.TopicStep;
 import io.quorate.topic.TopicsViolatedException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -61,9 +65,8 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
         if (!after.isAsDeclared()) {
             throw new TopicsViolatedException(
                     after,
-                    results.stream().allMatch(StepResult::isSuccess)
-                            ? Reasons.from(after.describe(), describe())
-                            : describe());
+                    results.stream().allMatch(StepResult::isSuccess) ? after.describe() : describe(),
+                    problems());
         }
     }
 
@@ -80,7 +83,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
         List<PlanReport.Entry> all = new ArrayList<>(known.sections().getOrDefault("topics", List.of()));
         List<TopicChanges.LeftOut> appeared = after.violations().stream()
                 .filter(drift -> !seen.contains(identity(drift)))
-                .map(drift -> new TopicChanges.LeftOut(drift, drift.remedy()))
+                .map(drift -> new TopicChanges.LeftOut(drift, drift.toProblem().withMessage(drift.remedy())))
                 .toList();
         changes.only(_ -> false)
                 .leavingOut(Set.of(), appeared)
@@ -118,7 +121,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
     }
 
     /** Names the topics that got a value which could delete records under the default of a broker that was asked in vain. */
-    Stream<String> unreadDefaultsWarnings() {
+    Stream<Problem> unreadDefaultsWarnings() {
         ClusterState state = before.state();
         return results.stream()
                 .filter(StepResult::isSuccess)
@@ -128,9 +131,12 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                             return defaults.hasUnansweredBroker(state) && defaults.mayDeleteRecords();
                         })
                         : Stream.<Topic>empty())
-                .map(topic -> "warning: " + topic.name()
-                        + " was changed, but the defaults of a broker of the topic could not be read;"
-                        + " if that broker kept more records than the others, it may delete them now");
+                .map(topic -> Reason.of(
+                        Problem.Kind.UNREACHABLE,
+                        new Subject.Topic(topic.name()),
+                        "warning: " + topic.name()
+                                + " was changed, but the defaults of a broker of the topic could not be read;"
+                                + " if that broker kept more records than the others, it maydelete them now"));
     }
 
     /** Names the Kafka Streams applications that the added partitions may have stopped. */
@@ -184,11 +190,11 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                                 + (driftsAwaitingReplicas.contains(identity(left.drift()))
                                         ? left.drift().describe() + "; "
                                         : "")
-                                + left.reason() + ")")
+                                + left.reason().message() + ")")
                 .stream()
                 .distinct()
                 .collect(Collectors.joining());
-        String text = done
+        return done
                 + (copying.isEmpty()
                         ? ""
                         : "\nThe reassignment continues: keep the connection open, and await reassignment()."
@@ -198,7 +204,6 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                 + (others.isEmpty() && !isSuccess()
                         ? ""
                         : "\n" + new TopicReport(after.state(), others, after.comparedTopics(), Map.of()).describe());
-        return Reasons.from(text, reasons(topic -> true, after.violations()));
     }
 
     /** {@return the result as a JSON object with {@code success}, {@code text} and {@code report}; see {@code docs/json.md}} */
@@ -214,16 +219,53 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
     }
 
     /** Why the topics are not as declared, the most specific reason first. */
-    Stream<String> reasons(Predicate<String> topics, List<TopicDrift> violations) {
-        return Stream.of(
-                        results.stream()
-                                .filter(one -> !one.isSuccess()
-                                        && topics.test(one.step().topic()))
-                                .map(StepResult::detail),
-                        RefusalCause.decisiveTypedReasons(changes.leftOut().stream()
-                                .filter(left -> topics.test(left.drift().topic()))
-                                .map(TopicChanges.LeftOut::reason)),
-                        violations.stream().map(TopicDrift::describe))
-                .flatMap(some -> some);
+    @Override
+    public List<Problem> problems() {
+        return isSuccess() ? List.of() : problemsOf(topic -> true, after.violations());
+    }
+
+    @Override
+    public Changed changed() {
+        Changed bySteps = Changed.ofAll(results);
+        if (bySteps == Changed.NOTHING || bySteps == Changed.UNKNOWN) {
+            return bySteps;
+        }
+        return isSuccess() ? Changed.ALL : Changed.PART;
+    }
+
+    @Override
+    public List<Problem> unverified() {
+        Stream<Gap> hiddenTopics = after
+                .state()
+                .topicVisibility()
+                .gap(topic -> after.of(topic).isEmpty())
+                .stream()
+                .filter(gap -> gap.category() != Gap.Category.NOT_ASKED);
+        return Stream.<Problem>concat(unreadDefaultsWarnings(), hiddenTopics).toList();
+    }
+
+    /** Returns why these topics are not as declared. A violation counts only if no failed step or left-out change of its topic explains it. */
+    List<Problem> problemsOf(Predicate<String> topics, List<TopicDrift> violations) {
+        List<Problem> problems = new ArrayList<>();
+        Set<String> explained = new HashSet<>();
+        for (StepResult result : results) {
+            if (!result.isSuccess() && topics.test(result.step().topic())) {
+                problems.addAll(result.problems());
+                explained.add(result.step().topic());
+            }
+        }
+        for (TopicChanges.LeftOut left : changes.leftOut()) {
+            if (topics.test(left.drift().topic())) {
+                problems.add(left.withMessage("Not changed: " + left.drift().message() + " ("
+                        + left.reason().message() + ")"));
+                explained.add(left.drift().topic());
+            }
+        }
+        violations.stream()
+                .filter(drift -> !explained.contains(drift.topic()))
+                .map(TopicDrift::toProblem)
+                .forEach(problems::add);
+        problems.sort(Comparator.comparing(DriftText::isModeRequired));
+        return List.copyOf(problems);
     }
 }

@@ -3,7 +3,8 @@ package io.quorate.topic.apply;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.ClusterState;
-import io.quorate.internal.admin.WriteOutcome;
+import io.quorate.problem.Reason;
+import io.quorate.result.ChangeResult;
 import io.quorate.result.Consent;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
@@ -50,9 +51,10 @@ record ReconcileRun(TopicReads reads, ReplicaSteps replicas, Time time, Duration
 
     List<? extends OperationResult> apply(TopicChanges changes) {
         TopicChangeRun run = new TopicChangeRun(reads, changes, Optional.empty());
-        Optional<String> mismatch = run.findClusterMismatch();
+        Optional<Reason> mismatch = run.findClusterMismatch();
         if (mismatch.isPresent()) {
-            return List.of(WriteOutcome.refused("change topics", mismatch.get()));
+            return List.of(ChangeResult.notMade(
+                    "Did not change topics: " + mismatch.get().message(), mismatch.get()));
         }
         applyAndAwaitUsable(run, () -> reads.state(changes.steps()), topic -> true);
         return run.results();

@@ -3,8 +3,11 @@ package io.quorate.topic.apply;
 
 import io.quorate.error.KafkaOperationException;
 import io.quorate.error.OperationInterruptedException;
-import io.quorate.internal.text.Reasons;
+import io.quorate.error.RefusedException;
 import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
+import io.quorate.result.OperationResult.Changed;
 import io.quorate.topic.TopicChanges;
 import io.quorate.topic.TopicDrift;
 import io.quorate.topic.TopicReport;
@@ -70,8 +73,12 @@ final class ReplicaSteps {
                 report.drifts().stream()
                         .filter(drift ->
                                 drift instanceof TopicDrift.ReplicationFactor && topics.contains(drift.topic()))
-                        .map(drift ->
-                                new TopicChanges.LeftOut(drift, isStartUpWithoutWait ? NOT_AT_START : ENGINE_MISSING))
+                        .map(drift -> new TopicChanges.LeftOut(
+                                drift,
+                                Reason.of(
+                                        Problem.Kind.UNSUPPORTED,
+                                        new Subject.Topic(drift.topic()),
+                                        isStartUpWithoutWait ? NOT_AT_START : ENGINE_MISSING)))
                         .toList());
     }
 
@@ -108,30 +115,39 @@ final class ReplicaSteps {
         } catch (OperationInterruptedException e) {
             throw e;
         } catch (KafkaOperationException | IllegalArgumentException | IllegalStateException e) {
-            return results(steps, Outcome.NOT_REASSIGNED, Reasons.causedBy(String.valueOf(e.getMessage()), e));
+            Problem problem = Reason.causedBy(e, new Subject.Cluster(), String.valueOf(e.getMessage()));
+            return steps.stream()
+                    .map(step -> StepResult.notMade(step, Outcome.NOT_REASSIGNED, problem))
+                    .toList();
         }
         Optional<TopicReassignment.Result> end = reassignment.await(reassignWithin);
         Map<String, Problem> refused = reassignment.refused();
         return steps.stream()
                 .map(step -> Optional.ofNullable(refused.get(step.topic()))
-                        .map(why -> new StepResult(step, Outcome.NOT_REASSIGNED, Reasons.carry(why)))
+                        .map(why -> StepResult.notMade(step, Outcome.NOT_REASSIGNED, why))
                         .orElseGet(() -> end.map(result -> resultAfterEnd(step, result))
-                                .orElseGet(() -> new StepResult(
+                                .orElseGet(() -> StepResult.unfinished(
                                         step,
                                         Outcome.REASSIGNING,
-                                        reassignment.progress().describe()))))
+                                        Changed.PART,
+                                        Reason.of(
+                                                Problem.Kind.CONFLICT,
+                                                new Subject.Topic(step.topic()),
+                                                reassignment.progress().describe())))))
                 .toList();
     }
 
     /** Returns the result of a step whose reassignment has ended. If the result names failed topics, all other topics have succeeded. */
     private static StepResult resultAfterEnd(TopicStep step, TopicReassignment.Result result) {
         Problem why = result.undone().get(step.topic());
-        return why != null
-                ? new StepResult(step, Outcome.NOT_REASSIGNED, Reasons.carry(why))
-                : new StepResult(
-                        step,
-                        result.isDone() || !result.undone().isEmpty() ? Outcome.DONE : Outcome.NOT_REASSIGNED,
-                        result.describe());
+        if (why == null && (result.isDone() || !result.undone().isEmpty())) {
+            return StepResult.done(step, result.describe());
+        }
+        Problem problem =
+                why != null ? why : result.decisiveProblem().orElseThrow().withMessage(result.describe());
+        // The result does not tell which topics its finished moves belong to.
+        Changed changed = result.changed() == Changed.NOTHING ? Changed.NOTHING : Changed.UNKNOWN;
+        return StepResult.unfinished(step, Outcome.NOT_REASSIGNED, changed, problem);
     }
 
     /** Starts a reassignment, or returns the running one if it covers all wanted factors. Throws if a different one is running. */
@@ -141,17 +157,18 @@ final class ReplicaSteps {
             if (latestFactors.entrySet().containsAll(wanted.entrySet())) {
                 return latestReassignment;
             }
-            throw new IllegalStateException(
+            throw refusal(
+                    Problem.Kind.CONFLICT,
                     "Replicas of other topics are being reassigned; apply again when that has finished");
         }
         TopicReassignment begun =
-                starts.apply(engine().orElseThrow(() -> new IllegalStateException(ENGINE_MISSING)), wanted);
+                starts.apply(engine().orElseThrow(() -> refusal(Problem.Kind.UNSUPPORTED, ENGINE_MISSING)), wanted);
         latestReassignment = begun;
         latestFactors = wanted;
         return begun;
     }
 
-    private static List<StepResult> results(List<? extends TopicStep> steps, Outcome outcome, String detail) {
-        return steps.stream().map(step -> new StepResult(step, outcome, detail)).toList();
+    private static RefusedException refusal(Problem.Kind kind, String message) {
+        return new RefusedException(message, List.of(Reason.of(kind, new Subject.Cluster(), message)));
     }
 }

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.result.ResultJson;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
 import io.quorate.result.OperationResult;
 import io.quorate.topic.TopicDrift;
 import io.quorate.topic.TopicPolicies;
@@ -103,27 +103,42 @@ public final class StartUpResult implements OperationResult {
     /**
      * Throws if the application should not start.
      *
-     * @return this result
      * @throws TopicsViolatedException if the check failed; the exception lists every violation and its remedy
      */
     @Override
-    @CanIgnoreReturnValue
-    public StartUpResult throwIfFailed() {
+    public void requireSuccess() {
         if (!isSuccess()) {
             throw new TopicsViolatedException(
                     details.after(),
-                    Reasons.from(
-                            "cluster " + details.after().state().clusterId() + findings() + hintToTolerateViolations(),
-                            describe()));
+                    "cluster " + details.after().state().clusterId() + findings() + hintToTolerateViolations(),
+                    problems());
         }
-        return this;
+    }
+
+    @Override
+    public List<Problem> problems() {
+        Set<String> failed = violations.stream().map(TopicDrift::topic).collect(Collectors.toSet());
+        return details.problemsOf(failed::contains, violations);
+    }
+
+    @Override
+    public Changed changed() {
+        return details.changed();
+    }
+
+    @Override
+    public List<Problem> unverified() {
+        Stream<Problem> unread = warnings.stream()
+                .filter(TopicDrift.NotReadable.class::isInstance)
+                .map(TopicDrift::toProblem);
+        return Stream.concat(unread, details.unverified().stream()).toList();
     }
 
     /** Returns a hint on how to tolerate the violations, but only if that would let the application start; otherwise empty text. */
     private String hintToTolerateViolations() {
         if (violations.stream()
-                .allMatch(drift -> policies.failingIfUnsafe().isHarmful(drift)
-                        && drift.describe().contains("min.insync.replicas"))) {
+                .allMatch(drift ->
+                        policies.failingIfUnsafe().isHarmful(drift) && drift.concerns("min.insync.replicas"))) {
             return "\n\nIf min.insync.replicas was lowered for an outage, leave it until the replicas are back."
                     + " To start meanwhile, call ensure(...) and exempt this difference with failingOn(...).";
         }
@@ -138,10 +153,7 @@ public final class StartUpResult implements OperationResult {
     public String describe() {
         String cluster = " (cluster " + details.after().state().clusterId() + "):";
         if (!isSuccess()) {
-            Set<String> failed = violations.stream().map(TopicDrift::topic).collect(Collectors.toSet());
-            return Reasons.from(
-                    "Kafka topics are not as declared" + cluster + findings(),
-                    details.reasons(failed::contains, violations));
+            return "Kafka topics are not as declared" + cluster + findings();
         }
         if (hasWarnings()) {
             return "Kafka topics were checked, with warnings" + cluster + findings();
@@ -202,13 +214,16 @@ public final class StartUpResult implements OperationResult {
     }
 
     private String remedy(TopicDrift drift) {
-        String remedy = details.after().tooFewBrokers(drift).orElseGet(() -> {
-            if (drift instanceof TopicDrift.ReplicationFactor) {
-                return "declare the topic's current replication factor, or change it outside the start-up check: "
-                        + drift.remedy();
-            }
-            return hasFailedStep(drift) ? "remove the cause of the failed change below" : drift.remedy();
-        });
+        String remedy = details.after()
+                .tooFewBrokers(drift)
+                .map(Reason::message)
+                .orElseGet(() -> {
+                    if (drift instanceof TopicDrift.ReplicationFactor) {
+                        return "declare the topic's current replication factor, or change it outside the start-up check: "
+                                + drift.remedy();
+                    }
+                    return hasFailedStep(drift) ? "remove the cause of the failed change below" : drift.remedy();
+                });
         return suggestion(drift).map(text -> text + " If not, " + remedy).orElse(remedy);
     }
 
@@ -232,7 +247,7 @@ public final class StartUpResult implements OperationResult {
         return Stream.of(
                         describeSteps(false),
                         details.streamsWarnings(),
-                        details.unreadDefaultsWarnings(),
+                        details.unreadDefaultsWarnings().map(Problem::message),
                         unchecked,
                         singleReplicaWarning(state).stream())
                 .flatMap(Function.identity())

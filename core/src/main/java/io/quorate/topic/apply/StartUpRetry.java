@@ -4,6 +4,7 @@ package io.quorate.topic.apply;
 import io.quorate.cluster.Gap;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.ClusterObservationException;
+import io.quorate.problem.Problem;
 import io.quorate.topic.Mode;
 import io.quorate.topic.TopicDrift;
 import io.quorate.topic.TopicPolicies;
@@ -126,6 +127,9 @@ final class StartUpRetry {
                         && step.outcome() == StepResult.Outcome.REFUSED_BY_BROKER)
                 .anyMatch(step -> missing.policy().replicationFactor().isPresent()
                         ? result.after().tooFewBrokers(missing).isPresent()
-                        : AdminErrors.isReasonOf(step.detail(), InvalidReplicationFactorException.class));
+                        : step.decisiveProblem()
+                                .flatMap(Problem::errorType)
+                                .filter(InvalidReplicationFactorException.class::equals)
+                                .isPresent());
     }
 }

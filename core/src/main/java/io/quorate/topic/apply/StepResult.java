@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-import io.quorate.internal.text.Reasons;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.result.OperationResult;
 import io.quorate.topic.TopicStep;
+import java.util.List;
 
 /**
  * The result of applying a {@link TopicStep}, which is one planned change to one topic.
@@ -11,8 +13,11 @@ import io.quorate.topic.TopicStep;
  * @param step the step
  * @param outcome the outcome
  * @param detail the broker's error message, or the observed state
+ * @param changed whether this run has changed the topic
+ * @param problems why the step is not a success; empty if it is one
  */
-public record StepResult(TopicStep step, Outcome outcome, String detail) implements OperationResult {
+public record StepResult(TopicStep step, Outcome outcome, String detail, Changed changed, List<Problem> problems)
+        implements OperationResult {
     /** The outcome of a step. */
     public enum Outcome {
         /** Applied, and the topic is usable: it has leaders, and enough in-sync replicas to accept writes. */
@@ -30,7 +35,7 @@ public record StepResult(TopicStep step, Outcome outcome, String detail) impleme
         REFUSED_BY_BROKER,
         /** Not applied: the principal is not authorized. */
         DENIED,
-        /** Outcome unknown: no broker responded in time. */
+        /** No broker responded in time. If it was the write that got no response, {@code changed} is {@code UNKNOWN}. */
         UNREACHABLE,
         /** In progress: replicas are being copied, and {@link TopicReconciler#reassignment()} reports the progress. */
         REASSIGNING,
@@ -38,14 +43,42 @@ public record StepResult(TopicStep step, Outcome outcome, String detail) impleme
         NOT_REASSIGNED
     }
 
+    /** Copies the problems. */
+    public StepResult {
+        problems = List.copyOf(problems);
+    }
+
+    static StepResult done(TopicStep step, String detail) {
+        return new StepResult(step, Outcome.DONE, detail, Changed.ALL, List.of());
+    }
+
+    static StepResult doneByAnother(TopicStep step) {
+        return new StepResult(step, Outcome.DONE_BY_ANOTHER, "", Changed.NOTHING, List.of());
+    }
+
+    /** The result of a step that was not written, or whose write has failed or got no response. */
+    static StepResult notMade(TopicStep step, Outcome outcome, Problem problem) {
+        return unfinished(step, outcome, Changed.of(0, List.of(problem)), problem);
+    }
+
+    static StepResult unfinished(TopicStep step, Outcome outcome, Changed changed, Problem problem) {
+        Problem ofStep =
+                problem.withMessage(describe(step, outcome, problem.message())).about(new Subject.Topic(step.topic()));
+        return new StepResult(step, outcome, problem.message(), changed, List.of(ofStep));
+    }
+
     /** {@return a human-readable description of the result} */
     @Override
     public String describe() {
-        return Reasons.from(outcome + ": " + step.describe() + (detail.isEmpty() ? "" : " (" + detail + ")"), detail);
+        return describe(step, outcome, detail);
+    }
+
+    private static String describe(TopicStep step, Outcome outcome, String detail) {
+        return outcome + ": " + step.describe() + (detail.isEmpty() ? "" : " (" + detail + ")");
     }
 
     @Override
     public boolean isSuccess() {
-        return outcome == Outcome.DONE || (outcome == Outcome.DONE_BY_ANOTHER && detail.isEmpty());
+        return problems.isEmpty();
     }
 }

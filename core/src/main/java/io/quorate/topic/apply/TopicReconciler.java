@@ -3,11 +3,11 @@ package io.quorate.topic.apply;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.claim.Claims;
-import io.quorate.cluster.Gap;
 import io.quorate.internal.connection.Diagnoses;
 import io.quorate.internal.context.FeatureContext;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.unit.Durations;
+import io.quorate.result.ChangeResult;
+import io.quorate.result.CombinedResult;
 import io.quorate.result.Consent;
 import io.quorate.result.OperationResult;
 import io.quorate.time.Time;
@@ -243,17 +243,23 @@ public final class TopicReconciler {
      * @param changes the plan
      * @return a success if every step was done and the plan has no {@linkplain TopicChanges#leftOut() unfixed violations}
      */
-    public OperationResult applyPlan(TopicChanges changes) {
-        List<OperationResult> results = new ArrayList<>(applySteps(changes));
-        changes.leftOut()
-                .forEach(left -> results.add(OperationResult.ofFailures(List.of(new Gap(
-                        left.drift().topic(),
-                        Gap.Category.NOT_ASKED,
-                        Reasons.from(
-                                left.drift().describe() + " (" + left.reason() + ")",
-                                left.reason(),
-                                left.drift().describe()))))));
-        return OperationResult.allOf(results);
+    public CombinedResult applyPlan(TopicChanges changes) {
+        List<? extends OperationResult> steps = applySteps(changes);
+        // The text follows the plan, while the order of the problems decides which of them a caller acts on.
+        return new CombinedResult(
+                OperationResult.allOf(withLeftOut(steps, changes.leftOut())).describe(),
+                withLeftOut(steps, changes.problems()));
+    }
+
+    private static List<OperationResult> withLeftOut(
+            List<? extends OperationResult> steps, List<TopicChanges.LeftOut> leftOut) {
+        List<OperationResult> results = new ArrayList<>(steps);
+        for (TopicChanges.LeftOut left : leftOut) {
+            String text =
+                    "Not done: " + left.drift().message() + " (" + left.reason().message() + ")";
+            results.add(ChangeResult.notMade(text, left.withMessage(text)));
+        }
+        return results;
     }
 
     /** Returns the result of each step, in order, without the violations that the plan leaves unfixed. */
@@ -293,7 +299,8 @@ public final class TopicReconciler {
      */
     @CanIgnoreReturnValue
     public StartUpResult require(TopicPolicies policies, Mode mode, Duration timeout) {
-        StartUpResult result = ensure(policies.forOwnTopics(), mode, timeout).throwIfFailed();
+        StartUpResult result = ensure(policies.forOwnTopics(), mode, timeout);
+        result.requireSuccess();
         if (result.hasWarnings()) {
             LoggerFactory.getLogger(TopicReconciler.class).warn(result.describe());
         }

@@ -5,6 +5,9 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.WriteMode;
 import io.quorate.internal.planning.Rejections;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.topic.PlanReport;
 import io.quorate.topic.TopicChanges;
 import io.quorate.topic.TopicDrift;
@@ -40,8 +43,8 @@ final class ValidatedPlan {
     private final AdminCalls calls;
     private final TopicReport report;
     private final TopicChanges planned;
-    private final Map<TopicStep, String> rejections = new HashMap<>();
-    private final Map<TopicStep, String> unconfirmed = new LinkedHashMap<>();
+    private final Map<TopicStep, Reason> rejections = new HashMap<>();
+    private final Map<TopicStep, Reason> unconfirmed = new LinkedHashMap<>();
 
     private ValidatedPlan(AdminCalls calls, TopicReport report, TopicChanges planned) {
         this.calls = calls.withQuotaWait(Duration.ZERO);
@@ -97,7 +100,10 @@ final class ValidatedPlan {
         bySample.forEach((sample, alike) -> {
             KafkaException error = errors.get(sample);
             if (error == null) {
-                alike.stream().filter(step -> !step.equals(sample)).forEach(step -> unconfirmed.put(step, SAMPLED));
+                alike.stream()
+                        .filter(step -> !step.equals(sample))
+                        .forEach(step -> unconfirmed.put(
+                                step, Reason.of(Problem.Kind.UNSUPPORTED, new Subject.Topic(step.topic()), SAMPLED)));
             } else if (AdminErrors.isRejection(error)) {
                 withRejectedSample.addAll(alike);
             } else {
@@ -112,13 +118,14 @@ final class ValidatedPlan {
      * checked locally. They decide only then, because a managed service may accept more.
      */
     private void recordFailedValidation(TopicStep step, KafkaException error) {
+        Reason problem = AdminErrors.problem(new Subject.Topic(step.topic()), error);
         if (AdminErrors.isRejection(error)) {
-            rejections.put(step, AdminErrors.reason(error));
+            rejections.put(step, problem);
         } else {
             report.rejection(step)
                     .ifPresentOrElse(
                             cause -> rejections.put(step, cause),
-                            () -> unconfirmed.put(step, Rejections.unvalidatedNote(AdminErrors.reason(error))));
+                            () -> unconfirmed.put(step, Rejections.unvalidated(problem)));
         }
     }
 
@@ -131,14 +138,15 @@ final class ValidatedPlan {
                                 "Brokers did not validate all planned steps (unvalidated: {}). For topic {}: {}",
                                 unconfirmed.size(),
                                 first.getKey().topic(),
-                                first.getValue()));
+                                first.getValue().message()));
         return accepted();
     }
 
     /** The plan, in which each step that brokers have not confirmed says so. */
     PlanReport explain() {
         Map<TopicStep, PlanReport.Decision> notes = new HashMap<>();
-        unconfirmed.forEach((step, note) -> notes.put(step, new PlanReport.Decision(PlanReport.Status.PLANNED, note)));
+        unconfirmed.forEach(
+                (step, note) -> notes.put(step, new PlanReport.Decision(PlanReport.Status.PLANNED, note.message())));
         return accepted().explain(report, notes);
     }
 
@@ -151,15 +159,15 @@ final class ValidatedPlan {
                 .collect(Collectors.groupingBy(TopicDrift::topic));
         List<TopicChanges.LeftOut> leftOut = new ArrayList<>();
         for (TopicStep step : planned.steps()) {
-            String reason = rejections.get(step);
+            Reason reason = rejections.get(step);
             if (reason != null) {
                 driftsToFix.getOrDefault(step.topic(), List.of()).stream()
                         .filter(drift -> fixes(step, drift))
-                        .forEach(drift ->
-                                leftOut.add(new TopicChanges.LeftOut(drift, Rejections.rejectionReason(reason))));
+                        .forEach(drift -> leftOut.add(new TopicChanges.LeftOut(
+                                drift, Rejections.rejection(reason), TopicChanges.LeftOut.Ground.REJECTION)));
             }
         }
-        return planned.leavingOut(rejections.keySet(), leftOut);
+        return planned.leavingOut(rejections.keySet(), leftOut).withUnverified(unconfirmed);
     }
 
     private static boolean fixes(TopicStep step, TopicDrift drift) {

@@ -30,6 +30,7 @@ import io.quorate.group.ResetTarget;
 import io.quorate.group.transaction.OpenTransaction;
 import io.quorate.group.transaction.TransactionPlans;
 import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicChanges;
 import io.quorate.topic.TopicDrift;
@@ -170,7 +171,12 @@ class OutlierProperties {
         Map<String, String> texts = new TreeMap<>();
         TopicReport report = new TopicReport(STATE, each(all, Entry::retention), all.size(), Map.of());
         TopicChanges waiting = TopicPlans.of(
-                "c", List.of(), each(all, one -> new TopicChanges.LeftOut(one.retention(), "needs consent")));
+                "c",
+                List.of(),
+                each(
+                        all,
+                        one -> new TopicChanges.LeftOut(
+                                one.retention(), Reason.needsConsent(new Subject.Cluster(), "needs consent"))));
         ReconcileResult result = new ReconcileResult(report, waiting, List.of(), report);
         texts.put(
                 "topic steps",

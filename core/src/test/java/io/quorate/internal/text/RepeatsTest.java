@@ -11,6 +11,7 @@ import io.quorate.availability.Verdict;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.result.OperationResult;
+import io.quorate.topic.BrokenRule;
 import io.quorate.topic.TopicDrift;
 import io.quorate.topic.TopicPlans;
 import io.quorate.topic.TopicPolicies;
@@ -116,7 +117,13 @@ class RepeatsTest {
                         2001,
                         i -> i == 2000
                                 ? new TopicDrift.Missing(own)
-                                : new TopicDrift.RuleBroken("other" + i, "too few replicas", "add some")),
+                                : new TopicDrift.RuleBroken(
+                                        "other" + i,
+                                        BrokenRule.CO_PARTITIONING,
+                                        "",
+                                        "too few replicas",
+                                        "add some",
+                                        List.of())),
                 2001,
                 Map.of());
         var result = StartUpResult.of(

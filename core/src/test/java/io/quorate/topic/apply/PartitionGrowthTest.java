@@ -10,6 +10,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Topic;
+import io.quorate.problem.Reason;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -50,7 +51,8 @@ class PartitionGrowthTest {
         }
         assertThat(PartitionGrowth.objection(BEHIND, unlisted(Gap.Category.DENIED)))
                 .hasValueSatisfying(text -> assertThat(text).endsWith("in sync, or grant DESCRIBE on the cluster"));
-        assertThat(PartitionGrowth.objection(BEHIND, unlisted(Gap.Category.UNSUPPORTED)))
+        assertThat(PartitionGrowth.objection(BEHIND, unlisted(Gap.Category.UNSUPPORTED))
+                        .map(Reason::message))
                 .hasValueSatisfying(text -> assertThat(text).endsWith("when all replicas are in sync"));
     }
 

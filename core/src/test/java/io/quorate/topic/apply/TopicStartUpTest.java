@@ -7,12 +7,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.Observed;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.time.ManualTime;
 import io.quorate.topic.Mode;
 import io.quorate.topic.TopicChanges;
 import io.quorate.topic.TopicPolicies;
 import io.quorate.topic.TopicPolicy;
 import io.quorate.topic.TopicReport;
+import io.quorate.topic.TopicStep;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -120,7 +124,13 @@ class TopicStartUpTest {
                 .topicConfigs(Observed.present(Map.of()))
                 .build());
         TopicChanges changes = report.plan(Mode.CREATE_MISSING, Set.of());
-        StepResult result = new StepResult(changes.steps().getFirst(), outcomes.remove(), "");
+        TopicStep step = changes.steps().getFirst();
+        StepResult.Outcome outcome = outcomes.remove();
+        StepResult result = switch (outcome) {
+            case DONE -> StepResult.done(step, "");
+            case DONE_BY_ANOTHER -> StepResult.doneByAnother(step);
+            default -> StepResult.notMade(step, outcome, Reason.of(Problem.Kind.FAILED, new Subject.Cluster(), ""));
+        };
         return new ReconcileResult(report, changes, List.of(result), report);
     }
 }
