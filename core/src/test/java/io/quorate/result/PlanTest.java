@@ -69,7 +69,7 @@ class PlanTest {
                         new TopicStep.Create("new", 3, 2, Map.of("retention.ms", "1")),
                         new TopicStep.ChangeReplicationFactor("orders", ID, new TreeMap<>(Map.of(1, 6)), 3),
                         new TopicStep.AlterConfigs(
-                                "orders", ID, Map.of("a", "2"), Set.of("b"), Map.of("a", "1", "b", "5"))),
+                                "orders", ID, Map.of("a", "2"), Set.of("b"), Map.of("a", "1", "b", "5"), Map.of())),
                 List.of());
         var access = AccessPlans.of(
                 "cluster",

@@ -70,7 +70,9 @@ class ChangePlanningTest {
                         Uuid.ZERO_UUID,
                         Map.of("segment.ms", "5", "flush.ms", "7"),
                         Set.of(),
-                        Map.of("segment.ms", "3", "flush.ms", "7")));
+                        Map.of("segment.ms", "3", "flush.ms", "7"),
+                        Map.of()));
+        assertThat(changes.problems()).isNotEmpty().containsExactlyInAnyOrderElementsOf(changes.leftOut());
         assertThat(changes.describe())
                 .contains("will alter topic orders: set flush.ms 7 -> 7, set segment.ms 3 -> 5")
                 .contains("expected retention.ms=10, found 1000");

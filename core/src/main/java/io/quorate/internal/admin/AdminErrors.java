@@ -229,11 +229,6 @@ public final class AdminErrors {
                 : Reasons.causedBy(text, error);
     }
 
-    /** Whether a text begins with the {@link #reason} of an error of exactly this type. */
-    public static boolean isReasonOf(String text, Class<? extends KafkaException> type) {
-        return text.startsWith(type.getSimpleName() + ": ");
-    }
-
     /** The gap that an error leaves. */
     public static Gap gap(String subject, Throwable error) {
         return gap(StoredSubjects.parse(subject), error); // BRIDGE

@@ -101,12 +101,6 @@ public final class GapSubjects {
         return Observations.withoutGaps(offsets, gap -> isPartNamed(MARKER_CHECK, gap));
     }
 
-    /** Returns the topic's name if the subject is a whole topic, as {@link Gap#topicSubject} builds it. */
-    public static Optional<String> parseTopicSubject(String subject) {
-        String prefix = "topic "; // BRIDGE
-        return subject.startsWith(prefix) ? Optional.of(subject.substring(prefix.length())) : Optional.empty();
-    }
-
     public static boolean isOfTopic(Gap gap, String topic) {
         return gap.subject().equals(Gap.topicSubject(topic));
     }

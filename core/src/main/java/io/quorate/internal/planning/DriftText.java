@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.planning;
 
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
@@ -60,15 +59,5 @@ public final class DriftText {
                 && problem.errorType()
                         .filter(PolicyViolationException.class::equals)
                         .isPresent();
-    }
-
-    /** Returns the reason for leaving a drift unfixed because the mode allows too little. */
-    public static String modeRequiredReason(String needed, String actual) {
-        return Reasons.notAllowed("mode " + needed + " is required, but the mode is " + actual);
-    }
-
-    /** Returns whether the reason has the wording of {@link #modeRequiredReason}. */
-    public static boolean isModeRequiredReason(String reason) {
-        return reason.matches(modeRequiredReason(".+", ".+"));
     }
 }

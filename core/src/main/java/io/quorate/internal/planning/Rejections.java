@@ -1,26 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.planning;
 
-import io.quorate.internal.text.Reasons;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 
 /**
- * Words the outcome of validating a planned change of topics, configs or access that brokers would reject, or could not validate. A
- * rejection is an error in the declaration, so the report of a topic plan recognises its reason by the prefix, and shows the change as
- * failed instead of merely left out.
+ * Words the outcome of validating a planned change of topics, configs or access that brokers would reject, or could not validate.
  */
 public final class Rejections {
     private static final String PREFIX = "brokers would reject the change: ";
 
     private Rejections() {}
-
-    /** Returns the reason for a rejected change. Its exception type is that of the cause, or else {@link InvalidConfigurationException}. */
-    public static String rejectionReason(String cause) {
-        return Reasons.typed(Reasons.concat(PREFIX, cause), InvalidConfigurationException::new);
-    }
 
     /** Returns the problem of a change that brokers would reject for this cause. It has the cause's kind, subject and error type. */
     public static Reason rejection(Problem cause) {
@@ -40,9 +32,5 @@ public final class Rejections {
     /** Returns the note for a change that stays in the plan although brokers could not validate it. */
     public static String unvalidatedNote(String cause) {
         return "not validated by brokers: " + cause;
-    }
-
-    public static boolean isRejection(String reason) {
-        return reason.startsWith(PREFIX);
     }
 }

@@ -4,27 +4,30 @@ package io.quorate.internal.planning;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.admin.AdminErrors;
-import org.apache.kafka.common.errors.RecordBatchTooLargeException;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.junit.jupiter.api.Test;
 
-/** Where a decision depends on a text, its predicate agrees with its writer. */
+/** Problems that decisions depend on are recognised by their types. */
 class RecognisedReasonsTest {
-    @Test
-    void aGapTellsTheTypeOfItsError() {
-        String cause =
-                AdminErrors.gap("topic", new RecordTooLargeException("large")).cause();
+    private static final Subject ORDERS = new Subject.Topic("orders");
 
-        assertThat(AdminErrors.isReasonOf(cause, RecordTooLargeException.class)).isTrue();
-        assertThat(AdminErrors.isReasonOf(cause, RecordBatchTooLargeException.class))
-                .isFalse();
+    @Test
+    void aProblemHasTheExactTypeOfItsError() {
+        assertThat(AdminErrors.problem(ORDERS, new RecordTooLargeException("too large"))
+                        .errorType())
+                .contains(RecordTooLargeException.class);
     }
 
     @Test
-    void onlyALackingModeIsAboutTheMode() {
-        assertThat(DriftText.isModeRequiredReason(DriftText.modeRequiredReason("reconcile", "create-missing")))
+    void onlyTheModeCountsAsTheMode() {
+        assertThat(DriftText.isModeRequired(DriftText.modeRequired(ORDERS, "reconcile", "create-missing")))
                 .isTrue();
-        assertThat(DriftText.isModeRequiredReason("mode reconcile needs a consent"))
+        assertThat(DriftText.isModeRequired(Reason.needsConsent(ORDERS, "mode reconcile needs a consent")))
+                .isFalse();
+        assertThat(DriftText.isModeRequired(Reason.of(PolicyViolationException.class, ORDERS, "the brokers' policy")))
                 .isFalse();
     }
 }

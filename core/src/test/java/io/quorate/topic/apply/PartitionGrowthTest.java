@@ -25,7 +25,8 @@ class PartitionGrowthTest {
     void aMoveIsAnObjectionAlsoIfItStartedAfterTheTopicWasDescribed() {
         for (Topic topic : List.of(BEHIND, SETTLED)) {
             assertThat(PartitionGrowth.objection(topic, adding("orders", List.of(2))))
-                    .hasValueSatisfying(text -> assertThat(text).contains("replication factor 3 instead of 2"));
+                    .hasValueSatisfying(
+                            text -> assertThat(text.message()).contains("replication factor 3 instead of 2"));
         }
         assertThat(PartitionGrowth.objection(BEHIND, adding("other", List.of(2))))
                 .isEmpty();
@@ -36,7 +37,7 @@ class PartitionGrowthTest {
         Topic half = topic("orders", partition(0, THREE, TWO), partition(1, TWO, TWO));
 
         assertThat(PartitionGrowth.objection(half, adding("orders", List.of())))
-                .hasValueSatisfying(text -> assertThat(text).contains("replication factor 2 instead of 3"));
+                .hasValueSatisfying(text -> assertThat(text.message()).contains("replication factor 2 instead of 3"));
         assertThat(PartitionGrowth.objection(BEHIND, adding("orders", List.of())))
                 .isEmpty();
     }
@@ -50,7 +51,8 @@ class PartitionGrowthTest {
                     .isEmpty();
         }
         assertThat(PartitionGrowth.objection(BEHIND, unlisted(Gap.Category.DENIED)))
-                .hasValueSatisfying(text -> assertThat(text).endsWith("in sync, or grant DESCRIBE on the cluster"));
+                .hasValueSatisfying(
+                        text -> assertThat(text.message()).endsWith("in sync, or grant DESCRIBE on the cluster"));
         assertThat(PartitionGrowth.objection(BEHIND, unlisted(Gap.Category.UNSUPPORTED))
                         .map(Reason::message))
                 .hasValueSatisfying(text -> assertThat(text).endsWith("when all replicas are in sync"));

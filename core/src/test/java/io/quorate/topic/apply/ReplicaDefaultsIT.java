@@ -16,6 +16,7 @@ import io.quorate.config.ConfigUpdate;
 import io.quorate.config.Configs;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.TopicDefaultsReader;
+import io.quorate.problem.Problem;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.security.Security;
@@ -118,7 +119,10 @@ class ReplicaDefaultsIT {
             TopicChanges plan = quorate.topics().plan(policies, Mode.RECONCILE);
 
             assertThat(plan.steps()).isEmpty();
-            assertThat(plan.leftOut()).hasSize(2).allMatch(one -> one.reason().contains("DATA_LOSS"));
+            assertThat(plan.leftOut())
+                    .hasSize(2)
+                    .allMatch(one -> one.kind() == Problem.Kind.NEEDS_CONSENT
+                            && one.reason().message().contains("DATA_LOSS"));
         }
     }
 

@@ -62,7 +62,7 @@ class StartUpCheckIT {
                 .node(NodeSpec.controller(2))
                 .node(NodeSpec.controller(3))
                 .start()) {
-            ensure(cluster.admin(), "orders: {partitions: 1}").throwIfFailed();
+            ensure(cluster.admin(), "orders: {partitions: 1}").requireSuccess();
 
             assertDurability(cluster, "orders", 1, 1);
         }
@@ -81,7 +81,7 @@ class StartUpCheckIT {
                 .security(Security.saslPlain().withAuthorizer())
                 .start()) {
             ensure(cluster.admin(), "implicit: {partitions: 1}, explicit: {partitions: 1, replicationFactor: 4}")
-                    .throwIfFailed();
+                    .requireSuccess();
             assertDurability(cluster, "implicit", 4, 3);
             assertDurability(cluster, "explicit", 4, 3);
 
@@ -109,7 +109,8 @@ class StartUpCheckIT {
                 .property(MIN_ISR, "1")
                 .start()) {
             StartUpResult refused = ensure(rejectingMinIsr(cluster), "serverless: {partitions: 1}");
-            assertThat(refused.throwIfFailed().describe()).contains("rejected", "not editable");
+            refused.requireSuccess();
+            assertThat(refused.describe()).contains("rejected", "not editable");
             assertDurability(cluster, "serverless", 3, 1);
             assertThat(ensure(rejectingMinIsr(cluster), "declared: {partitions: 1, minInSyncReplicas: 2}")
                             .isSuccess())
@@ -160,8 +161,8 @@ class StartUpCheckIT {
         TopicPolicies owned = TopicPolicyFile.parse(file + "owns: ours", "test");
 
         topics.applyPlan(topics.plan(owned, Mode.RECONCILE)).requireSuccess();
-        StartUpResult result =
-                topics.ensure(shared, Mode.VALIDATE, Live.LONG_ENOUGH).throwIfFailed();
+        StartUpResult result = topics.ensure(shared, Mode.VALIDATE, Live.LONG_ENOUGH);
+        result.requireSuccess();
 
         assertThat(topics.require(shared, Live.LONG_ENOUGH).describe()).contains("as declared (1 checked)");
         assertThat(result.failingOn(drift -> true).isSuccess()).isFalse();
@@ -224,7 +225,7 @@ class StartUpCheckIT {
                 .doesNotContain("add replicas");
 
         ensure(cluster.admin(), "serverless: {partitions: 1, replicationFactor: 3, exact: true}")
-                .throwIfFailed();
+                .requireSuccess();
         assertDurability(cluster, "serverless", 3, 1);
     }
 
