@@ -243,7 +243,7 @@ final class ChangePlanning {
                     Reason.of(
                             InvalidTopicException.class,
                             new Subject.Topic(drift.topic()),
-                            "its namecollides with another topic ('.' and '_' are interchangeable)")));
+                            "its name collides with another topic ('.' and '_' are interchangeable)")));
         }
         if (drift instanceof TopicDrift.Missing && breakingRules.contains(drift.topic())) {
             return Optional.of(LeftOut.of(drift, Problem.Kind.INVALID, "it would not be co-partitioned as declared"));

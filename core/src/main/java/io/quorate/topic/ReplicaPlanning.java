@@ -37,7 +37,7 @@ final class ReplicaPlanning {
                     ? Optional.of(Reason.of(
                             Problem.Kind.UNSAFE,
                             topic,
-                            tooHigh(minIsr.getAsInt(), replicas) + ", or all writes with acks=allwould fail"))
+                            tooHigh(minIsr.getAsInt(), replicas) + ", or all writes with acks=all would fail"))
                     : Optional.empty();
         }
         if (!acceptsLessDurability) {
@@ -51,7 +51,7 @@ final class ReplicaPlanning {
                 ? Optional.of(Reason.of(
                         Problem.Kind.UNSAFE,
                         topic,
-                        tooHigh(minIsr.getAsInt(), replicas) + ", or the lossof one broker would stopwrites"))
+                        tooHigh(minIsr.getAsInt(), replicas) + ", or the loss of one broker would stop writes"))
                 : Optional.empty();
     }
 

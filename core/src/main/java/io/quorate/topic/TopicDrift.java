@@ -241,7 +241,7 @@ public sealed interface TopicDrift extends Finding {
 
         @Override
         public String describe() {
-            return "its name collideswith existing topic " + existing + ": the names differ only in '.' and '_'";
+            return "its name collides with existing topic " + existing + ": the names differ only in '.' and '_'";
         }
 
         @Override

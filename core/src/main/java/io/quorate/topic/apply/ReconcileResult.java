@@ -136,7 +136,7 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                         new Subject.Topic(topic.name()),
                         "warning: " + topic.name()
                                 + " was changed, but the defaults of a broker of the topic could not be read;"
-                                + " if that broker kept more records than the others, it maydelete them now"));
+                                + " if that broker kept more records than the others, it may delete them now"));
     }
 
     /** Names the Kafka Streams applications that the added partitions may have stopped. */
