@@ -111,7 +111,7 @@ class ReadmeTest {
     /** The part of {@link ReadmeExample} between two comments. */
     @Test
     void theServiceGuideShowsTheStatusCodesThatAreTested() throws IOException {
-        String source = Files.readString(Path.of("src/test/java/io/quorate/examples/FailureCausesIT.java"));
+        String source = Files.readString(Path.of("src/test/java/io/quorate/examples/OutcomesIT.java"));
 
         assertThat(Files.readString(Path.of("../docs/services.md")))
                 .contains(block(
