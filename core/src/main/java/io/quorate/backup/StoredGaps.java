@@ -6,7 +6,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.internal.document.JsonTree;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
-import io.quorate.problem.StoredSubjects;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.problem.Subject;
 import java.io.IOException;
 import java.util.List;

@@ -4,7 +4,7 @@ package io.quorate.cluster;
 import io.quorate.internal.text.Reasons;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
-import io.quorate.problem.StoredSubjects;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.problem.Subject;
 import java.util.Optional;
 import java.util.function.UnaryOperator;

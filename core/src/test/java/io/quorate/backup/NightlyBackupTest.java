@@ -8,7 +8,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.GroupPhase;
-import io.quorate.problem.StoredSubjects;
+import io.quorate.internal.gap.StoredSubjects;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.FileSystem;

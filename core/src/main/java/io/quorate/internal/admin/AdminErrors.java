@@ -7,7 +7,7 @@ import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
-import io.quorate.problem.StoredSubjects;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.problem.Subject;
 import java.time.Duration;
 import java.util.LinkedHashMap;

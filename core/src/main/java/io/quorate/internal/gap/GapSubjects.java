@@ -5,7 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.topic.ReplicationFactorEvidence;
-import io.quorate.problem.StoredSubjects;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.problem.Subject;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -17,7 +17,7 @@ import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
-import io.quorate.problem.StoredSubjects;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.result.AbstractPlan;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;

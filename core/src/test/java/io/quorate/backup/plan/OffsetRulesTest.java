@@ -14,7 +14,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.GroupPhase;
 import io.quorate.internal.gap.UnknownGroups;
-import io.quorate.problem.StoredSubjects;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.topic.Risk;
 import java.util.HashMap;
 import java.util.List;

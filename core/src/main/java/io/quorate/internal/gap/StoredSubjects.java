@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.quorate.problem;
+package io.quorate.internal.gap;
+
+import io.quorate.problem.Subject;
 
 import java.util.List;
 import java.util.function.Function;
