@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.cluster;
 
-import io.quorate.internal.text.Reasons;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
-import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.problem.Subject;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -86,15 +84,13 @@ public record Gap(Category category, Reason reason, Optional<Diagnosis> diagnosi
     public Gap(Subject subject, Category category, String cause) {
         this(
                 category,
-                Reasons.cause(cause) != null
-                        ? Reasons.toProblem(subject, cause)
-                        : switch (category) { // BRIDGE
-                            case DENIED -> Reason.of(AuthorizationException.class, subject, cause);
-                            case UNREACHABLE -> Reason.of(TimeoutException.class, subject, cause);
-                            case UNSUPPORTED -> Reason.of(Kind.UNSUPPORTED, subject, cause);
-                            case VANISHED -> Reason.of(Kind.NOT_FOUND, subject, cause);
-                            case FAILED, NOT_ASKED -> Reason.of(Kind.FAILED, subject, cause);
-                        });
+                switch (category) {
+                    case DENIED -> Reason.of(AuthorizationException.class, subject, cause);
+                    case UNREACHABLE -> Reason.of(TimeoutException.class, subject, cause);
+                    case UNSUPPORTED -> Reason.of(Kind.UNSUPPORTED, subject, cause);
+                    case VANISHED -> Reason.of(Kind.NOT_FOUND, subject, cause);
+                    case FAILED, NOT_ASKED -> Reason.of(Kind.FAILED, subject, cause);
+                });
     }
 
     /**
@@ -105,7 +101,7 @@ public record Gap(Category category, Reason reason, Optional<Diagnosis> diagnosi
      * @param cause what was seen
      */
     public Gap(String subject, Category category, String cause) {
-        this(StoredSubjects.parse(subject), category, cause); // BRIDGE
+        this(new Subject.Other(subject), category, cause);
     }
 
     @Override
@@ -125,8 +121,7 @@ public record Gap(Category category, Reason reason, Optional<Diagnosis> diagnosi
 
     /** {@return the error's message, followed by any diagnosis} */
     public String cause() {
-        return Reasons.carry(reason.withMessage(
-                diagnosis.map(found -> found.addTo(reason.message())).orElse(reason.message()))); // BRIDGE
+        return diagnosis.map(found -> found.addTo(reason.message())).orElse(reason.message());
     }
 
     /** {@return the same text as {@link #describe()}} */
@@ -201,10 +196,9 @@ public record Gap(Category category, Reason reason, Optional<Diagnosis> diagnosi
         Subject subject = subject();
         // What is not found may never have existed, as after a typo.
         if (category == Category.VANISHED) {
-            return Reasons.from(
-                    subject + ": " + (cause.startsWith("not found") ? cause : "not found (" + cause + ")"), cause);
+            return subject + ": " + (cause.startsWith("not found") ? cause : "not found (" + cause + ")");
         }
-        return Reasons.from(subject + ": " + category + " (" + cause + ")", cause);
+        return subject + ": " + category + " (" + cause + ")";
     }
 
     /** {@return the same text as {@link #describe()}} */

@@ -189,7 +189,7 @@ final class ConfigPlanBasis {
 
     /** Why the resource is not the one that was planned for. */
     Optional<Reason> resourceMismatch(ObservedConfigs now) {
-        return ClusterMismatch.findProblem(clusterId, now.state().clusterId())
+        return ClusterMismatch.find(clusterId, now.state().clusterId())
                 .or(() -> topicId.equals(now.topic().map(Topic::id))
                         ? Optional.empty()
                         : Optional.of(Reason.outdated(

@@ -55,7 +55,7 @@ final class UncleanElection {
         ClusterState state =
                 reader.forUnclean(Stream.concat(pending.keySet().stream(), plan.basis().notNeeded().stream())
                         .toList());
-        Optional<Reason> mismatch = ClusterMismatch.findProblem(plan.clusterId(), state.clusterId());
+        Optional<Reason> mismatch = ClusterMismatch.find(plan.clusterId(), state.clusterId());
         if (mismatch.isPresent()) {
             return ElectionResult.of(
                     Map.of(),

@@ -6,11 +6,11 @@ import org.apache.kafka.common.errors.ApiException;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the cause of a {@link KafkaOperationException} from its decisive problem. */
-public final class Causes {
+final class Causes {
     private Causes() {}
 
     /** The cause repeats the start of the message that is thrown, so it cannot show what was redacted from that. */
-    public static @Nullable Throwable of(Problem problem, String message) {
+    static @Nullable Throwable of(Problem problem, String message) {
         String headline = headline(message);
         return switch (problem.kind()) {
             case NEEDS_CONSENT -> new ConsentRequiredException(problem.withMessage(headline));

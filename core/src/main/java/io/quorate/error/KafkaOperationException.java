@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.error;
 
-import io.quorate.internal.text.Reasons;
 import io.quorate.problem.HasProblems;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
@@ -78,7 +77,7 @@ public class KafkaOperationException extends RuntimeException implements HasProb
 
     private static Problem problemFrom(String message, @Nullable Throwable cause) {
         return cause == null
-                ? Reasons.toProblem(new Subject.Cluster(), message)
+                ? Reason.of(Problem.Kind.FAILED, new Subject.Cluster(), message)
                 : Reason.causedBy(cause, new Subject.Cluster(), message);
     }
 

@@ -37,7 +37,7 @@ final class ResetOrigin {
             return unreadable(observed);
         }
         PlanOrigin now = observed.value().get();
-        Optional<Reason> mismatch = ClusterMismatch.findProblem(planned.clusterId(), now.clusterId());
+        Optional<Reason> mismatch = ClusterMismatch.find(planned.clusterId(), now.clusterId());
         if (mismatch.isPresent()) {
             return List.of(new ResetProblem(
                     ResetProblem.Category.MOVED_SINCE, mismatch.get().about(new Subject.Other("cluster"))));

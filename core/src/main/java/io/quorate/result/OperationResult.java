@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.result;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.quorate.cluster.Gap;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.json.JsonWriter;
-import io.quorate.internal.text.Reasons;
 import io.quorate.problem.HasProblems;
 import io.quorate.problem.Problem;
-import io.quorate.problem.Subject;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * The result of an operation on a cluster. An operation that is refused or fails returns a result instead of throwing an exception. Always
@@ -65,14 +60,10 @@ public interface OperationResult extends HasProblems {
 
     /** {@return why the operation did not reach its goal; empty if and only if it is a success} */
     @Override
-    default List<? extends Problem> problems() {
-        return isSuccess() ? List.of() : List.of(Reasons.toProblem(new Subject.Cluster(), describe())); // BRIDGE
-    }
+    List<? extends Problem> problems();
 
     /** {@return whether this call has changed the cluster} */
-    default Changed changed() {
-        return Changed.UNKNOWN; // BRIDGE
-    }
+    Changed changed();
 
     /** {@return what the operation could not check, and went on without; a success holds only as far as it could be checked} */
     default List<? extends Problem> unverified() {
@@ -88,30 +79,12 @@ public interface OperationResult extends HasProblems {
     }
 
     /**
-     * Throws an exception if the operation did not {@linkplain #isSuccess() succeed}. However, for reassignments and durability changes (in
-     * {@code quorate-reassignment}), this method returns normally after some unsuccessful outcomes, such as a run that the caller
-     * cancelled. {@link #requireSuccess()} throws for every unsuccessful outcome.
+     * Throws an exception if {@link #isSuccess()} is {@code false}. The exception has the {@link #problems()} of this result.
      *
-     * @return this result
-     * @throws OperationFailedException with {@link #describe()} as its message
-     */
-    @CanIgnoreReturnValue
-    default OperationResult throwIfFailed() {
-        if (!isSuccess()) {
-            throw new OperationFailedException(this);
-        }
-        return this;
-    }
-
-    /**
-     * Throws an exception if {@link #isSuccess()} is {@code false}. This applies to every kind of result. The
-     * {@linkplain io.quorate.error.KafkaOperationException cause} of the exception identifies the failure.
-     *
-     * @throws RuntimeException the exception from {@link #throwIfFailed()}, or {@link OperationFailedException} if that method does not
-     *     throw
+     * @throws io.quorate.error.KafkaOperationException for most results an {@link OperationFailedException}, with {@link #describe()} as its message
      */
     default void requireSuccess() {
-        if (!throwIfFailed().isSuccess()) {
+        if (!isSuccess()) {
             throw new OperationFailedException(this);
         }
     }
@@ -125,24 +98,5 @@ public interface OperationResult extends HasProblems {
     static CombinedResult allOf(List<? extends OperationResult> results) {
         List<String> texts = results.stream().map(OperationResult::describe).toList();
         return new CombinedResult(results.isEmpty() ? "No changes." : String.join("\n", texts), List.copyOf(results));
-    }
-
-    /**
-     * Creates a result from a list of failures, such as the list that {@code GroupChanges.deleteOffsets} returns.
-     *
-     * @param failures what was not done, and why
-     * @return a result that is a success if there are no failures
-     */
-    static OperationResult ofFailures(List<Gap> failures) {
-        return new CombinedResult(
-                failures.isEmpty()
-                        ? "Done."
-                        : failures.stream()
-                                .map(gap -> "Not done: " + gap.subject() + ": " + gap.cause())
-                                .collect(Collectors.joining("\n")),
-                failures.stream()
-                        .<OperationResult>map(
-                                gap -> ChangeResult.notMade("Not done: " + gap.subject() + ": " + gap.cause(), gap))
-                        .toList()); // BRIDGE: cannot tell what was changed
     }
 }

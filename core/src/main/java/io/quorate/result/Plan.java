@@ -36,9 +36,7 @@ public interface Plan extends HasProblems {
      * problem of the plan; see {@link #requiredConsents()}.
      */
     @Override
-    default List<? extends Problem> problems() {
-        return List.of(); // BRIDGE
-    }
+    List<? extends Problem> problems();
 
     /**
      * {@return what planning could not check, and went on without} For example, brokers do not validate a change for a principal that may

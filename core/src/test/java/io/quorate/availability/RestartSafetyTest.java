@@ -20,6 +20,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.problem.Subject;
 import java.time.Duration;
 import java.util.List;
@@ -116,7 +117,7 @@ class RestartSafetyTest {
 
     @Test
     void aBrokerThatRespondsOrFollowsTheMetadataLogIsRunning() {
-        Gap denied = new Gap("configs of broker 4", Gap.Category.DENIED, "denied");
+        Gap denied = new Gap(StoredSubjects.parse("configs of broker 4"), Gap.Category.DENIED, "denied");
         ClusterState slowDisks = justAfterAFailover()
                 .logDirs(Observed.of(Map.of(), List.of(gap("log dirs of broker 4"))))
                 .build();
@@ -182,8 +183,12 @@ class RestartSafetyTest {
     @Test
     void aTopicThatDisappearsDuringTheLookMattersWhereItMayHaveAReplica() {
         ClusterState state = healthy(4, 2, ORDERS);
-        Gap undescribed = new Gap("topic gone", Gap.Category.VANISHED, "UnknownTopicOrPartitionException");
-        Gap unconfigured = new Gap("configs of topic gone", Gap.Category.VANISHED, "UnknownTopicOrPartitionException");
+        Gap undescribed =
+                new Gap(StoredSubjects.parse("topic gone"), Gap.Category.VANISHED, "UnknownTopicOrPartitionException");
+        Gap unconfigured = new Gap(
+                StoredSubjects.parse("configs of topic gone"),
+                Gap.Category.VANISHED,
+                "UnknownTopicOrPartitionException");
         ClusterState withoutConfigs = state.toBuilder()
                 .topicConfigs(Observed.of(Map.of("orders", minIsr(2)), List.of(unconfigured)))
                 .build();
@@ -298,7 +303,10 @@ class RestartSafetyTest {
                 row(
                         "configs without this topic",
                         state.toBuilder().topicConfigs(Observed.present(Map.of())),
-                        new Gap("min.insync.replicas of topic orders", Gap.Category.VANISHED, "not read")),
+                        new Gap(
+                                StoredSubjects.parse("min.insync.replicas of topic orders"),
+                                Gap.Category.VANISHED,
+                                "not read")),
                 row("no quorum", state.toBuilder().quorum(Observed.unavailable(gap)), gap));
     }
 

@@ -11,6 +11,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.gap.StoredSubjects;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,7 +38,7 @@ class RestartSafetyWithZooKeeperTest {
 
     @Test
     void aListedBrokerThatDoesNotRespondIsUnsafeUnlessItIsKnownToBeDown() {
-        Gap silent = new Gap("configs of broker 4", Gap.Category.UNREACHABLE, "timed out");
+        Gap silent = new Gap(StoredSubjects.parse("configs of broker 4"), Gap.Category.UNREACHABLE, "timed out");
         ClusterState.Builder state = withReplicasOn(1, 2, 3).brokerConfigs(Observed.of(CONFIGS, List.of(silent)));
 
         assertThat(reasons(state)).containsExactly(new UnsafeReason.NotObserved(silent));

@@ -211,7 +211,7 @@ public final class DistantBenchmark {
                     Arrays.copyOf(noise, 8),
                     Arrays.copyOf(noise, 1000)));
         }
-        quorate.records().send(records).throwIfFailed();
+        quorate.records().send(records).requireSuccess();
     }
 
     /** Each transaction has one record in each topic, so markers are at the odd offsets. */

@@ -18,6 +18,7 @@ import io.quorate.access.Caller;
 import io.quorate.access.apply.AccessOperations;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.result.OperationResult;
+import io.quorate.result.Results;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.distribution.KafkaDistribution;
 import io.quorate.testkit.security.Security;
@@ -165,12 +166,12 @@ class ConfigsAndAccessIT {
                 .contains("topic inherits", "172800000 (2d) (STATIC_BROKER) -> 3600000 (1h)")
                 .doesNotContain("topic own");
         assertThat(configs.apply(plan).describe()).contains("no consent to [DATA_LOSS]");
-        configs.apply(plan, Risk.DATA_LOSS).throwIfFailed();
+        configs.apply(plan, Risk.DATA_LOSS).requireSuccess();
         assertThat(configCommand.run("--topic inherits --describe --all")).contains(" retention.ms=3600000 ");
 
         ConfigPlan undo = configs.planUndo(plan);
         assertThat(undo.describe()).contains("-> 172800000 (2d) (STATIC_BROKER)");
-        configs.apply(undo).throwIfFailed();
+        configs.apply(undo).requireSuccess();
         await(() -> configCommand.run("--topic inherits --describe --all").contains(" retention.ms=172800000 "));
     }
 
@@ -192,7 +193,7 @@ class ConfigsAndAccessIT {
                 .keepBrokerOverrides());
         // A key that brokers do not know may be that of a plug-in.
         ConfigUpdate removal = one.remove("num.io.treads").remove("log.cleaner.io.max.bytes.per.second");
-        configs.apply(configs.plan(removal), Risk.DATA_LOSS).throwIfFailed();
+        configs.apply(configs.plan(removal), Risk.DATA_LOSS).requireSuccess();
     }
 
     @Test
@@ -206,9 +207,9 @@ class ConfigsAndAccessIT {
 
         ConfigPlan plan = configs.plan(change.set(logger, "DEBUG"));
         assertThat(configCommand.run(describe)).contains(logger + "=WARN");
-        configs.apply(plan).throwIfFailed();
+        configs.apply(plan).requireSuccess();
         assertThat(configCommand.run(describe)).contains(logger + "=DEBUG");
-        configs.apply(configs.planUndo(plan)).throwIfFailed();
+        configs.apply(configs.planUndo(plan)).requireSuccess();
         assertThat(configCommand.run(describe)).contains(logger + "=WARN");
         apply(change.remove(logger));
         assertThat(configCommand.run(describe)).contains(logger + "=INFO");
@@ -221,8 +222,7 @@ class ConfigsAndAccessIT {
         ConfigUpdate one = ConfigUpdate.of(Configs.broker(broker));
         ConfigUpdate reload = one.set(prefix + "location", Objects.requireNonNull(file.get("ssl.keystore.location")));
         apply(reload);
-        assertThat(configs.apply(configs.plan(reload)).throwIfFailed().describe())
-                .startsWith("Changed");
+        assertThat(Results.textOfSuccess(configs.apply(configs.plan(reload)))).startsWith("Changed");
         ConfigPlan beforeTheDamage = configs.plan(reload);
         Path store = Path.of(Objects.requireNonNull(file.get("ssl.keystore.location")));
         byte[] intact = Files.readAllBytes(store);
@@ -237,9 +237,9 @@ class ConfigsAndAccessIT {
 
         String secret = Objects.requireNonNull(file.get("ssl.keystore.password"));
         ConfigPlan plan = configs.plan(one.set(prefix + "password", secret));
-        String result = configs.apply(plan, Risk.AVAILABILITY).throwIfFailed().describe();
+        String result = Results.textOfSuccess(configs.apply(plan, Risk.AVAILABILITY));
         assertThat(plan + plan.toJson() + result).contains("[hidden]").doesNotContain(secret);
-        configs.apply(configs.planUndo(plan), Risk.AVAILABILITY).throwIfFailed();
+        configs.apply(configs.planUndo(plan), Risk.AVAILABILITY).requireSuccess();
     }
 
     @Test
@@ -250,14 +250,14 @@ class ConfigsAndAccessIT {
                 String.valueOf(cluster.clientConfig().get("sasl.mechanism")));
 
         assertThatThrownBy(() -> unnamed.setPassword("alice", used, "first\n")).hasMessageContaining("line break");
-        unnamed.setPassword("alice", used, "first").throwIfFailed();
+        unnamed.setPassword("alice", used, "first").requireSuccess();
         await(() -> logsIn(cluster, "alice", "first"));
         configCommand.run("--user bob --alter --add-config " + used.mechanismName() + "=[password=other]");
         await(() -> access.listUsers().containsKey("bob"));
         assertThat(access.listUsers().get("alice")).isEqualTo(access.listUsers().get("bob"));
 
         assertThat(unnamed.setPassword("alice", used, "second").describe()).contains("brokersLogInAs");
-        access.setPassword("alice", used, "second").throwIfFailed();
+        access.setPassword("alice", used, "second").requireSuccess();
         await(() -> logsIn(cluster, "alice", "second") && !logsIn(cluster, "alice", "first"));
 
         assertThat(access.deletePassword("quorate", used, Risk.AVAILABILITY).isSuccess())
@@ -265,9 +265,8 @@ class ConfigsAndAccessIT {
         assertThat(access.deletePassword("alicx", used).describe()).contains("did you mean alice?");
         ScramMechanism other = used == SCRAM_SHA_256 ? SCRAM_SHA_512 : SCRAM_SHA_256;
         access.setPassword("alice", new ScramCredentialInfo(other, 8192), "third")
-                .throwIfFailed();
-        assertThat(access.deletePassword("alice", used).throwIfFailed().describe())
-                .contains("can still log in");
+                .requireSuccess();
+        assertThat(Results.textOfSuccess(access.deletePassword("alice", used))).contains("can still log in");
         await(() -> !logsIn(cluster, "alice", "second"));
         assertThat(configCommand.run("--user alice --describe"))
                 .contains(other.mechanismName() + "=iterations=8192")
@@ -283,7 +282,7 @@ class ConfigsAndAccessIT {
                         .role(AccessRole.READ_TOPICS, "shop.orders")
                         .build()
                         .acls()))
-                .throwIfFailed();
+                .requireSuccess();
 
         AclBindingFilter applying = new AclBindingFilter(
                 new ResourcePatternFilter(ResourceType.TOPIC, "shop.orders", PatternType.MATCH),
@@ -303,7 +302,7 @@ class ConfigsAndAccessIT {
                         .isSuccess())
                 .isFalse();
         access.apply(access.planRemove(of("User:script"), new AccessConsent("User:script", Risk.UNKNOWN_OWNER)))
-                .throwIfFailed();
+                .requireSuccess();
         assertThat(aclCommand.run(list)).contains("User:java").doesNotContain("User:script");
         aclCommand.run("--remove --force --allow-principal User:java --operation Read --topic shop.orders");
         await(() -> access.listAcls(applying).isEmpty());
@@ -325,7 +324,7 @@ class ConfigsAndAccessIT {
                                     .role(AccessRole.OPERATE, "*")
                                     .build()
                                     .acls()))
-                    .throwIfFailed();
+                    .requireSuccess();
             ConfigPlan plan =
                     ops.configs().plan(ConfigUpdate.of(Configs.cluster()).set("log.retention.ms", "1000"));
             assertThat(plan.describe()).contains("hidden or unreadable topics", "DATA_LOSS");
@@ -358,7 +357,7 @@ class ConfigsAndAccessIT {
     }
 
     private void apply(ConfigUpdate change) {
-        configs.apply(configs.plan(change)).throwIfFailed();
+        configs.apply(configs.plan(change)).requireSuccess();
     }
 
     private String refusal(ConfigUpdate change) {

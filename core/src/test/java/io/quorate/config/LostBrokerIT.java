@@ -60,7 +60,7 @@ class LostBrokerIT {
 
             ConfigPlan plan = quorate.configs().plan(minIsr("edited", 1));
             assertThat(quorate.configs().apply(plan).describe()).contains("no consent", "eligible leader replicas");
-            quorate.configs().apply(plan, Risk.DURABILITY).throwIfFailed();
+            quorate.configs().apply(plan, Risk.DURABILITY).requireSuccess();
             assertWritable(live, "edited");
 
             assertThat(quorate.topics()
@@ -69,7 +69,7 @@ class LostBrokerIT {
                     .isEmpty();
             quorate.topics()
                     .apply(declared("declared"), Mode.RECONCILE, consent)
-                    .throwIfFailed();
+                    .requireSuccess();
             assertWritable(live, "declared");
 
             ClusterRestore restore = Quorate.using(live.admin()).restore();
@@ -81,11 +81,11 @@ class LostBrokerIT {
 
             ConfigPlan all =
                     quorate.configs().plan(ConfigUpdate.of(Configs.cluster()).set(MIN_ISR, "1"));
-            quorate.configs().apply(all, all.risks().toArray(Risk[]::new)).throwIfFailed();
+            quorate.configs().apply(all, all.risks().toArray(Risk[]::new)).requireSuccess();
             assertWritable(live, "inheriting");
 
             live.topic(CONNECT, List.of(List.of(1)), Map.of("cleanup.policy", "compact"));
-            quorate.records().send(CONNECT, "shop", null).throwIfFailed();
+            quorate.records().send(CONNECT, "shop", null).requireSuccess();
             assertThat(end(live, CONNECT)).isOne();
         }
     }

@@ -50,7 +50,7 @@ class UnseenSettingsIT {
             for (String topic : List.of("offline", "restored")) {
                 ConfigUpdate removal =
                         ConfigUpdate.of(Configs.topic(topic)).remove(UNCLEAN).remove(RETENTION);
-                configs.apply(configs.plan(removal), Risk.DATA_LOSS).throwIfFailed();
+                configs.apply(configs.plan(removal), Risk.DATA_LOSS).requireSuccess();
             }
             live.topic("edited", List.of(List.of(2, 3)), Map.of());
             live.topic("declared", List.of(List.of(2, 3)), Map.of());
@@ -74,7 +74,7 @@ class UnseenSettingsIT {
 
             assertThat(configs.apply(early).describe()).contains("stale");
             assertThat(quorate.topics().applyPlan(earlySteps).describe()).startsWith("REFUSED_STALE");
-            quorate.topics().applyPlan(tidying).throwIfFailed();
+            quorate.topics().applyPlan(tidying).requireSuccess();
             assertThat(isSetOnTopic(live, "tidied", "flush.ms")).isFalse();
             assertThat(configs.plan(everywhere).risks()).contains(Risk.DATA_LOSS);
             saved.forEach((key, value) -> {
@@ -83,7 +83,7 @@ class UnseenSettingsIT {
                         .contains("no consent", "DATA_LOSS");
                 ConfigPlan led = configs.plan(update("edited", key, value));
                 assertThat(led.notes()).anyMatch(note -> note.startsWith(key));
-                configs.apply(led).throwIfFailed();
+                configs.apply(led).requireSuccess();
                 assertThat(isSetOnTopic(live, "edited", key)).isTrue();
 
                 assertThat(quorate.topics()
@@ -92,7 +92,7 @@ class UnseenSettingsIT {
                         .isEmpty();
                 quorate.topics()
                         .apply(pinned("declared", key, value), Mode.RECONCILE_SAFE)
-                        .throwIfFailed();
+                        .requireSuccess();
                 assertThat(isSetOnTopic(live, "declared", key)).isTrue();
             });
 
@@ -108,7 +108,7 @@ class UnseenSettingsIT {
             }
 
             ConfigPlan accepted = configs.plan(update("offline", RETENTION, MONTH));
-            configs.apply(accepted, Risk.DATA_LOSS).throwIfFailed();
+            configs.apply(accepted, Risk.DATA_LOSS).requireSuccess();
             assertThat(isSetOnTopic(live, "offline", RETENTION)).isTrue();
         }
     }
@@ -126,8 +126,8 @@ class UnseenSettingsIT {
             ConfigUpdate update = ConfigUpdate.of(Configs.broker(1)).set(UNCLEAN, "true");
             ConfigPlan harmless = configs.plan(update);
             assertThat(harmless.notes()).anyMatch(note -> note.contains("the controller decides"));
-            configs.apply(harmless).throwIfFailed();
-            configs.apply(configs.planUndo(harmless)).throwIfFailed();
+            configs.apply(harmless).requireSuccess();
+            configs.apply(configs.planUndo(harmless)).requireSuccess();
             ConfigUpdate gzip = ConfigUpdate.of(Configs.cluster()).set("compression.type", "gzip");
             String filedBefore = configs.plan(gzip).toJson();
             cluster.stop(2);

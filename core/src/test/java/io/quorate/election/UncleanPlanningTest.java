@@ -15,6 +15,7 @@ import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.election.ElectionPlan.Choice;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
 import java.io.IOException;
@@ -40,8 +41,8 @@ class UncleanPlanningTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final Partition OFFLINE =
             Partition.builder(0).replicas(List.of(4, 2, 3)).elr(List.of(4)).build();
-    private static final Gap DENIED =
-            new Gap("log dirs of broker 3", Gap.Category.DENIED, "Missing ACL: DESCRIBE on the cluster");
+    private static final Gap DENIED = new Gap(
+            StoredSubjects.parse("log dirs of broker 3"), Gap.Category.DENIED, "Missing ACL: DESCRIBE on the cluster");
     private static final Observed<Map<String, Map<TopicPartition, Long>>> COMMITS =
             Observed.of(Map.of("billing", Map.of(ORDERS, 100L)), List.of(Clusters.gap("offsets of group audit")));
 
@@ -113,7 +114,10 @@ class UncleanPlanningTest {
 
     @Test
     void sizeIsNoEvidenceWhereRecordsAreRemoved() {
-        Gap denied = new Gap("producer state of broker 3", Gap.Category.DENIED, "Missing ACL: READ on topic orders");
+        Gap denied = new Gap(
+                StoredSubjects.parse("producer state of broker 3"),
+                Gap.Category.DENIED,
+                "Missing ACL: READ on topic orders");
         for (var configs : List.of(
                 configs("cleanup.policy", "compact"),
                 configs("retention.ms", "1000"),

@@ -573,8 +573,8 @@ class ConsumerGroupsIT {
         Map<String, Object> settings = new HashMap<>(cluster.clientConfig());
         settings.put("group.id", "of-the-application");
         try (Quorate quorate = Quorate.connect(settings)) {
-            quorate.records().send(topic, "k", "first").throwIfFailed();
-            quorate.records().send(topic, "k", "second").throwIfFailed();
+            quorate.records().send(topic, "k", "first").requireSuccess();
+            quorate.records().send(topic, "k", "second").requireSuccess();
 
             assertThat(quorate.records().last(RecordQuery.text(topic), 1).records())
                     .extracting(ConsumerRecord::value)

@@ -156,7 +156,7 @@ class GroupsInAnOutageIT {
 
         assertThat(changes.apply(changes.plan(request.build())).describe()).contains("allowUncheckedOffsets()");
         assertThat(committed("mover", "offline")).isEqualTo(1);
-        changes.apply(changes.plan(request.allowUncheckedOffsets().build())).throwIfFailed();
+        changes.apply(changes.plan(request.allowUncheckedOffsets().build())).requireSuccess();
         assertThat(committed("mover", "offline")).isEqualTo(2);
     }
 
@@ -172,7 +172,7 @@ class GroupsInAnOutageIT {
 
         assertThat(open).extracting(OpenTransaction::standing).containsExactly(OpenTransaction.Standing.UNKNOWN);
         assertThat(changes.plan(open).describe()).contains("refused", "planDespiteUnknown");
-        changes.apply(changes.planDespiteUnknown(open)).throwIfFailed();
+        changes.apply(changes.planDespiteUnknown(open)).requireSuccess();
         assertThat(offset("payments", OffsetSpec.latest())).isEqualTo(2);
     }
 
@@ -342,7 +342,7 @@ class GroupsInAnOutageIT {
         assertThat(quorate.topicOperations().offsetsAt("flows", MONTH_AGO)).containsEntry(0, 0L);
         changes.apply(changes.plan(
                         request.outOfRange(ResetRequest.OutOfRange.CLAMP).build()))
-                .throwIfFailed();
+                .requireSuccess();
         assertThat(committed("rewinder", "flows")).isZero();
     }
 
@@ -371,7 +371,7 @@ class GroupsInAnOutageIT {
         write(topic, Map.of(), timestamps);
         var deletion = quorate.recordDeletion();
         deletion.apply(deletion.plan(topic, MONTH_AGO), new TopicConsent(topic, Risk.DATA_LOSS))
-                .throwIfFailed();
+                .requireSuccess();
         return offset(topic, OffsetSpec.earliest());
     }
 

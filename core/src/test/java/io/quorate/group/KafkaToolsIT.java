@@ -301,7 +301,7 @@ class KafkaToolsIT {
                         "1",
                         "--dry-run",
                         "--export"));
-        changes.applyAll(changes.planAll(OffsetsCsv.read(file))).throwIfFailed();
+        changes.applyAll(changes.planAll(OffsetsCsv.read(file))).requireSuccess();
         assertThat(List.of(commit(cluster, topic, partition), commit(cluster, odd, partition)))
                 .containsExactly(5L, 6L);
 
@@ -378,10 +378,10 @@ class KafkaToolsIT {
         assertThat(start(cluster, partition)).isEqualTo(10);
 
         deletion.apply(deletion.plan(Map.of(partition, 30L)).leavingGroups(), consent)
-                .throwIfFailed();
+                .requireSuccess();
         assertThat(commit(cluster, topic + "-slow", partition)).isEqualTo(15);
         deletion.apply(deletion.plan(Map.of(partition, 60L)).movingGroups(), consent)
-                .throwIfFailed();
+                .requireSuccess();
         assertThat(start(cluster, partition)).isEqualTo(60);
         assertThat(commit(cluster, topic + "-slow", partition)).isEqualTo(60);
         assertThat(commit(cluster, topic + "-fast", partition)).isEqualTo(90);

@@ -13,6 +13,7 @@ import io.quorate.cluster.TieredPartition;
 import io.quorate.group.transaction.OpenTransaction;
 import io.quorate.health.InternalTopicsUncreatable.InternalTopic;
 import io.quorate.health.LogDirFinding.Place;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.problem.Finding;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -91,8 +92,10 @@ class FindingsDocumentedTest {
                     new TreeMap<>(Map.of(InternalTopic.OFFSETS, 3, InternalTopic.TRANSACTIONS, 3)), 1),
             new ExpiringCertificates(
                     Map.of(1, Clusters.NOW.plusSeconds(3600), 2, Clusters.NOW.minusSeconds(60)), Clusters.NOW),
-            new UnreadCertificates(List.of(
-                    new Gap("certificate of broker 3", Gap.Category.FAILED, "no TLS handshake with kafka-3:9093"))),
+            new UnreadCertificates(List.of(new Gap(
+                    StoredSubjects.parse("certificate of broker 3"),
+                    Gap.Category.FAILED,
+                    "no TLS handshake with kafka-3:9093"))),
             new SettingFinding.UpgradeUnfinished(1, 2),
             new TieredStorageFinding.UploadsBehind(List.of(new TieredPartition(
                     ORDERS.getFirst(),

@@ -13,6 +13,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.gap.StoredSubjects;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -87,7 +88,8 @@ class StaleIsrRecheckTest {
 
     private static ClusterState withConfigsGap(Gap.Category kind) {
         return FIRST.toBuilder()
-                .brokerConfigs(Observed.of(Map.of(), List.of(new Gap("configs of broker 2", kind, "no answer"))))
+                .brokerConfigs(Observed.of(
+                        Map.of(), List.of(new Gap(StoredSubjects.parse("configs of broker 2"), kind, "no answer"))))
                 .build();
     }
 

@@ -62,7 +62,7 @@ final class ConsoleTools {
         List<String> range = new ArrayList<>();
         try (Quorate fromFile = Quorate.connect(kafka.cluster().bootstrapServers(), file)) {
             Records same = fromFile.records();
-            same.send(sent, new StringSerializer(), new StringSerializer()).throwIfFailed();
+            same.send(sent, new StringSerializer(), new StringSerializer()).requireSuccess();
             same.forEach(RecordQuery.text("theirs"), record -> theirs.add(asTheConsolePrints(record)));
             same.first(RecordQuery.text("ours").partitions(Set.of(1)).fromOffset(1), 2)
                     .records()

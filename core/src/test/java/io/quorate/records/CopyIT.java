@@ -123,10 +123,10 @@ class CopyIT {
                                 + "\"country\":\"DE\",\"lines\":[{\"sku\":\"A-" + number % 97 + "\",\"quantity\":1}]}"))
                 .toList());
 
-        records.copy(RecordQuery.bytes("events"), "events-copy").throwIfFailed();
-        records.copy(RecordQuery.bytes("events"), "events-wide").throwIfFailed();
+        records.copy(RecordQuery.bytes("events"), "events-copy").requireSuccess();
+        records.copy(RecordQuery.bytes("events"), "events-wide").requireSuccess();
         try (Quorate plain = connect(Map.of("compression.type", "none"))) {
-            plain.records().copy(RecordQuery.bytes("events"), "events-plain").throwIfFailed();
+            plain.records().copy(RecordQuery.bytes("events"), "events-plain").requireSuccess();
         }
 
         assertThat(stored("events-copy")).hasSize(20_000);
@@ -146,7 +146,7 @@ class CopyIT {
                 new ProducerRecord<>("large", "k", "b")));
         RecordQuery<byte[], byte[]> query = RecordQuery.bytes("large");
 
-        records.copy(query, "large-copy").throwIfFailed();
+        records.copy(query, "large-copy").requireSuccess();
         assertThat(stored("large-copy")).extracting(one -> one.value().length()).containsExactly(1, large.length(), 1);
 
         CopyResult failed = records.copy(query, "small");
@@ -154,7 +154,7 @@ class CopyIT {
         try (Quorate zstd = connect(Map.of("compression.type", "zstd"))) {
             zstd.records()
                     .copy(query.fromOffsets(failed.nextOffsets()), "small")
-                    .throwIfFailed();
+                    .requireSuccess();
         }
         assertThat(stored("small")).extracting(one -> one.value().length()).containsExactly(1, large.length(), 1);
     }
@@ -179,7 +179,7 @@ class CopyIT {
                                 RecordQuery.bytes("numbers"),
                                 raw -> new ProducerRecord<>(
                                         raw.offset() / 1000 == 1 ? tight : roomy, raw.key(), raw.value()))
-                        .throwIfFailed();
+                        .requireSuccess();
             }
 
             List<ConsumerRecord<String, String>> both = stored(roomy);
@@ -232,9 +232,9 @@ class CopyIT {
         List.of("resumed", "by-partition").forEach(topic -> create(topic, 2, COMPACT));
 
         CopyResult first = records.copy(ACCOUNTS.limit(50), "resumed");
-        records.copy(ACCOUNTS.fromOffsets(first.nextOffsets()), "resumed").throwIfFailed();
+        records.copy(ACCOUNTS.fromOffsets(first.nextOffsets()), "resumed").requireSuccess();
         for (int partition = 0; partition < 3; partition++) {
-            records.copy(ACCOUNTS.partitions(Set.of(partition)), "by-partition").throwIfFailed();
+            records.copy(ACCOUNTS.partitions(Set.of(partition)), "by-partition").requireSuccess();
         }
 
         assertThat(table("resumed")).isEqualTo(NEWEST);
@@ -253,7 +253,7 @@ class CopyIT {
             records.copy(
                             RecordQuery.bytes("regions").partitions(Set.of(partition)),
                             raw -> new ProducerRecord<>("merged", Arrays.copyOf(raw.key(), 1), raw.value()))
-                    .throwIfFailed();
+                    .requireSuccess();
         }
 
         assertThat(table("merged")).isEqualTo(Map.of("a", "new"));
@@ -275,7 +275,7 @@ class CopyIT {
                 .doesNotContain("To continue");
 
         records.copy(tied.filter(raw -> new String(raw.value(), StandardCharsets.UTF_8).equals("right")), "untied")
-                .throwIfFailed();
+                .requireSuccess();
         assertThat(table("untied")).isEqualTo(Map.of("k", "right"));
     }
 
@@ -298,7 +298,7 @@ class CopyIT {
                                 .contains("Copied 10 ", "continuing at offset 11")
                                 .doesNotContain("repeats");
                         assertThat(failed.nextOffsets()).isEqualTo(Map.of(0, 10L));
-                        client.copy(dead.fromOffset(11), topic).throwIfFailed();
+                        client.copy(dead.fromOffset(11), topic).requireSuccess();
                         assertThat(stored(topic))
                                 .extracting(ConsumerRecord::key)
                                 .hasSize(999)
@@ -321,7 +321,7 @@ class CopyIT {
                 raw -> raw.offset() == 10
                         ? new ProducerRecord<>("punctual", 1, 1L, raw.key(), raw.value())
                         : new ProducerRecord<>("punctual", 0, raw.key(), raw.value()));
-        records.copy(query.fromOffsets(failed.nextOffsets()), "punctual").throwIfFailed();
+        records.copy(query.fromOffsets(failed.nextOffsets()), "punctual").requireSuccess();
 
         List<String> keys = stored("punctual").stream().map(ConsumerRecord::key).toList();
         assertThat(Set.copyOf(keys)).hasSize(100);
@@ -356,11 +356,11 @@ class CopyIT {
         });
 
         records.copy(dead.fromOffsets(accepted.nextOffsets()).until(Instant.ofEpochMilli(NOW + 1)), "ship")
-                .throwIfFailed();
+                .requireSuccess();
         assertThat(stored("ship")).extracting(ConsumerRecord::key).hasSize(12).doesNotHaveDuplicates();
 
         records.copy(dead.fromOffsets(stopped.nextOffsets()).filter(one -> one.timestamp() < NOW), "ship-old")
-                .throwIfFailed();
+                .requireSuccess();
         assertThat(stored("ship-old"))
                 .extracting(ConsumerRecord::key)
                 .containsExactlyInAnyOrder("k0", "k1", "k3", "k4", "k6", "k7", "k9", "k10");
@@ -390,7 +390,7 @@ class CopyIT {
 
         CopyResult first = records.copy(once.until(Instant.ofEpochMilli(NOW)), "bill");
         records.copy(once.fromOffsets(first.nextOffsets()).until(Instant.ofEpochMilli(NOW + 1)), "bill")
-                .throwIfFailed();
+                .requireSuccess();
 
         assertThat(stored("bill")).extracting(ConsumerRecord::key).containsExactly("k0", "k1", "k2");
     }
@@ -428,7 +428,7 @@ class CopyIT {
                     .isEqualTo(Map.of(0, 1L));
 
             open.abortTransaction();
-            records.copy(held.fromOffsets(blocked.nextOffsets()), "held-copy").throwIfFailed();
+            records.copy(held.fromOffsets(blocked.nextOffsets()), "held-copy").requireSuccess();
         }
         assertThat(stored("held-copy")).extracting(ConsumerRecord::key).containsExactly("before", "behind");
     }
@@ -623,7 +623,7 @@ class CopyIT {
                             lookup.all().get();
                             quorate.records()
                                     .send(List.of(new ProducerRecord<byte[], byte[]>("arriving", new byte[1])))
-                                    .throwIfFailed();
+                                    .requireSuccess();
                         }
                         return result;
                     });

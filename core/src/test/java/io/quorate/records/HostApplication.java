@@ -35,7 +35,7 @@ final class HostApplication {
             assertThat(consumer.metrics()).isNotEmpty();
             Set<ObjectName> before = beans("shop");
             try (Quorate quorate = Quorate.connect(settings)) {
-                quorate.records().send("host", "key", "value").throwIfFailed();
+                quorate.records().send("host", "key", "value").requireSuccess();
                 assertThat(quorate.records().last(RecordQuery.text("host"), 1).records())
                         .hasSize(1);
             }

@@ -338,7 +338,7 @@ class ReadingInAnOutageIT {
         }
         RecordQuery<String, String> rest = RecordQuery.text("endless").fromOffsets(incomplete.nextOffsets());
         Live.until(() -> records.first(rest.allowPartial(), 1).count(), count -> count == 1);
-        records.copy(rest, "endless-copy").throwIfFailed();
+        records.copy(rest, "endless-copy").requireSuccess();
         assertThat(all(RecordQuery.text("endless-copy"))).hasSize(101).endsWith("not committed");
     }
 }

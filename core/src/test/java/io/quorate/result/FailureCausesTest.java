@@ -8,9 +8,12 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.error.ClusterReadException;
 import io.quorate.error.ConsentRequiredException;
+import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.admin.AdminErrors;
-import io.quorate.internal.planning.RefusalCause;
-import io.quorate.internal.text.Reasons;
+import io.quorate.internal.gap.StoredSubjects;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
@@ -19,9 +22,12 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class FailureCausesTest {
+    private static final Subject CLUSTER = new Subject.Cluster();
     private static final Gap OLD = new Gap("fenced brokers", Gap.Category.UNSUPPORTED, "too old");
-    private static final Gap DOWN = new Gap("groups of broker 2", Gap.Category.UNREACHABLE, "offline");
-    private static final Gap DENIED = AdminErrors.gap("group a", new GroupAuthorizationException("no"));
+    private static final Gap DOWN =
+            new Gap(StoredSubjects.parse("groups of broker 2"), Gap.Category.UNREACHABLE, "offline");
+    private static final Gap DENIED =
+            AdminErrors.gap(StoredSubjects.parse("group a"), new GroupAuthorizationException("no"));
 
     @Test
     void orElseThrowReturnsAllThatTheClusterSupports() {
@@ -41,8 +47,7 @@ class FailureCausesTest {
 
     @Test
     void theFirstFailureIsTheCauseAlsoAfterAGarbageCollection() {
-        OperationResult all = OperationResult.allOf(
-                List.of(OperationResult.ofFailures(List.of()), OperationResult.ofFailures(List.of(DENIED, DOWN))));
+        OperationResult all = OperationResult.allOf(List.of(failures(List.of()), failures(List.of(DENIED, DOWN))));
         System.gc();
 
         assertThatThrownBy(all::requireSuccess).hasCauseExactlyInstanceOf(GroupAuthorizationException.class);
@@ -50,18 +55,18 @@ class FailureCausesTest {
 
     @Test
     void aTextThatOnlyLooksLikeAnErrorHasNoCause() {
-        Gap gap = new Gap("group a", Gap.Category.FAILED, "GroupAuthorizationException: no");
+        Gap gap = new Gap(StoredSubjects.parse("group a"), Gap.Category.FAILED, "GroupAuthorizationException: no");
 
         assertThat(gap.cause()).isEqualTo(DENIED.cause());
-        assertThatThrownBy(OperationResult.ofFailures(List.of(gap))::requireSuccess)
-                .hasNoCause();
+        assertThatThrownBy(failures(List.of(gap))::requireSuccess).hasNoCause();
     }
 
     @Test
     void aCauseShowsNothingThatWasRedacted() {
-        String reason = AdminErrors.reason(new InvalidRequestException("bad hunter2", new Exception("hunter2")));
+        Problem problem =
+                AdminErrors.problem(CLUSTER, new InvalidRequestException("bad hunter2", new Exception("hunter2")));
 
-        assertThat(Reasons.cause(Reasons.from("bad [hidden]", reason)))
+        assertThat(new KafkaOperationException("bad [hidden]", List.of(problem.withMessage("bad [hidden]"))).getCause())
                 .isInstanceOf(InvalidRequestException.class)
                 .hasMessage("bad [hidden]")
                 .hasNoCause();
@@ -69,7 +74,7 @@ class FailureCausesTest {
 
     @Test
     void aCauseRepeatsOnlyTheFirstLine() {
-        assertThatThrownBy(OperationResult.ofFailures(List.of(DOWN, DENIED))::requireSuccess)
+        assertThatThrownBy(failures(List.of(DOWN, DENIED))::requireSuccess)
                 .hasMessageContaining("group a")
                 .cause()
                 .hasMessage("Not done: groups of broker 2: offline");
@@ -77,18 +82,54 @@ class FailureCausesTest {
 
     @Test
     void aMissingConsentDecidesOnlyIfItIsTheSoleObstacle() {
-        String consent = Reasons.typed("no consent", ConsentRequiredException::new);
+        Reason consent = Reason.needsConsent(CLUSTER, "no consent");
+        Reason transaction = Reason.of(Problem.Kind.CONFLICT, CLUSTER, "open transaction");
 
-        assertThat(RefusalCause.decisiveReasons(List.of(consent))).containsExactly(consent);
-        assertThat(RefusalCause.decisiveReasons(List.of(consent, "open transaction")))
-                .containsExactly("open transaction");
-        assertThat(RefusalCause.decisiveTypedReasons(Stream.of("waits for it", consent)))
-                .containsExactly(consent);
+        assertThat(new KafkaOperationException("Refused", List.of(consent)))
+                .hasCauseExactlyInstanceOf(ConsentRequiredException.class);
+        KafkaOperationException both = new KafkaOperationException("Refused", List.of(consent, transaction));
+        assertThat(both.decisiveProblem()).contains(transaction);
+        assertThat(both).hasNoCause();
     }
 
     @Test
     void aCauseKeepsTheReasonThatFollowsAHeading() {
-        assertThat(Reasons.cause(Reasons.notAllowed("Refused:\n  first\n  second")))
+        assertThat(new KafkaOperationException("Refused:\n  first\n  second", List.of(DOWN)).getCause())
                 .hasMessage("Refused: first");
+    }
+
+    @Test
+    void aWrappedResultFailsForTheSameCause() {
+        OperationResult denied = failures(List.of(DENIED));
+
+        assertThatThrownBy(new CombinedResult("shop: " + denied.describe(), List.of(denied))::requireSuccess)
+                .hasCauseExactlyInstanceOf(GroupAuthorizationException.class);
+    }
+
+    @Test
+    void combinedResultsSayHowMuchWasChanged() {
+        OperationResult made = ChangeResult.made(CLUSTER, "Done.");
+        OperationResult needless = OperationResult.allOf(List.of());
+        OperationResult refused = failures(List.of(DENIED));
+        OperationResult unanswered =
+                ChangeResult.notMade("No response.", AdminErrors.writeProblem(CLUSTER, new TimeoutException()));
+
+        assertThat(Stream.of(
+                                List.of(needless, refused),
+                                List.of(made, refused),
+                                List.of(made, needless),
+                                List.of(made, unanswered))
+                        .map(steps -> OperationResult.allOf(steps).changed()))
+                .containsExactly(
+                        OperationResult.Changed.NOTHING,
+                        OperationResult.Changed.PART,
+                        OperationResult.Changed.ALL,
+                        OperationResult.Changed.UNKNOWN);
+    }
+
+    private static OperationResult failures(List<Gap> gaps) {
+        return OperationResult.allOf(gaps.stream()
+                .map(gap -> ChangeResult.notMade("Not done: " + gap.subject() + ": " + gap.cause(), gap))
+                .toList());
     }
 }

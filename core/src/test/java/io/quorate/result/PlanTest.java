@@ -127,7 +127,7 @@ class PlanTest {
     @Test
     void aTicketMayBeReformattedAndHaveAByteOrderMarkButNotBeEdited() {
         assertThat(JsonEdits.unnoticed(growing(6).toJson(), growing(6)::requireSameAs))
-                .containsOnly("steps", "leftOut", "checksums");
+                .containsOnly("steps", "leftOut", "typedProblems", "checksums");
         assertThatThrownBy(() -> growing(6).requireSameAs(growing(6).toJson().replace("checksums", "gone")))
                 .hasMessageContaining("checksums: removed");
         assertThatThrownBy(() -> growing(6).requireSameAs(growing(6).toJson().repeat(2)))

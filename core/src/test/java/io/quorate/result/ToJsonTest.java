@@ -33,6 +33,7 @@ import io.quorate.group.transaction.TransactionResult;
 import io.quorate.health.ClusterHealth;
 import io.quorate.health.HealthCheck;
 import io.quorate.health.HealthPolicy;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.policy.PolicyChanges;
 import io.quorate.topic.TopicChanges;
 import io.quorate.topic.TopicPlans;
@@ -51,8 +52,10 @@ import org.junit.jupiter.api.Test;
 
 class ToJsonTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
-    private static final Gap DENIED =
-            new Gap("offsets of group audit", Gap.Category.DENIED, "Missing ACL: DESCRIBE on group audit");
+    private static final Gap DENIED = new Gap(
+            StoredSubjects.parse("offsets of group audit"),
+            Gap.Category.DENIED,
+            "Missing ACL: DESCRIBE on group audit");
 
     @Test
     void aStateSaysWhatCouldNotBeReadAndHasNoSecrets() throws IOException {
@@ -154,8 +157,8 @@ class ToJsonTest {
 
     @Test
     void everyResultHasSuccessAndText() {
-        OperationResult result =
-                OperationResult.ofFailures(List.of(new Gap("group \"ü\\", Gap.Category.FAILED, "two\nlines")));
+        OperationResult result = ChangeResult.notMade(
+                "Not done: group \"ü\\: two\nlines", new Gap("group \"ü\\", Gap.Category.FAILED, "two\nlines"));
 
         assertThat(parse(result.toJson())).isEqualTo(Map.of("success", false, "text", result.describe()));
     }

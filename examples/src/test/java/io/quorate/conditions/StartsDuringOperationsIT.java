@@ -54,7 +54,7 @@ class StartsDuringOperationsIT {
                 cluster.addNode(NodeSpec.combined(2));
                 cluster.addNode(NodeSpec.combined(3));
                 try (var run = moves.start(moves.plan(DurabilityPolicy.builder().build()))) {
-                    run.await(LIMIT).throwIfFailed();
+                    run.await(LIMIT).requireSuccess();
                 }
             });
 
@@ -66,7 +66,7 @@ class StartsDuringOperationsIT {
                         .throttle(DataRate.ofMegabytesPerSecond(2))
                         .build();
                 try (var run = executor.start(moves.plan(new ReassignmentGoal.AddBrokers(Set.of(4))))) {
-                    run.await(LIMIT).throwIfFailed();
+                    run.await(LIMIT).requireSuccess();
                 }
             });
 
@@ -74,7 +74,7 @@ class StartsDuringOperationsIT {
                 Upgrades upgrades = Upgrades.of(quorate, new TestClusterLifecycle(cluster), new MemoryUpgradeJournal());
                 try (var run =
                         upgrades.start(upgrades.plan(UpgradeRequest.restart().build()))) {
-                    run.await(LIMIT).throwIfFailed();
+                    run.await(LIMIT).requireSuccess();
                 }
             });
         }

@@ -153,10 +153,10 @@ class OnCallGuideIT {
                 .apply(
                         quorate.elections().planUnclean(Map.of(LOST, 2)),
                         Set.of(new TopicConsent(OFFSETS, Risk.DATA_LOSS)));
-        elected.throwIfFailed();
+        elected.requireSuccess();
         assertThat(elected.describe()).contains("cannot commit offsets");
         await(() -> !quorate.configs().plan(lower).risks().contains(Risk.DATA_LOSS));
-        quorate.configs().apply(quorate.configs().plan(lower), Risk.DURABILITY).throwIfFailed();
+        quorate.configs().apply(quorate.configs().plan(lower), Risk.DURABILITY).requireSuccess();
         // Another commit of the group, which is acknowledged only after the one that timed out.
         admin.alterConsumerGroupOffsets("billing", Map.of(LOST, new OffsetAndMetadata(0)))
                 .all()

@@ -17,6 +17,7 @@ import io.quorate.reassignment.plan.ReassignmentGoal;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.TargetReplicas;
+import io.quorate.result.ChangeResult;
 import io.quorate.result.OperationResult;
 import io.quorate.topic.Mode;
 import io.quorate.topic.Risk;
@@ -235,7 +236,10 @@ final class Operations {
         String topic = step.takeTopic();
         var operation = new Operation<>("back up", () -> tool.quorate.backup(), backup -> {
             backup.writeTo(file);
-            return Run.of(OperationResult.ofFailures(backup.isComplete() ? List.of() : backup.gaps()));
+            return Run.of(OperationResult.allOf(backup.gaps().stream()
+                    .filter(_ -> !backup.isComplete())
+                    .map(gap -> ChangeResult.notMade(gap.describe(), gap))
+                    .toList()));
         });
         operation.disturbs = !step.restarting.isEmpty(); // it needs the configs of every broker
         operation.goal = () -> assertThat(file)

@@ -13,6 +13,8 @@ import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
 import io.quorate.reassignment.plan.TargetReplicas;
+import io.quorate.result.ChangeResult;
+import io.quorate.result.CombinedResult;
 import io.quorate.result.OperationResult;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,7 +41,11 @@ final class AssignmentCheck {
                 hasLogDirs
                         ? Set.of(Section.TOPICS, Section.REASSIGNMENTS, Section.LOG_DIRS)
                         : Set.of(Section.TOPICS, Section.REASSIGNMENTS));
-        return OperationResult.ofFailures(differences(state, targets));
+        List<OperationResult> differences = differences(state, targets).stream()
+                .<OperationResult>map(
+                        gap -> ChangeResult.notMade("Not done: " + gap.subject() + ": " + gap.cause(), gap))
+                .toList();
+        return differences.isEmpty() ? new CombinedResult("Done.", List.of()) : OperationResult.allOf(differences);
     }
 
     static List<Gap> differences(ClusterState state, List<TargetReplicas> targets) {

@@ -13,6 +13,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.problem.Problem;
 import io.quorate.reassignment.internal.moves.ReplicaOrders;
 import io.quorate.reassignment.plan.ReassignmentGoal;
@@ -96,7 +97,9 @@ class CancellationTest {
                 List.of(),
                 List.of(),
                 new ThrottleReport(
-                        List.of(), List.of(new Gap("throttle of broker 2", Gap.Category.UNREACHABLE, "offline"))),
+                        List.of(),
+                        List.of(new Gap(
+                                StoredSubjects.parse("throttle of broker 2"), Gap.Category.UNREACHABLE, "offline"))),
                 OperationResult.Changed.PART);
         ReassignmentPlan plan = ReassignmentPlanner.plan(
                 States.withTopic(States.cluster(1, 2, 3), "orders", List.of(List.of(1, 2))),

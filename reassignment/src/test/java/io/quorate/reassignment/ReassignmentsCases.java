@@ -291,7 +291,7 @@ abstract class ReassignmentsCases {
             } finally {
                 checked.complete(null);
             }
-            run.await(LIMIT).throwIfFailed();
+            run.await(LIMIT).requireSuccess();
         }
 
         await(() -> replicas("fragile").getFirst().size() == 3);

@@ -177,6 +177,9 @@ final class Arguments {
         if (!known.isEmpty()) {
             return oneOf(known);
         }
+        if (type == Class.class) {
+            return IllegalStateException.class;
+        }
         if (type.isEnum()) {
             return oneOf(List.of(type.getEnumConstants()));
         }

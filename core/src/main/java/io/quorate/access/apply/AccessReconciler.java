@@ -225,7 +225,7 @@ public final class AccessReconciler {
             return new Applied(List.of(), List.of());
         }
         AccessState now = observe();
-        Optional<Reason> mismatch = ClusterMismatch.findProblem(changes.clusterId(), now.clusterId());
+        Optional<Reason> mismatch = ClusterMismatch.find(changes.clusterId(), now.clusterId());
         if (mismatch.isPresent()) {
             return new Applied(
                     changes.steps().stream()
@@ -249,7 +249,7 @@ public final class AccessReconciler {
     /** A plan without steps reads nothing else, and its success would claim that the other cluster is as declared. */
     private Optional<CombinedResult> refuseEmptyPlanOfOtherCluster(AccessChanges changes) {
         return changes.steps().isEmpty()
-                ? ClusterMismatch.findProblem(
+                ? ClusterMismatch.find(
                                 changes.clusterId(),
                                 observeCluster(EnumSet.noneOf(Section.class)).clusterId())
                         .map(reason -> OperationResult.allOf(

@@ -122,7 +122,7 @@ public final class RestorePlan extends AbstractPlan {
      */
     public List<String> outdatedBy(RestorePlan now) {
         List<String> differences = new ArrayList<>();
-        ClusterMismatch.findProblem(targetId, now.targetId).map(Reason::message).ifPresent(differences::add);
+        ClusterMismatch.find(targetId, now.targetId).map(Reason::message).ifPresent(differences::add);
         Map<RestoreItem, RestoreStep> fresh = new HashMap<>();
         now.steps.forEach(step -> fresh.put(step.item(), step));
         for (RestoreStep step : writes()) {

@@ -150,10 +150,10 @@ final class TopicRestoreRules {
                             + " application instead, which recreates it");
         } else if (wanted > now && accepted) {
             steps.addAcceptedRisks(item, risks);
-            ReplicationFactorEvidence.objectionToAddingPartitions(
+            ReplicationFactorEvidence.findObjectionToAddingPartitions(
                             there, target.state().reassignments())
                     .ifPresentOrElse(
-                            reason -> steps.refuse(item, Problem.Kind.UNSAFE, reason, "then plan again"),
+                            reason -> steps.refuse(item, reason.kind(), reason.message(), "then plan again"),
                             () -> steps.add(new RestoreStep.AddPartitions(there.name(), now, wanted)));
             target.cluster().groups().orElse(Map.of()).forEach((groupId, group) -> {
                 if (group.offsets().orElse(Map.of()).keySet().stream()
@@ -175,7 +175,7 @@ final class TopicRestoreRules {
         } else if (wanted < now) {
             steps.refuse(
                     item,
-                    Problem.Kind.UNSUPPORTED,
+                    Problem.Kind.INVALID,
                     "expected " + Text.count(wanted, "partition") + ", found " + now
                             + "; Kafka cannot remove partitions",
                     "keep it, or delete it with its records and plan again");

@@ -90,8 +90,7 @@ public final class TransactionChanges {
                 ? Optional.empty()
                 : PlanOrigin.read(calls.briefly(), Stream.empty())
                         .value()
-                        .flatMap(
-                                now -> ClusterMismatch.findProblem(plan.origin().clusterId(), now.clusterId()));
+                        .flatMap(now -> ClusterMismatch.find(plan.origin().clusterId(), now.clusterId()));
     }
 
     /**

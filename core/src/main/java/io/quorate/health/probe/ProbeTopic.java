@@ -13,6 +13,7 @@ import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.ReplicationFactorEvidence;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
+import io.quorate.problem.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -59,7 +60,7 @@ final class ProbeTopic {
         if (missing.isEmpty()) {
             return "Topic " + name + " has a partition for each of the brokers " + brokers + ".";
         }
-        Optional<String> objection = seen.flatMap(topic -> ReplicationFactorEvidence.objectionToAddingPartitions(
+        Optional<Reason> objection = seen.flatMap(topic -> ReplicationFactorEvidence.findObjectionToAddingPartitions(
                 topic, new AdminCalls(admin, timeout).replicas().observeReassignments(List.of(topic))));
         if (objection.isPresent()) {
             return "Did not add partitions to topic " + name + ": " + objection.get() + ".";

@@ -2,12 +2,9 @@
 package io.quorate.internal.admin;
 
 import io.quorate.cluster.Gap;
-import io.quorate.internal.gap.GapSubjects;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
-import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.problem.Subject;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -34,7 +31,6 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.NetworkException;
 import org.apache.kafka.common.errors.NoReassignmentInProgressException;
 import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -214,24 +210,21 @@ public final class AdminErrors {
     }
 
     /**
-     * The error's simple class name and message, with a remedy if it is a rejection for a mutation quota. {@link Reasons} attaches the
-     * error, and the mark of a failed login, to the identity of the returned string, so plain concatenation loses both.
+     * The error's simple class name and message, with a remedy if it is a rejection for a mutation quota. The text has no type: pass
+     * on a {@link #problem} where the kind matters.
      */
     public static String reason(Throwable thrown) {
         Throwable error = unwrap(thrown);
-        String text = error.getClass().getSimpleName() + ": " + error.getMessage()
+        return error.getClass().getSimpleName() + ": " + error.getMessage()
                 + throttleTime(error)
                         .map(wait -> " Retry in " + (wait.toSeconds() + 1)
                                 + " s, or raise the controller_mutation_rate quota.")
                         .orElse("");
-        return ClientFailures.causeChain(error).anyMatch(AdminErrors::isFailedLogin)
-                ? Reasons.ofFailedLogin(Reasons.causedBy(text, error), SaslAuthenticationException::new)
-                : Reasons.causedBy(text, error);
     }
 
     /** The gap that an error leaves. */
     public static Gap gap(String subject, Throwable error) {
-        return gap(StoredSubjects.parse(subject), error); // BRIDGE
+        return gap(new Subject.Other(subject), error);
     }
 
     /** The problem that an error of a read, or a rejection of a write, stands for. Its message is the {@link #reason}. */
@@ -278,9 +271,9 @@ public final class AdminErrors {
     }
 
     /** The gap of each failure. */
-    public static <K> List<Gap> gaps(Map<K, KafkaException> failures, Function<K, ?> subject) {
+    public static <K> List<Gap> gaps(Map<K, KafkaException> failures, Function<K, Subject> subject) {
         return failures.entrySet().stream()
-                .map(failure -> gap(GapSubjects.of(subject.apply(failure.getKey())), failure.getValue()))
+                .map(failure -> gap(subject.apply(failure.getKey()), failure.getValue()))
                 .toList();
     }
 

@@ -5,7 +5,6 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.poll.Poller;
-import io.quorate.internal.text.Reasons;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.HasProblems;
 import io.quorate.problem.Problem;
@@ -149,10 +148,6 @@ public final class LoginWait {
      */
     public static Optional<Reason> failedLoginIn(@Nullable Object result) {
         return switch (result) {
-            case String reason ->
-                Optional.of(reason)
-                        .filter(Reasons::isOfFailedLogin)
-                        .map(text -> Reasons.toProblem(new Subject.Cluster(), text)); // BRIDGE
             case Gap gap -> failedLoginIn(gap.withMessage(gap.cause()));
             case Problem problem ->
                 Optional.of(problem.withMessage(problem.message()))
@@ -162,8 +157,8 @@ public final class LoginWait {
                         .filter(AdminErrors::isFailedLogin)
                         .findFirst()
                         .map(login -> AdminErrors.problem(new Subject.Cluster(), login))
-                        .or(() -> error instanceof HasProblems ours ? failedLoginIn(ours.problems()) : Optional.empty())
-                        .or(() -> failedLoginIn(error.getMessage())); // BRIDGE
+                        .or(() ->
+                                error instanceof HasProblems ours ? failedLoginIn(ours.problems()) : Optional.empty());
             case HasProblems ours -> failedLoginIn(ours.problems());
             case Observed<?> read -> failedLoginIn(read.gaps());
             case ClusterState state ->

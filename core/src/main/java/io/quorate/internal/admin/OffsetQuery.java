@@ -56,11 +56,6 @@ public record OffsetQuery(
         return new Subject.Part(name, preposition, new Subject.Partition(partition));
     }
 
-    /** BRIDGE: use {@link #subject}. */
-    public String subjectPrefix() {
-        return name + " " + preposition + " ";
-    }
-
     /** Sends the query, and returns for each partition a supplier that waits for its offset. */
     public ByPartition<Supplier<Observed<Long>>> send(LeaderCalls leaders, Collection<TopicPartition> partitions) {
         ByPartition<Supplier<Observed<Long>>> replies = new ByPartition<>();

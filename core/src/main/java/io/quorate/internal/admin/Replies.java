@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.error.OperationInterruptedException;
-import io.quorate.internal.gap.GapSubjects;
+import io.quorate.problem.Subject;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -122,20 +122,20 @@ public final class Replies<K, V> {
     }
 
     /** Waits, passes on each value, and returns a gap for each error. */
-    public List<Gap> forEachValueCollectingGaps(Function<K, ?> subject, BiConsumer<K, V> action) {
+    public List<Gap> forEachValueCollectingGaps(Function<K, Subject> subject, BiConsumer<K, V> action) {
         List<Gap> gaps = new ArrayList<>();
         forEach((key, reply) -> {
             try {
                 action.accept(key, reply.get());
             } catch (KafkaException e) {
-                gaps.add(AdminErrors.gap(GapSubjects.of(subject.apply(key)), e));
+                gaps.add(AdminErrors.gap(subject.apply(key), e));
             }
         });
         return gaps;
     }
 
     /** Waits, and returns the values with a gap for each error. */
-    public Observed<Map<K, V>> observed(Function<K, ?> subject) {
+    public Observed<Map<K, V>> observed(Function<K, Subject> subject) {
         Map<K, V> values = new LinkedHashMap<>();
         List<Gap> gaps = forEachValueCollectingGaps(subject, values::put);
         return Observed.of(values, gaps);

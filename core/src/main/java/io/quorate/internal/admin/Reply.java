@@ -2,7 +2,6 @@
 package io.quorate.internal.admin;
 
 import io.quorate.cluster.Observed;
-import io.quorate.internal.gap.GapSubjects;
 import io.quorate.problem.Subject;
 import java.util.Optional;
 import java.util.function.Function;
@@ -38,7 +37,7 @@ public interface Reply<V> {
 
     /** Waits, and turns an error into a gap about the subject, which names what was read. */
     default Observed<V> observed(String subject) {
-        return observed(() -> subject);
+        return observed(() -> new Subject.Other(subject));
     }
 
     /** The value, or a gap with this subject. */
@@ -46,11 +45,11 @@ public interface Reply<V> {
         return observed(() -> subject);
     }
 
-    default Observed<V> observed(Supplier<?> subject) {
+    default Observed<V> observed(Supplier<Subject> subject) {
         try {
             return Observed.present(get());
         } catch (KafkaException e) {
-            return Observed.unavailable(AdminErrors.gap(GapSubjects.of(subject.get()), e));
+            return Observed.unavailable(AdminErrors.gap(subject.get(), e));
         }
     }
 

@@ -5,7 +5,6 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.topic.ReplicationFactorEvidence;
-import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.problem.Subject;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -41,11 +40,6 @@ public final class GapSubjects {
 
     private static Subject whole(Subject subject) {
         return subject instanceof Subject.Part part ? whole(part.whole()) : subject;
-    }
-
-    /** A bridge for the callers that still pass text. */
-    public static Subject of(Object subject) {
-        return subject instanceof Subject typed ? typed : StoredSubjects.parse((String) subject); // BRIDGE
     }
 
     public static Subject brokerConfigsSubject(int nodeId) {

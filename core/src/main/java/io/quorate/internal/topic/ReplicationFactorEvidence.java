@@ -7,7 +7,6 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.gap.FailedLogins;
-import io.quorate.internal.text.Reasons;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
 import java.util.List;
@@ -138,11 +137,5 @@ public final class ReplicationFactorEvidence {
             merged.partition((ended ? later : first).partition(index));
         }
         return (first.isInternal() ? merged.internal() : merged).build();
-    }
-
-    /** Like {@link #findObjectionToAddingPartitions}, as a typed string. */
-    public static Optional<String> objectionToAddingPartitions(
-            Topic topic, Observed<List<OngoingReassignment>> reassignments) {
-        return findObjectionToAddingPartitions(topic, reassignments).map(Reasons::carry); // BRIDGE
     }
 }

@@ -218,7 +218,7 @@ final class DeletionRules {
 
     /** Returns why a plan is outdated; empty if it still holds. {@code replanned} is a new plan for the same offsets or whole topic. */
     static List<Reason> reasonsOutdated(RecordDeletionPlan plan, RecordDeletionPlan replanned) {
-        Optional<Reason> mismatch = ClusterMismatch.findProblem(plan.clusterId(), replanned.clusterId());
+        Optional<Reason> mismatch = ClusterMismatch.find(plan.clusterId(), replanned.clusterId());
         if (mismatch.isPresent()) {
             return List.of(mismatch.get());
         }

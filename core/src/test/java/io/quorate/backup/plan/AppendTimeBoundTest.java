@@ -9,6 +9,7 @@ import io.quorate.backup.plan.SimulatedCluster.Log;
 import io.quorate.backup.plan.SimulatedCluster.SimulatedTopic;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.gap.StoredSubjects;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Set;
@@ -49,7 +50,10 @@ class AppendTimeBoundTest {
     @Test
     void aFailedLookupCommitsNothing() {
         RestorePlan plan = plan(
-                "LogAppendTime", 92, 10, Observed.unavailable(new Gap("orders-0", Gap.Category.FAILED, "no leader")));
+                "LogAppendTime",
+                92,
+                10,
+                Observed.unavailable(new Gap(StoredSubjects.parse("orders-0"), Gap.Category.FAILED, "no leader")));
 
         assertThat(plan.writes()).isEmpty();
         assertThat(plan.describe()).contains("the time of the backup could not be read", "plan again");

@@ -12,6 +12,7 @@ import io.quorate.health.group.GroupHealth;
 import io.quorate.health.group.GroupStatus;
 import io.quorate.health.monitor.HealthEvent;
 import io.quorate.health.monitor.HealthSnapshot;
+import io.quorate.internal.gap.StoredSubjects;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +70,7 @@ class ClusterMetricsTest {
 
     @Test
     void transactionsAndUploadsThatWereReadInPartAreNotZero() {
-        List<Gap> gaps = List.of(new Gap("orders-0", Gap.Category.DENIED, "no"));
+        List<Gap> gaps = List.of(new Gap(StoredSubjects.parse("orders-0"), Gap.Category.DENIED, "no"));
         metrics.see(HealthSnapshot.builder(Faults.none().snapshot().health(), Faults.NOW)
                 .transactions(Observed.of(List.of(), gaps))
                 .tieredStorage(Observed.of(List.of(), gaps), Faults.NOW.minusSeconds(70))

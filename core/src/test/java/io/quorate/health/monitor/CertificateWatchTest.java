@@ -13,6 +13,7 @@ import io.quorate.health.ExpiringCertificates;
 import io.quorate.health.HealthCheck;
 import io.quorate.health.HealthPolicy;
 import io.quorate.health.HealthSeverity;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.observe.Live;
 import io.quorate.observe.TestCertificates;
 import java.nio.file.Path;
@@ -67,8 +68,9 @@ class CertificateWatchTest {
         X509Certificate certificate = TestCertificates.validFor(directory, 1);
         Instant end = certificate.getNotAfter().toInstant();
         AtomicInteger reads = new AtomicInteger();
-        Observed<Map<Integer, X509Certificate>> failed =
-                Observed.of(Map.of(), List.of(new Gap("certificate of broker 1", Gap.Category.FAILED, "silent")));
+        Observed<Map<Integer, X509Certificate>> failed = Observed.of(
+                Map.of(),
+                List.of(new Gap(StoredSubjects.parse("certificate of broker 1"), Gap.Category.FAILED, "silent")));
         try (CertificateWatch watch = new CertificateWatch(state -> {
             boolean first = reads.incrementAndGet() == 1;
             return Optional.of(() -> first ? Observed.present(Map.of(1, certificate)) : failed);

@@ -11,6 +11,7 @@ import io.quorate.health.ClusterHealth;
 import io.quorate.health.HealthPolicy;
 import io.quorate.health.HealthSection;
 import io.quorate.health.HealthStatus;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.time.ManualTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -76,7 +77,8 @@ class PartitionSurveyTest {
 
     @Test
     void whatIsDeniedIsDegradedUnlessThePolicyExcusesIt() {
-        answer(Observed.of(List.of(), List.of(new Gap("producers of orders-0", Gap.Category.DENIED, "no"))));
+        answer(Observed.of(
+                List.of(), List.of(new Gap(StoredSubjects.parse("producers of orders-0"), Gap.Category.DENIED, "no"))));
         assertThat(looks(3).health().status()).isEqualTo(HealthStatus.DEGRADED);
         assertThat(askedAt).hasSize(1);
 

@@ -15,6 +15,7 @@ import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.gap.StoredSubjects;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -175,7 +176,7 @@ class StateDifferTest {
     @Test
     void aTopicThatIsGoneIsForgottenUnlessTheListIsNotComplete() {
         look(1, ALL);
-        Gap gap = new Gap("topic orders", Gap.Category.UNREACHABLE, "TimeoutException");
+        Gap gap = new Gap(StoredSubjects.parse("topic orders"), Gap.Category.UNREACHABLE, "TimeoutException");
         differ.updateAndListChanges(ClusterState.builder("c", NOW)
                 .topics(Observed.of(Map.of(), List.of(gap)))
                 .build());

@@ -83,7 +83,7 @@ class ResetAfterFailoverTest {
         ResetPlan plan = storedPlan(request());
         electLeaderWithLogEnd(TARGET);
 
-        changes.apply(plan).throwIfFailed();
+        changes.apply(plan).requireSuccess();
 
         assertThat(commits).containsExactly(TARGET);
     }
@@ -133,7 +133,7 @@ class ResetAfterFailoverTest {
         ResetPlan plan = storedPlan(request());
         electLeaderWithLogEnd(TARGET - 1);
 
-        changes.apply(changes.plan(plan.request())).throwIfFailed();
+        changes.apply(changes.plan(plan.request())).requireSuccess();
 
         assertThat(commits).containsExactly(TARGET);
     }
@@ -143,7 +143,7 @@ class ResetAfterFailoverTest {
         ResetPlan plan = storedPlan(request().allowUncheckedOffsets());
         leader = -1;
 
-        changes.apply(plan).throwIfFailed();
+        changes.apply(plan).requireSuccess();
 
         assertThat(commits).containsExactly(TARGET);
     }
@@ -187,7 +187,7 @@ class ResetAfterFailoverTest {
         electLeaderWithLogEnd(TARGET - 8);
 
         assertThat(changes.apply(plan).describe()).contains("was truncated");
-        changes.apply(storedPlan(request(new ResetTarget.Earliest()))).throwIfFailed();
+        changes.apply(storedPlan(request(new ResetTarget.Earliest()))).requireSuccess();
 
         assertThat(commits).containsExactly(0L);
     }
@@ -198,7 +198,7 @@ class ResetAfterFailoverTest {
         ResetPlan plan = storedPlan(request(new ResetTarget.Earliest()));
         electLeaderWithLogEnd(TARGET);
 
-        changes.apply(plan).throwIfFailed();
+        changes.apply(plan).requireSuccess();
 
         assertThat(commits).containsExactly(TARGET);
     }
@@ -216,7 +216,7 @@ class ResetAfterFailoverTest {
                 .setCommittedLeaderEpoch(epoch)
                 .setMetadata("kept"));
 
-        changes.apply(storedPlan(request())).throwIfFailed();
+        changes.apply(storedPlan(request())).requireSuccess();
 
         assertThat(epochsAndMetadata).as(story).containsExactly(Map.entry(writtenEpoch, metadata));
     }

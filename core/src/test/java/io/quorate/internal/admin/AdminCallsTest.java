@@ -8,6 +8,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ClusterObserver;
+import io.quorate.problem.Subject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -94,7 +95,7 @@ class AdminCallsTest {
     @Test
     void aReadIsRepeatedOnceAndKeepsTheOtherValues() {
         var read = calls.read(List.of("a", "b"), failing(new TimeoutException(), new TimeoutException("second")))
-                .observed(key -> key);
+                .observed(Subject.Other::new);
 
         assertThat(read.orElse(Map.of())).containsOnlyKeys("a");
         assertThat(read.gaps()).containsExactly(new Gap("b", Gap.Category.UNREACHABLE, "TimeoutException: second"));

@@ -4,6 +4,7 @@ package io.quorate.internal.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Gap;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Subject;
 import java.util.Map;
@@ -54,7 +55,8 @@ class AdminErrorsTest {
     @ParameterizedTest
     @MethodSource
     void tellsDeniedUnreachableUnsupportedAndVanishedApart(Throwable error, Gap.Category kind) {
-        assertThat(AdminErrors.gap("topic orders", error).category()).isEqualTo(kind);
+        assertThat(AdminErrors.gap(StoredSubjects.parse("topic orders"), error).category())
+                .isEqualTo(kind);
     }
 
     static Stream<Arguments> tellsDeniedUnreachableUnsupportedAndVanishedApart() {
@@ -103,7 +105,7 @@ class AdminErrorsTest {
     void keepsWhatKafkaSaid() {
         assertThat(AdminErrors.gap("quorum", new TimeoutException("late")).describe())
                 .isEqualTo("quorum: UNREACHABLE (TimeoutException: late)");
-        assertThat(AdminErrors.gap("topic a", new UnknownTopicOrPartitionException("gone"))
+        assertThat(AdminErrors.gap(StoredSubjects.parse("topic a"), new UnknownTopicOrPartitionException("gone"))
                         .cause())
                 .isEqualTo("not found, UnknownTopicOrPartitionException: gone");
     }

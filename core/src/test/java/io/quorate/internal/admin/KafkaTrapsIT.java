@@ -13,6 +13,7 @@ import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.ClusterWatch;
 import io.quorate.observe.Section;
 import io.quorate.policy.apply.PolicyResult;
+import io.quorate.problem.Subject;
 import io.quorate.result.Consent;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
@@ -68,7 +69,7 @@ class KafkaTrapsIT {
             Quorate.using(admin)
                     .topics()
                     .apply(declared("large", 1, 30), Mode.CREATE_MISSING)
-                    .throwIfFailed();
+                    .requireSuccess();
 
             // A combined node counts a request as a broker, and again as the controller.
             assertThat(requests(cluster, "CreateTopics") - before).isBetween(1L, 2L);
@@ -102,7 +103,7 @@ class KafkaTrapsIT {
             Quorate.using(admin)
                     .topics()
                     .apply(declared("many", 20, 6), Mode.CREATE_MISSING)
-                    .throwIfFailed();
+                    .requireSuccess();
         }
 
         assertThat(topics()).filteredOn(name -> name.startsWith("many")).hasSize(20);
@@ -132,7 +133,7 @@ class KafkaTrapsIT {
                                 "test"),
                         Mode.CREATE_MISSING);
 
-        assertThatThrownBy(result::throwIfFailed).hasMessageContaining("Tiered Storage");
+        assertThatThrownBy(result::requireSuccess).hasMessageContaining("Tiered Storage");
         assertThatThrownBy(result::throwIfViolated)
                 .isInstanceOf(TopicsViolatedException.class)
                 .hasMessageContaining("Tiered Storage")
@@ -147,10 +148,10 @@ class KafkaTrapsIT {
                 .all()
                 .get();
 
-        assertThatThrownBy(quorate.topics().applyPlan(plan)::throwIfFailed)
+        assertThatThrownBy(quorate.topics().applyPlan(plan)::requireSuccess)
                 .hasMessageContainingAll("expected partitions=3", "found partitions=1");
         assertThatThrownBy(quorate.topics()
-                        .applyPlan(quorate.topics().plan(declared("raced", 1, 3), Mode.CREATE_MISSING))::throwIfFailed)
+                        .applyPlan(quorate.topics().plan(declared("raced", 1, 3), Mode.CREATE_MISSING))::requireSuccess)
                 .hasMessageContaining("Not done: raced0");
     }
 
@@ -167,7 +168,7 @@ class KafkaTrapsIT {
 
     @Test
     void anElectionReportsEachPartitionThatFailed() {
-        quorate.topics().apply(declared("led", 1, 1), Mode.CREATE_MISSING).throwIfFailed();
+        quorate.topics().apply(declared("led", 1, 1), Mode.CREATE_MISSING).requireSuccess();
         TopicPartition missing = new TopicPartition("led0", 7);
 
         assertThat(calls().replicas().electPreferredLeaders(List.of(new TopicPartition("led0", 0), missing)))
@@ -176,12 +177,12 @@ class KafkaTrapsIT {
 
     @Test
     void offsetsOfMissingPartitionsAreNotRequested() {
-        quorate.topics().apply(declared("short", 1, 1), Mode.CREATE_MISSING).throwIfFailed();
+        quorate.topics().apply(declared("short", 1, 1), Mode.CREATE_MISSING).requireSuccess();
         long before = requests(cluster, "Metadata");
 
         var offsets = calls().leaders(List.of())
                 .listOffsets(OffsetQuery.END, List.of(new TopicPartition("short0", 7), new TopicPartition("typo", 0)))
-                .observed(TopicPartition::toString);
+                .observed(Subject.Partition::new);
 
         assertThat(offsets.gaps())
                 .extracting(Gap::category)
@@ -246,7 +247,7 @@ class KafkaTrapsIT {
             var offsets = new AdminCalls(admin, Duration.ofSeconds(6))
                     .leaders(observed)
                     .listOffsets(OffsetQuery.END, LeaderCalls.allPartitionsOf(observed))
-                    .observed(TopicPartition::toString);
+                    .observed(Subject.Partition::new);
 
             assertThat(offsets.orElse(Map.of())).containsOnlyKeys(new TopicPartition("orders", 0));
             assertThat(offsets.gaps())
@@ -280,7 +281,7 @@ class KafkaTrapsIT {
 
     @Test
     void aTopicThatIsDeletedWhileItIsReadLeavesNoGap() {
-        quorate.topics().apply(declared("doomed", 1, 1), Mode.CREATE_MISSING).throwIfFailed();
+        quorate.topics().apply(declared("doomed", 1, 1), Mode.CREATE_MISSING).requireSuccess();
         ClusterState before = quorate.observe();
 
         // The filter runs between the listing and the descriptions.
@@ -325,7 +326,7 @@ class KafkaTrapsIT {
             Quorate.using(admin)
                     .topics()
                     .apply(declared("orders", 1, 1), Mode.CREATE_MISSING)
-                    .throwIfFailed();
+                    .requireSuccess();
             for (int group = 0; group < 100; group++) {
                 admin.alterConsumerGroupOffsets("g" + group, Map.of(partition, new OffsetAndMetadata(0)))
                         .all()

@@ -9,7 +9,10 @@ import io.quorate.access.AccessStep;
 import io.quorate.availability.UnsafeReason;
 import io.quorate.availability.Verdict;
 import io.quorate.cluster.ClusterState;
-import io.quorate.cluster.Gap;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
+import io.quorate.result.ChangeResult;
 import io.quorate.result.OperationResult;
 import io.quorate.topic.BrokenRule;
 import io.quorate.topic.TopicDrift;
@@ -102,10 +105,14 @@ class RepeatsTest {
 
     @Test
     void aResultThatHasOnlyTextKeepsItWhole() {
-        var result = OperationResult.ofFailures(many(100, i -> new Gap("group g" + i, Gap.Category.DENIED, "denied")));
+        var result = OperationResult.allOf(many(
+                100,
+                i -> ChangeResult.notMade(
+                        "Not done: group g" + i + ": denied",
+                        Reason.of(Problem.Kind.DENIED, new Subject.Group("g" + i), "denied"))));
 
         assertThat(result.toJson()).contains("g99");
-        assertThatThrownBy(result::throwIfFailed).message().hasLineCount(1).contains("99 more");
+        assertThatThrownBy(result::requireSuccess).message().hasLineCount(1).contains("99 more");
     }
 
     @Test

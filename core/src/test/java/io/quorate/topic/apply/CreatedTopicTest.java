@@ -10,6 +10,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.topic.TopicStep;
 import java.time.Instant;
 import java.util.List;
@@ -62,7 +63,8 @@ class CreatedTopicTest {
     @Test
     void unreadableConfigsMatterOnlyIfSomeWereGiven() {
         ClusterState denied = STATE.toBuilder()
-                .topicConfigs(Observed.unavailable(new Gap("configs of topic orders", Gap.Category.DENIED, "no ACL")))
+                .topicConfigs(Observed.unavailable(
+                        new Gap(StoredSubjects.parse("configs of topic orders"), Gap.Category.DENIED, "no ACL")))
                 .build();
 
         assertThat(CreatedTopic.compare(orders(1, 2), denied)).isEqualTo(SAME);
@@ -74,7 +76,8 @@ class CreatedTopicTest {
     @Test
     void aRivalsTopicIsJudgedByTheEffectOfTheValuesThatCanBeRead() {
         ClusterState denied = STATE.toBuilder()
-                .topicConfigs(Observed.unavailable(new Gap("configs of topic orders", Gap.Category.DENIED, "no ACL")))
+                .topicConfigs(Observed.unavailable(
+                        new Gap(StoredSubjects.parse("configs of topic orders"), Gap.Category.DENIED, "no ACL")))
                 .build();
         var same = new TopicStep.Create("orders", 1, 2, Map.of("retention.ms", "01000", "cleanup.policy", "delete"));
         var shorter = new TopicStep.Create("orders", 1, 2, Map.of("retention.ms", "5"));

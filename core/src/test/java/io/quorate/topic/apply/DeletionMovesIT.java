@@ -11,6 +11,7 @@ import io.quorate.problem.Subject;
 import io.quorate.result.ChangeResult;
 import io.quorate.result.CombinedResult;
 import io.quorate.result.OperationResult;
+import io.quorate.result.Results;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
 import io.quorate.testkit.security.Security;
@@ -96,7 +97,7 @@ class DeletionMovesIT {
             assertThat(logStart(partition)).isZero();
 
             assertThat(plan.groupsLeftBehind()).map(AffectedGroup::groupId).containsExactly("running");
-            assertThat(apply(deletion, plan).throwIfFailed().describe()).contains("Group running was not moved");
+            assertThat(Results.textOfSuccess(apply(deletion, plan))).contains("Group running was not moved");
         }
         assertThat(logStart(partition)).isEqualTo(5);
         assertThat(committed("running", partition)).isEqualTo(1);
@@ -120,9 +121,7 @@ class DeletionMovesIT {
             assertThat(logStart(partition)).isZero();
 
             // The plan of a principal that may move the groups needs no more ACLs than the operator's own.
-            assertThat(apply(operator, deletion.plan(Map.of(partition, 3L)))
-                            .throwIfFailed()
-                            .describe())
+            assertThat(Results.textOfSuccess(apply(operator, deletion.plan(Map.of(partition, 3L)))))
                     .contains("Group guarded-own was not moved", "Group guarded-other was not moved");
             assertThat(logStart(partition)).isEqualTo(3);
 

@@ -64,7 +64,7 @@ record StartCheck(
 
     static void refuseOtherCluster(String clusterId, ClusterState state) {
         ClusterMismatch.find(clusterId, state.clusterId()).ifPresent(reason -> {
-            throw HaltException.refusedStalePlan(List.of(reason));
+            throw HaltException.refusedStalePlan(List.of(reason.message()));
         });
     }
 

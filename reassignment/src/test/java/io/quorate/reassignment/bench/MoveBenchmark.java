@@ -231,7 +231,7 @@ public final class MoveBenchmark {
                                 .configure(moves -> moves.time(time))
                                 .start(plan)
                                 .await(LONG_ENOUGH)
-                                .throwIfFailed();
+                                .requireSuccess();
                     }
                 }));
                 new RawMoves(admin).awaitWrites("topic0", 10);

@@ -18,6 +18,7 @@ import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.reassignment.plan.States;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +76,8 @@ class DurabilityChecklistTest {
 
     @Test
     void doesNotTakeWhatCouldNotBeSeenForGood() {
-        Gap gap = new Gap("configs of topic orders", Gap.Category.UNREACHABLE, "TimeoutException");
+        Gap gap =
+                new Gap(StoredSubjects.parse("configs of topic orders"), Gap.Category.UNREACHABLE, "TimeoutException");
         ClusterState state = met();
         Map<String, ConfigSet> configs = state.topicConfigs().orElse(Map.of());
 

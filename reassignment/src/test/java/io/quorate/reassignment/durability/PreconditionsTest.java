@@ -15,6 +15,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.reassignment.durability.DurabilityProblem.DeadBroker;
 import io.quorate.reassignment.durability.DurabilityProblem.FailedLogDir;
 import io.quorate.reassignment.durability.DurabilityProblem.NotEnoughBrokers;
@@ -49,7 +50,8 @@ class PreconditionsTest {
 
     @Test
     void refuseASectionThatWasSeenInPart() {
-        Gap gap = new Gap("configs of topic orders", Gap.Category.DENIED, "TopicAuthorizationException");
+        Gap gap = new Gap(
+                StoredSubjects.parse("configs of topic orders"), Gap.Category.DENIED, "TopicAuthorizationException");
         ClusterState state = cluster(1, 2, 3).toBuilder()
                 .topicConfigs(Observed.of(Map.of(), List.of(gap)))
                 .build();

@@ -280,8 +280,9 @@ class DurabilityRefusalTest {
                 .hasMessageContaining("Start 1 more");
         assertThatThrownBy(() -> executor.start(foreign))
                 .satisfies(Failures.refused(Problem.Kind.OUTDATED))
-                .hasMessageContaining(
-                        ClusterMismatch.find("elsewhere", "cluster").orElseThrow())
+                .hasMessageContaining(ClusterMismatch.find("elsewhere", "cluster")
+                        .orElseThrow()
+                        .message())
                 .hasCauseInstanceOf(OutdatedPlanException.class);
         assertThat(cluster.writes()).isZero();
     }

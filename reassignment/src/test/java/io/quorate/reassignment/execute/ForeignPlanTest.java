@@ -32,8 +32,9 @@ class ForeignPlanTest {
 
         assertThatThrownBy(() -> executor.start(foreign))
                 .satisfies(Failures.refused(Problem.Kind.OUTDATED))
-                .hasMessageContaining(
-                        ClusterMismatch.find("elsewhere", state.clusterId()).orElseThrow())
+                .hasMessageContaining(ClusterMismatch.find("elsewhere", state.clusterId())
+                        .orElseThrow()
+                        .message())
                 .hasCauseInstanceOf(OutdatedPlanException.class);
         assertThat(cluster.writes()).isZero();
     }

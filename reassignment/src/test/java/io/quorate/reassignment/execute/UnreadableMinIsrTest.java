@@ -4,6 +4,7 @@ package io.quorate.reassignment.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Gap;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.progress.ReassignmentEvent;
 import java.util.List;
@@ -38,7 +39,8 @@ class UnreadableMinIsrTest {
 
     private void runWithIsr(List<Integer> isr) {
         cluster.restrictions.reads.put(
-                Section.TOPIC_CONFIGS, new Gap("configs of topic orders", Gap.Category.DENIED, "no DESCRIBE_CONFIGS"));
+                Section.TOPIC_CONFIGS,
+                new Gap(StoredSubjects.parse("configs of topic orders"), Gap.Category.DENIED, "no DESCRIBE_CONFIGS"));
         rig.atFirstFlight(() -> {
             assertThat(partition.adding).containsExactlyInAnyOrder(3, 4);
             cluster.kill(4);

@@ -9,6 +9,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.reassignment.plan.PlacementBroker.Status;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 class ClusterReadingTest {
     private static final TopicPartition ORDERS_1 = new TopicPartition("orders", 1);
-    private static final Gap SLOW = new Gap("topic late", Gap.Category.UNREACHABLE, "timed out");
+    private static final Gap SLOW = new Gap(StoredSubjects.parse("topic late"), Gap.Category.UNREACHABLE, "timed out");
 
     private final ClusterState healthy = States.withTopic(
             States.withTopic(States.cluster(1, 2, 3), "orders", List.of(1, 2), List.of(2, 3)), "audit", List.of(3));

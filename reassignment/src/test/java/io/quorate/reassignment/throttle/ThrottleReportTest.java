@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.OngoingReassignment;
+import io.quorate.internal.gap.StoredSubjects;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,7 +92,11 @@ class ThrottleReportTest {
     @Test
     void saysWhatItCouldNotSee() {
         ThrottleReport blind = new ThrottleReport(
-                List.of(), List.of(new Gap("throttle of broker 3", Gap.Category.UNREACHABLE, "the broker is offline")));
+                List.of(),
+                List.of(new Gap(
+                        StoredSubjects.parse("throttle of broker 3"),
+                        Gap.Category.UNREACHABLE,
+                        "the broker is offline")));
 
         assertThat(blind.describe())
                 .isEqualTo("Could not read throttle of broker 3: UNREACHABLE (the broker is offline)");

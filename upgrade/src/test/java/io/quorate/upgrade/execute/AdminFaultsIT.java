@@ -86,7 +86,7 @@ class AdminFaultsIT {
                 }
                 return call.call();
             });
-            upgrades(lossy, nodes).finalizeUpgrade(plan).await(ENOUGH).throwIfFailed();
+            upgrades(lossy, nodes).finalizeUpgrade(plan).await(ENOUGH).requireSuccess();
 
             assertThat(updates).hasValueGreaterThanOrEqualTo(3);
             assertThat(admin.describeFeatures().featureMetadata().get().finalizedFeatures())
@@ -156,7 +156,7 @@ class AdminFaultsIT {
         Upgrades acknowledged =
                 Upgrades.of(Quorate.builder(managed).assumeAllTopicsVisible().build(), nodes, journal);
         assertThat(acknowledged.plan(REQUEST).isExecutable()).isTrue();
-        acknowledged.start(saved).await(ENOUGH).throwIfFailed();
+        acknowledged.start(saved).await(ENOUGH).requireSuccess();
         assertThat(nodes.status(1).version()).isEqualTo(REQUEST.target());
     }
 

@@ -34,13 +34,13 @@ class BadSettingsTest {
     @CsvSource({"fatal-typo, true", "fatal-typo, false", "wrong-listener, true", "wrong-listener, false"})
     void revertsTheNodeAndAcceptsAnyOtherPlan(String value, boolean keepsSettings) {
         simulation.lifecycle().keepsSettings = keepsSettings;
-        simulation.start(simulation.restart(KEY, "old")).throwIfFailed();
+        simulation.start(simulation.restart(KEY, "old")).requireSuccess();
 
         UpgradeResult result = simulation.start(simulation.restart(KEY, value));
 
         assertThat(result.describe()).contains("BLOCKED", "with its previous settings again");
         assertAllRunWith(KEY, "old");
-        simulation.start(simulation.restart("num.io.threads", "5")).throwIfFailed();
+        simulation.start(simulation.restart("num.io.threads", "5")).requireSuccess();
         assertAllRunWith("num.io.threads", "5");
     }
 
@@ -57,13 +57,13 @@ class BadSettingsTest {
 
     @Test
     void rollbackRestoresTheChangedKeysAndKeepsLaterEdits() {
-        simulation.start(simulation.restart(KEY, "old")).throwIfFailed();
+        simulation.start(simulation.restart(KEY, "old")).requireSuccess();
         UpgradePlan plan =
                 simulation.plan(request -> request.change(ConfigChange.of(Map.of(KEY, "new", "added", "1"), Set.of())));
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         cluster.nodes.values().forEach(node -> node.files.put("colleague", "1"));
 
-        simulation.rollBack(plan).throwIfFailed();
+        simulation.rollBack(plan).requireSuccess();
 
         assertThat(cluster.nodes.values())
                 .allMatch(node ->
@@ -81,7 +81,7 @@ class BadSettingsTest {
             node.loaded.putAll(Map.of("config.providers", "file", KEY, "resolved"));
         });
         UpgradePlan plan = simulation.restart(KEY, "new");
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
 
         assertThat(successful(simulation.rollBack(plan)).describe()).contains(warning);
 
@@ -109,7 +109,7 @@ class BadSettingsTest {
     @Test
     void aCorrectedPasswordBringsUpANodeThatCouldNotBeReverted() {
         simulation.lifecycle().keepsSettings = false;
-        simulation.start(simulation.restart(PASSWORD, "old-secret")).throwIfFailed();
+        simulation.start(simulation.restart(PASSWORD, "old-secret")).requireSuccess();
         UpgradePlan bad = simulation.restart(PASSWORD, SimulatedLifecycle.FATAL);
 
         UpgradeResult result = simulation.start(bad);
@@ -126,24 +126,24 @@ class BadSettingsTest {
                         .build())
                 .plan(simulation.survey());
         assertThat(corrected.isExecutable()).as("a node is down").isFalse();
-        simulation.start(corrected).throwIfFailed();
+        simulation.start(corrected).requireSuccess();
         assertAllRunWith(PASSWORD, "right-secret");
     }
 
     @Test
     void aPlanThatIsRunAgainStillRollsBackToWhatWasBeforeItsFirstRun() {
-        simulation.start(simulation.restart(KEY, "old")).throwIfFailed();
+        simulation.start(simulation.restart(KEY, "old")).requireSuccess();
         UpgradePlan plan = simulation.restart(KEY, "new");
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         cluster.rounds.clear();
         simulation
                 .with(new FullDisk(simulation.journal(), () -> cluster.rounds.size() == 2))
                 .start(plan);
         simulation.coordinator().build().abandon("the disk was full");
         cluster.sleep(Duration.ofMinutes(1));
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
 
-        simulation.rollBack(plan).throwIfFailed();
+        simulation.rollBack(plan).requireSuccess();
 
         assertAllRunWith(KEY, "old");
     }
@@ -158,7 +158,7 @@ class BadSettingsTest {
         assertThatThrownBy(() -> simulation.start(simulation.restart(PASSWORD, "second-secret")))
                 .hasMessageContaining("with different secret values")
                 .hasMessageNotContaining("-secret");
-        simulation.start(first).throwIfFailed();
+        simulation.start(first).requireSuccess();
         assertAllRunWith(PASSWORD, "first-secret");
     }
 

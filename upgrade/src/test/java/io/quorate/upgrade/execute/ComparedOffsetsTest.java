@@ -11,6 +11,7 @@ import io.quorate.group.GroupPartition;
 import io.quorate.group.GroupPhase;
 import io.quorate.group.PartitionLag;
 import io.quorate.internal.client.ClientFeature;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.upgrade.plan.UpgradePlan;
 import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
@@ -134,7 +135,7 @@ class ComparedOffsetsTest {
                 GroupType.CLASSIC,
                 GroupPhase.EMPTY,
                 OptionalInt.empty(),
-                Observed.unavailable(new Gap("offsets of group payments", why, "said so")),
+                Observed.unavailable(new Gap(StoredSubjects.parse("offsets of group payments"), why, "said so")),
                 Optional.empty());
     }
 

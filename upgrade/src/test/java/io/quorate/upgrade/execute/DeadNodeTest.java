@@ -44,7 +44,7 @@ class DeadNodeTest {
 
         cluster.stale = Optional.empty();
         cluster.node(dead).start(cluster.nanos());
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         assertThat(cluster.violations).isEmpty();
     }
 

@@ -103,7 +103,7 @@ class DynamicDefaultsTest {
         assertThat(plan.describe())
                 .contains("from 2592000000 (30d) to " + expected)
                 .doesNotContain("a rollback returns");
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         assertThat(simulation.rollBack(plan).describe()).contains("ROLLED_BACK", "To shorten it");
         assertThat(cluster.dynamic).isEqualTo(Map.of(PIN, expected));
     }
@@ -116,10 +116,10 @@ class DynamicDefaultsTest {
         stopAfterOneNode(plan);
         assertThat(cluster.dynamic).containsEntry(PIN, millis(720));
 
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         assertThat(cluster.dynamic).containsEntry(PIN, millis(24));
-        simulation.start(plan).throwIfFailed();
-        simulation.rollBack(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
+        simulation.rollBack(plan).requireSuccess();
         assertThat(cluster.dynamic).containsEntry(PIN, millis(720));
     }
 
@@ -128,7 +128,7 @@ class DynamicDefaultsTest {
         cluster.dynamic.clear();
         cluster.nodes.keySet().forEach(node -> cluster.dynamic.put(node + "/log.retention.ms", millis(720)));
         UpgradePlan plan = plan(hours(300));
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         // Broker 2 is down when the rollback begins, and exits again when the first pin is raised after the restarts.
         SimulatedNode unstable = cluster.node(2);
         unstable.running = false;
@@ -141,7 +141,7 @@ class DynamicDefaultsTest {
 
         cluster.beforeConfigWrite = () -> {};
         unstable.start(cluster.nanos());
-        simulation.rollBack(plan).throwIfFailed();
+        simulation.rollBack(plan).requireSuccess();
         assertThat(cluster.dynamic.values()).containsOnly(millis(720));
     }
 
@@ -149,7 +149,7 @@ class DynamicDefaultsTest {
     void aRollbackDoesNotSucceedWhileOnlyAnOfflineBrokerUsesTheClustersShorterPin() {
         List.of(1, 3).forEach(node -> cluster.dynamic.put(node + "/log.retention.ms", millis(720)));
         UpgradePlan plan = plan(hours(300));
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         SimulatedNode unstable = cluster.node(2);
         takeOfflineBriefly(unstable);
         cluster.beforeConfigWrite = () -> unstable.running = false;
@@ -159,7 +159,7 @@ class DynamicDefaultsTest {
 
         cluster.beforeConfigWrite = () -> {};
         unstable.start(cluster.nanos());
-        simulation.rollBack(plan).throwIfFailed();
+        simulation.rollBack(plan).requireSuccess();
         assertThat(cluster.dynamic.values()).containsOnly(millis(720));
     }
 
@@ -170,8 +170,8 @@ class DynamicDefaultsTest {
         cluster.dynamic.clear();
         cluster.nodes.keySet().forEach(node -> cluster.dynamic.put(node + "/log.retention.ms", millis(720)));
         if (wasRaisedByEarlierRun) {
-            simulation.start(plan(hours(1000))).throwIfFailed();
-            simulation.start(plan(hours(720))).throwIfFailed();
+            simulation.start(plan(hours(1000))).requireSuccess();
+            simulation.start(plan(hours(720))).requireSuccess();
         }
         UpgradePlan plan =
                 plan(overridesConfigs ? hours(1000).override(PreflightCheck.CONFIGS, "a plugin's key") : hours(1000));
@@ -188,7 +188,7 @@ class DynamicDefaultsTest {
 
         cluster.beforeConfigWrite = () -> {};
         unstable.start(cluster.nanos());
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         assertThat(cluster.dynamic.values()).containsOnly(millis(1000));
     }
 
@@ -222,7 +222,7 @@ class DynamicDefaultsTest {
                 .contains("BLOCKED", "The run has not changed the dynamic log.retention.ms of broker 3");
 
         cluster.dynamic.put("3/log.retention.ms", millis(1000));
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         assertThat(cluster.dynamic.values()).containsOnly(millis(1000));
     }
 
@@ -233,7 +233,7 @@ class DynamicDefaultsTest {
         UpgradePlan plan = plan(hours(300));
         stopAfterOneNode(plan);
         cluster.dynamic.replaceAll((pin, time) -> millis(300));
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         SimulatedNode unstable = cluster.node(2);
         takeOfflineBriefly(unstable);
         cluster.beforeConfigWrite = () -> unstable.running = false;
@@ -243,7 +243,7 @@ class DynamicDefaultsTest {
 
         cluster.beforeConfigWrite = () -> {};
         unstable.start(cluster.nanos());
-        simulation.rollBack(plan).throwIfFailed();
+        simulation.rollBack(plan).requireSuccess();
         assertThat(cluster.dynamic.values()).containsOnly(millis(720));
     }
 
@@ -270,10 +270,10 @@ class DynamicDefaultsTest {
     @Test
     void anOverrideStillCoversARaiseThatTheOperatorHasUndoneAfterTheRun() {
         UpgradeRequest.Builder request = hours(1000).override(PreflightCheck.CONFIGS, "the shorter time is intended");
-        simulation.start(plan(request)).throwIfFailed();
+        simulation.start(plan(request)).requireSuccess();
         cluster.dynamic.put(PIN, millis(720));
 
-        simulation.start(plan(request)).throwIfFailed();
+        simulation.start(plan(request)).requireSuccess();
 
         assertThat(cluster.dynamic).containsEntry(PIN, millis(720));
     }
@@ -283,7 +283,7 @@ class DynamicDefaultsTest {
         UpgradePlan plan = plan(hours(300));
         stopAfterOneNode(plan);
         cluster.dynamic.put(PIN, millis(300));
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         UpgradePlan newPlan = plan(hours(300));
 
         assertThat(simulation.rollBack(newPlan).describe())
@@ -302,7 +302,7 @@ class DynamicDefaultsTest {
         assertThat(simulation.start(plan(hours(300))).outcome()).isEqualTo(Outcome.BLOCKED);
         cluster.beforeConfigWrite = () -> {};
         UpgradePlan corrected = plan(hours(correctedHours));
-        simulation.start(corrected).throwIfFailed();
+        simulation.start(corrected).requireSuccess();
 
         assertThat(successful(simulation.rollBack(corrected)).warnings()).isEmpty();
         assertThat(cluster.dynamic.values()).containsOnly(millis(720));
@@ -313,7 +313,7 @@ class DynamicDefaultsTest {
         stopAfterOneNode(plan(hours(300)));
         cluster.dynamic.put(PIN, millis(300));
         UpgradePlan corrected = plan(hours(280));
-        simulation.start(corrected).throwIfFailed();
+        simulation.start(corrected).requireSuccess();
 
         assertThat(simulation.rollBack(corrected).describe())
                 .contains("ROLLED_BACK", shorterTimeWarning("the cluster", 300));
@@ -325,7 +325,7 @@ class DynamicDefaultsTest {
         cluster.dynamic.put(PIN, millis(300));
         stopAfterOneNode(plan(hours(300)));
         UpgradePlan corrected = plan(hours(280));
-        simulation.start(corrected).throwIfFailed();
+        simulation.start(corrected).requireSuccess();
 
         assertThat(simulation.rollBack(corrected).outcome()).isEqualTo(Outcome.ROLLED_BACK);
         assertThat(cluster.dynamic).containsEntry(PIN, millis(300));
@@ -349,14 +349,14 @@ class DynamicDefaultsTest {
         assertThat(simulation.start(plan(hours(300))).outcome()).isEqualTo(Outcome.BLOCKED);
         cluster.beforeConfigWrite = () -> {};
 
-        simulation.start(plan(hours(300))).throwIfFailed();
+        simulation.start(plan(hours(300))).requireSuccess();
         assertThat(cluster.dynamic).containsEntry(PIN, millis(300));
     }
 
     @Test
     void aCorrectedPlanWithdrawsAShorterPin() {
         stopAfterOneNode(plan(hours(300)));
-        simulation.start(plan(hours(720))).throwIfFailed();
+        simulation.start(plan(hours(720))).requireSuccess();
         assertThat(cluster.dynamic).containsEntry(PIN, millis(720));
     }
 
@@ -371,15 +371,15 @@ class DynamicDefaultsTest {
         UpgradePlan corrected = plan(hours(2000));
         assertThat(simulation.start(corrected).describe()).contains("BLOCKED", millis(2000));
         cluster.dynamic.put(PIN, millis(2000));
-        simulation.start(corrected).throwIfFailed();
+        simulation.start(corrected).requireSuccess();
     }
 
     @Test
     void aRerunLeavesAValueThatTheOperatorHasSetBack() {
         UpgradePlan plan = plan(hours(300));
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         cluster.dynamic.put(PIN, millis(720));
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         assertThat(cluster.dynamic).containsEntry(PIN, millis(720));
     }
 
@@ -387,10 +387,10 @@ class DynamicDefaultsTest {
     void aCanaryGetsNoValueOfItsOwnButRaisesTheClustersPin() {
         UpgradePlan canary = plan(hours(1000).onlyNodes(Set.of(2)));
         assertThat(canary.describe()).contains("It also applies to brokers 1");
-        simulation.start(canary).throwIfFailed();
+        simulation.start(canary).requireSuccess();
         assertThat(cluster.dynamic).isEqualTo(Map.of(PIN, millis(1000)));
 
-        simulation.start(plan(hours(1000).onlyNodes(Set.of(1, 3)))).throwIfFailed();
+        simulation.start(plan(hours(1000).onlyNodes(Set.of(1, 3)))).requireSuccess();
         assertThat(cluster.dynamic).isEqualTo(Map.of(PIN, millis(1000)));
     }
 
@@ -416,7 +416,7 @@ class DynamicDefaultsTest {
         if (time > 720) {
             assertThat(simulation.start(stored).describe()).contains("BLOCKED", "no node was stopped", "plan again");
             assertThat(cluster.dynamic).isEqualTo(Map.of(PIN, millis(720)));
-            simulation.start(fresh).throwIfFailed();
+            simulation.start(fresh).requireSuccess();
             assertThat(cluster.dynamic).isEqualTo(Map.of(PIN, millis(time)));
             return;
         }
@@ -427,7 +427,7 @@ class DynamicDefaultsTest {
         assertThat(simulation.start(isOnlyInJournal ? fresh : stored).describe())
                 .contains("FINISHED", "has no effect", "quorate.configs()");
         assertThat(cluster.dynamic).isEqualTo(Map.of(PIN, millis(720)));
-        simulation.rollBack(stored).throwIfFailed();
+        simulation.rollBack(stored).requireSuccess();
         assertThat(cluster.dynamic).isEqualTo(Map.of(PIN, millis(720)));
     }
 
@@ -451,7 +451,7 @@ class DynamicDefaultsTest {
         assertThat(plan.describe())
                 .contains(".set(\"log.retention.ms\", \"3600000000\")")
                 .doesNotContain("delete it");
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         assertThat(cluster.dynamic).isEqualTo(Map.of(PIN, millis(500), "cluster/log.roll.ms", millis(24)));
     }
 
@@ -465,7 +465,7 @@ class DynamicDefaultsTest {
                 .contains("BLOCKED", "Configs.cluster()).set(\"log.retention.ms\", \"3600000000\")");
         assertThat(cluster.rounds).isEmpty();
         cluster.dynamic.put(PIN, millis(1000));
-        simulation.start(raise).throwIfFailed();
+        simulation.start(raise).requireSuccess();
 
         assertThat(simulation.start(plan(hours(300))).describe()).contains("FINISHED", "has no effect until");
     }
@@ -506,7 +506,7 @@ class DynamicDefaultsTest {
     void aRollbackStopsOnlyIfItWouldDeleteRecords(String key, int days, Outcome outcome) {
         UpgradePlan plan = plan(UpgradeRequest.to(Simulation.OLD));
         assertThat(plan.describe()).contains("you can remove the pin");
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         cluster.dynamic.clear();
         cluster.dynamic.put("cluster/" + key, "2000000000");
         cluster.oldestRecords.put("t0", cluster.now().minus(Duration.ofDays(days)));
@@ -541,11 +541,11 @@ class DynamicDefaultsTest {
         cluster.dynamic.putAll(Map.of(PIN, "-1", "cluster/" + FETCHERS, "4"));
         cluster.oldestRecords.put("t0", Instant.EPOCH);
         UpgradePlan plan = plan(UpgradeRequest.restart().change(ConfigChange.setting(FETCHERS, "4")));
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
 
         assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "KAFKA-20890");
         cluster.dynamic.put("cluster/" + FETCHERS, "2");
-        simulation.rollBack(plan).throwIfFailed();
+        simulation.rollBack(plan).requireSuccess();
     }
 
     @Test
@@ -582,7 +582,7 @@ class DynamicDefaultsTest {
                 .build()
                 .start(plan(UpgradeRequest.restart()))
                 .await(Duration.ofMinutes(1))
-                .throwIfFailed();
+                .requireSuccess();
 
         assertThat(events)
                 .filteredOn(text -> text.contains("Still waiting for node 2"))

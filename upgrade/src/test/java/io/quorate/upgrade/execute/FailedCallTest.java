@@ -118,7 +118,7 @@ class FailedCallTest {
         Trial trial = new Trial(scenario, clean.start);
         trial.faults.denyFrom(index, part);
 
-        Throwable failure = catchThrowable(() -> trial.run(scenario.mode).throwIfFailed());
+        Throwable failure = catchThrowable(() -> trial.run(scenario.mode).requireSuccess());
 
         String when = "call " + index + ", " + call + ", " + part + ": " + failure;
         if (OPTIONAL.contains(call)) {
@@ -208,10 +208,10 @@ class FailedCallTest {
                     .polling(Duration.ofSeconds(4), 2);
             coordinator = (scenario.isMigration() ? builder.canarySoak(Duration.ZERO) : builder).build();
             if (scenario.mode != Mode.ROLL) {
-                run(Mode.ROLL).throwIfFailed();
+                run(Mode.ROLL).requireSuccess();
             }
             if (scenario == Scenario.DOWNGRADE) {
-                run(Mode.FINALIZE).throwIfFailed();
+                run(Mode.FINALIZE).requireSuccess();
             }
             faults.reset();
         }

@@ -104,7 +104,7 @@ class FollowerCheckTest {
         assertThat(simulation.start(simulation.restart(KEYSTORE, "wrong")).describe())
                 .contains("BLOCKED", "Followers cannot fetch from broker 2", "Node 2 runs with its previous settings");
         assertThat(cluster.rounds).containsOnly(Set.of(2));
-        simulation.start(simulation.restart(KEYSTORE, "right")).throwIfFailed();
+        simulation.start(simulation.restart(KEYSTORE, "right")).requireSuccess();
     }
 
     @ParameterizedTest
@@ -201,7 +201,7 @@ class FollowerCheckTest {
         assertThat(cluster.rounds).containsExactly(Set.of(2), Set.of(3));
 
         cluster.node(3).files.put(KEYSTORE, "right");
-        simulation.start(plainRestart()).throwIfFailed();
+        simulation.start(plainRestart()).requireSuccess();
         assertThat(cluster.rounds).containsExactly(Set.of(2), Set.of(3), Set.of(3), Set.of(1));
     }
 
@@ -212,10 +212,10 @@ class FollowerCheckTest {
                         .change(1, ConfigChange.setting(KEYSTORE, "wrong"))
                         .build())
                 .plan(simulation.survey());
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         cluster.sleep(Duration.ofMinutes(1));
 
-        simulation.rollBack(plan).throwIfFailed();
+        simulation.rollBack(plan).requireSuccess();
         assertThat(cluster.partitions).allMatch(partition -> partition.isr.size() == 3);
     }
 
@@ -223,13 +223,13 @@ class FollowerCheckTest {
     void aRestoredBrokerThatCannotFollowAChangedLeaderDoesNotBlockItsRollback() {
         runWith("security.inter.broker.protocol", "SSL");
         UpgradePlan plan = simulation.restart(KEYSTORE, "expires-soon");
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         cluster.node(2).running = false;
         isCutOff = node -> node == 3 && cluster.node(3).loaded.containsKey(KEYSTORE);
         cluster.sleep(Duration.ofMinutes(1));
         cluster.sleep(Duration.ofMinutes(1));
 
-        simulation.rollBack(plan).throwIfFailed();
+        simulation.rollBack(plan).requireSuccess();
         assertThat(cluster.partitions).allMatch(partition -> partition.isr.size() == 3);
     }
 
@@ -250,7 +250,7 @@ class FollowerCheckTest {
         assertThat(cluster.rounds).hasSize(1);
 
         cluster.details = state -> state;
-        simulation.rollBack(plan).throwIfFailed();
+        simulation.rollBack(plan).requireSuccess();
     }
 
     @ParameterizedTest
@@ -261,7 +261,7 @@ class FollowerCheckTest {
                         .change(1, ConfigChange.of(Map.of(KEYSTORE, "wrong", "min.insync.replicas", "3"), Set.of()))
                         .build())
                 .plan(simulation.survey());
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         cluster.sleep(Duration.ofMinutes(1));
         ConfigSet configs = new ConfigSet(Map.of(
                 "min.insync.replicas",
@@ -302,7 +302,7 @@ class FollowerCheckTest {
         assertThat(simulation.start(plan).describe()).contains("BLOCKED", "acks=1", "min.insync.replicas");
         isCutOff = node -> false;
         cluster.sleep(Duration.ofSeconds(5));
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
 
         assertThat(cluster.rounds).containsExactly(Set.of(2), Set.of(3), Set.of(1));
     }
@@ -376,7 +376,7 @@ class FollowerCheckTest {
     void aRollbackWaitsForFollowersThatAreInSyncNowhere() {
         runWith("security.inter.broker.protocol", "SSL");
         UpgradePlan plan = simulation.restart(KEYSTORE, "right");
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         for (SimulatedPartition partition : cluster.partitions) {
             partition.leader = 1;
             partition.lagging.putAll(Map.of(2, Long.MAX_VALUE, 3, Long.MAX_VALUE));
@@ -390,12 +390,12 @@ class FollowerCheckTest {
     void aRollbackWaitsOutAPassingFaultOfAnUnverifiedBroker() {
         runWith("security.inter.broker.protocol", "SSL");
         UpgradePlan plan = simulation.restart(KEYSTORE, "right");
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         long until = cluster.nanos() + Duration.ofSeconds(80).toNanos();
         isCutOff = node -> node == 1 && cluster.nanos() < until;
         cluster.sleep(Duration.ofSeconds(50));
 
-        simulation.rollBack(plan).throwIfFailed();
+        simulation.rollBack(plan).requireSuccess();
 
         assertThat(cluster.violations).isEmpty();
     }
@@ -472,7 +472,7 @@ class FollowerCheckTest {
 
         simulation
                 .start(isRequested ? simulation.restart("sasl.jaas.config", "new") : plainRestart())
-                .throwIfFailed();
+                .requireSuccess();
         assertThat(cluster.rounds).hasSize(3);
     }
 
@@ -496,7 +496,7 @@ class FollowerCheckTest {
                     .contains("Could not verify that broker 2 works");
         } else {
             cluster.highWatermark = () -> committed;
-            simulation.start(plan).throwIfFailed();
+            simulation.start(plan).requireSuccess();
             assertThat(cluster.rounds).hasSize(3);
         }
     }

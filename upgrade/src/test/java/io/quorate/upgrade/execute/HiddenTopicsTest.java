@@ -93,7 +93,7 @@ class HiddenTopicsTest {
     void setsNeitherFeaturesNorTheClusterWideMinIsr() {
         cluster.minIsrDefaults.putAll(Map.of(1, 2, 2, 2, 3, 2));
         UpgradePlan withElr = simulation.plan(request -> request.alsoFinalize("eligible.leader.replicas.version"));
-        simulation.run(coordinator -> coordinator.start(withElr)).throwIfFailed();
+        simulation.run(coordinator -> coordinator.start(withElr)).requireSuccess();
         cluster.visibility = () -> HIDDEN;
 
         assertThat(simulation

@@ -44,7 +44,7 @@ class HostOutageTest {
     void restartsTheNodeOnceDespiteAnOutage(String call, boolean arrives, int seconds) {
         long starts = cluster.node(2).starts;
 
-        withOutage(call, arrives, Duration.ofSeconds(seconds)).throwIfFailed();
+        withOutage(call, arrives, Duration.ofSeconds(seconds)).requireSuccess();
 
         assertThat(outageEnd).isNotNegative();
         assertThat(cluster.node(2).starts - starts).isOne();
@@ -61,7 +61,7 @@ class HostOutageTest {
                 .startsWith("Node 2 ")
                 .contains("left stopped");
         assertThat(result.duration()).isLessThan(Duration.ofMinutes(15));
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
     }
 
     @Test
@@ -79,7 +79,7 @@ class HostOutageTest {
 
         assertThat(withOutage("applyConfig", false, Duration.ofMinutes(1)).describe())
                 .contains("BLOCKED", "started outside this run");
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
     }
 
     @Test

@@ -159,7 +159,7 @@ class KeptRetentionTest {
     @Test
     void theReleaseIsRestored() {
         UpgradePlan plan = simulation.plan(request -> request.change(ConfigChange.setting(HOURS, "720")));
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         ageRecords(10);
 
         simulation.rollBack(plan).requireSuccess();

@@ -38,7 +38,7 @@ class LostConnectionTest {
         suspension = Duration.ofMinutes(15);
         outage = Duration.ofSeconds(secondsOffline);
 
-        start(plan).throwIfFailed();
+        start(plan).requireSuccess();
 
         assertEachRestartedOnce();
     }
@@ -51,7 +51,7 @@ class LostConnectionTest {
                 node -> simulation.cluster().node(node).recovery = Duration.ofMinutes(reconnectsAt < 0 ? 12 : 0);
         outage = Duration.ofMinutes(9);
 
-        start(plan).throwIfFailed();
+        start(plan).requireSuccess();
 
         assertEachRestartedOnce();
     }
@@ -67,7 +67,7 @@ class LostConnectionTest {
                 .doesNotContain("no progress");
 
         simulation.lifecycle().unreachable.clear();
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         assertEachRestartedOnce();
     }
 

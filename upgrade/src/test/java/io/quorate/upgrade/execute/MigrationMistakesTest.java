@@ -180,7 +180,7 @@ class MigrationMistakesTest {
 
         assertThat(operator.run(Mode.ROLL, Outcome.BLOCKED).describe()).contains("Call finalizeMigration");
 
-        operator.upgradeToKafka4().forEach(UpgradeResult::throwIfFailed);
+        operator.upgradeToKafka4().forEach(UpgradeResult::requireSuccess);
         assertThat(cluster.nodes.values()).allMatch(node -> node.runs.equals(Simulation.NEW));
     }
 
@@ -196,7 +196,7 @@ class MigrationMistakesTest {
         assertThat(operator.upgradeToKafka4()).last().matches(result -> result.outcome() == Outcome.BLOCKED);
         cluster.node(7).files.putAll(cluster.node(7).loaded);
 
-        operator.upgradeToKafka4().forEach(UpgradeResult::throwIfFailed);
+        operator.upgradeToKafka4().forEach(UpgradeResult::requireSuccess);
 
         assertThat(cluster.nodes.values()).allMatch(node -> node.runs.equals(Simulation.NEW));
     }
@@ -260,7 +260,7 @@ class MigrationMistakesTest {
 
             List<UpgradeResult> results = killed.upgradeToKafka4();
 
-            results.forEach(UpgradeResult::throwIfFailed);
+            results.forEach(UpgradeResult::requireSuccess);
             assertThat(killed.cluster.nodes.values())
                     .as("killed at record " + record)
                     .allMatch(node -> node.running && node.runs.equals(Simulation.NEW));

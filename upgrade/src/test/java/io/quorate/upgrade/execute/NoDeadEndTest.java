@@ -29,7 +29,7 @@ class NoDeadEndTest {
                 .contains("BLOCKED", "The plan does not include node 4", "Expected node 1 to run 3.9.2, found 3.9.1");
 
         assertThat(cluster.rounds).isEmpty();
-        simulation.start(simulation.restart("num.io.threads", "5")).throwIfFailed();
+        simulation.start(simulation.restart("num.io.threads", "5")).requireSuccess();
     }
 
     @Test
@@ -46,28 +46,28 @@ class NoDeadEndTest {
 
         assertThat(second.runId()).isEqualTo(first.runId());
         assertThat(second.timings()).extracting(NodeTiming::nodeId).containsExactly(4);
-        simulation.run(coordinator -> coordinator.finalizeUpgrade(plan)).throwIfFailed();
+        simulation.run(coordinator -> coordinator.finalizeUpgrade(plan)).requireSuccess();
     }
 
     @Test
     void aBlockedFinalizationLeadsBackToTheRoll() {
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         simulation.addBroker(Simulation.OLD);
         assertThat(simulation
                         .run(coordinator -> coordinator.finalizeUpgrade(plan))
                         .describe())
                 .contains("BLOCKED", "Node 4");
 
-        simulation.start(simulation.plan()).throwIfFailed();
+        simulation.start(simulation.plan()).requireSuccess();
 
-        simulation.run(coordinator -> coordinator.finalizeUpgrade(plan)).throwIfFailed();
+        simulation.run(coordinator -> coordinator.finalizeUpgrade(plan)).requireSuccess();
     }
 
     @Test
     void rollbackUsesTodaysBrokers() {
         SimulatedNode retired = simulation.addBroker(Simulation.OLD);
         UpgradePlan four = simulation.plan();
-        simulation.start(four).throwIfFailed();
+        simulation.start(four).requireSuccess();
         cluster.nodes.remove(retired.nodeId);
         simulation.addBroker(Simulation.NEW);
 
@@ -78,33 +78,33 @@ class NoDeadEndTest {
 
     @Test
     void aResumedRollbackStartsAnAddedBrokerThatItLeftDown() {
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         SimulatedNode added = simulation.addBroker(Simulation.NEW);
         simulation
                 .with(new FullDisk(simulation.journal(), () -> !added.running))
                 .rollBack(plan);
         added.running = false;
 
-        simulation.rollBack(plan).throwIfFailed();
+        simulation.rollBack(plan).requireSuccess();
 
         assertThat(cluster.nodes.values()).allMatch(node -> node.running && node.runs.equals(Simulation.OLD));
     }
 
     @Test
     void aPlanMadeAfterTheRollStillRollsBackToTheOldRelease() {
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
 
-        simulation.rollBack(simulation.plan()).throwIfFailed();
+        simulation.rollBack(simulation.plan()).requireSuccess();
 
         assertThat(cluster.nodes.values()).allMatch(node -> node.runs.equals(Simulation.OLD));
     }
 
     @Test
     void rollbackWithThePlanOfAnotherUpgradeInstallsNothing() {
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         UpgradePlan afterwards = simulation.plan();
-        simulation.rollBack(plan).throwIfFailed();
-        simulation.start(simulation.restart("num.io.threads", "5")).throwIfFailed();
+        simulation.rollBack(plan).requireSuccess();
+        simulation.start(simulation.restart("num.io.threads", "5")).requireSuccess();
 
         assertThatThrownBy(() -> simulation.rollBack(afterwards)).hasMessageContaining("no previous release");
         cluster.node(1).runs = KafkaVersion.of("3.8.1");
@@ -133,7 +133,7 @@ class NoDeadEndTest {
     void anAbandonedRunAcceptsTheNextPlanWithAHigherToken() {
         RollingUpgradeCoordinator coordinator = simulation.coordinator().build();
         assertThat(coordinator.status()).isEmpty();
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         UpgradePlan next = simulation.restart("num.io.threads", "5");
         assertThatThrownBy(() -> coordinator.start(next)).hasMessageContaining("abandon(reason)");
         try (JournalSession owner = simulation.journal().open(SimulatedCluster.ID)) {
@@ -147,6 +147,6 @@ class NoDeadEndTest {
 
         assertThat(coordinator.status().orElseThrow().isFinished()).isTrue();
         assertThat(coordinator.abandon("again")).isEmpty();
-        simulation.start(next).throwIfFailed();
+        simulation.start(next).requireSuccess();
     }
 }

@@ -42,7 +42,7 @@ class NodeLeftDownTest {
         simulation.lifecycle().shutdown = Duration.ZERO;
         assertThat(simulation.coordinator().build().status().orElseThrow().describe())
                 .contains("node 2: STOPPED");
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
     }
 
     @Test
@@ -59,7 +59,7 @@ class NodeLeftDownTest {
 
             failures += result.isSuccess() ? 0 : 1;
             assertThat(fresh.cluster().nodes.values()).as(result.describe()).allMatch(node -> node.running);
-            fresh.start(upgrade).throwIfFailed();
+            fresh.start(upgrade).requireSuccess();
             assertThat(fresh.cluster().nodes.values()).allMatch(node -> node.runs.equals(Simulation.NEW));
             assertThat(fresh.cluster().violations).isEmpty();
         }
@@ -68,14 +68,14 @@ class NodeLeftDownTest {
 
     @Test
     void aResumedRunDoesNotSucceedWhileARestartedNodeIsDead() {
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         cluster.node(3).running = false;
 
         assertThat(simulation.start(plan).describe())
                 .contains("BLOCKED", "node 3 is down", "start those that are down");
 
         cluster.node(3).start(cluster.nanos());
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
     }
 
     @Test

@@ -156,8 +156,8 @@ class OverridesTest {
             return;
         }
         plan.requireSameAs(filed.toJson());
-        simulation.start(plan).throwIfFailed();
-        simulation.run(coordinator -> coordinator.finalizeUpgrade(plan)).throwIfFailed();
+        simulation.start(plan).requireSuccess();
+        simulation.run(coordinator -> coordinator.finalizeUpgrade(plan)).requireSuccess();
         assertThat(cluster.nodes.values()).allMatch(node -> node.running && node.runs.equals(target));
         assertThat(plan.finalization())
                 .isNotEmpty()

@@ -86,7 +86,7 @@ class PartitionEpochsTest {
 
     private void migrateWithGap(int gap) {
         migration.epochGap = gap;
-        run(Mode.ROLL, migration).throwIfFailed();
+        run(Mode.ROLL, migration).requireSuccess();
     }
 
     private List<String> misaligned() {

@@ -200,7 +200,7 @@ class PendingEditsTest {
         UpgradePlan plan = plan();
 
         assertThat(plan.describe()).contains("has no effect");
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         assertThat(cluster.dynamic).isEqualTo(Map.of("cluster/log.retention.ms", "2592000000"));
     }
 
@@ -214,7 +214,7 @@ class PendingEditsTest {
         assertThat(cluster.node(1).starts).isOne();
 
         cluster.losses.areExpected = true;
-        simulation.start(consenting()).throwIfFailed();
+        simulation.start(consenting()).requireSuccess();
         assertThat(cluster.rounds).hasSize(3);
     }
 
@@ -227,11 +227,11 @@ class PendingEditsTest {
             edit(HOURS, "300");
         }
         UpgradePlan plan = plan(UpgradeRequest.to(Simulation.NEW));
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         assertThat(cluster.nodes.values()).allMatch(node -> node.runs.equals(Simulation.NEW));
 
         edit(HOURS, "720");
-        simulation.rollBack(plan).throwIfFailed();
+        simulation.rollBack(plan).requireSuccess();
         assertThat(cluster.nodes.values()).allMatch(node -> node.runs.equals(Simulation.OLD));
     }
 
@@ -246,7 +246,7 @@ class PendingEditsTest {
         cluster.losses.areExpected = true;
         simulation
                 .start(plan(UpgradeRequest.to(Simulation.NEW).override(PreflightCheck.DATA_LOSS, "archived")))
-                .throwIfFailed();
+                .requireSuccess();
         assertThat(cluster.rounds).hasSize(3);
     }
 
@@ -268,7 +268,7 @@ class PendingEditsTest {
         UpgradePlan again = plan(UpgradeRequest.restart().override(PreflightCheck.DATA_LOSS, "seen, and spared"));
         simulation.lifecycle().readsFiles = false;
         edit(HOURS, "1");
-        simulation.start(again).throwIfFailed();
+        simulation.start(again).requireSuccess();
     }
 
     @Test
@@ -287,7 +287,7 @@ class PendingEditsTest {
 
         edit(HOURS, "200");
         cluster.losses.areExpected = true;
-        simulation.start(stored).throwIfFailed();
+        simulation.start(stored).requireSuccess();
     }
 
     @Test
@@ -306,7 +306,7 @@ class PendingEditsTest {
         }
 
         edit(HOURS, "720");
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         assertThat(cluster.node(2).loaded).containsEntry(HOURS, "720");
     }
 
@@ -363,7 +363,7 @@ class PendingEditsTest {
     @Test
     void aRollbackIsStoppedForRecordsButNotForARelease() {
         UpgradePlan plan = plan(setting("num.io.threads", "9"));
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         edit(HOURS, "24");
         cluster.node(3).installed = TOO_OLD;
 
@@ -424,7 +424,7 @@ class PendingEditsTest {
     @Test
     void nothingIsFinalizedWhileANodeWouldStartWithTheOldRelease() {
         UpgradePlan plan = plan(UpgradeRequest.to(Simulation.NEW));
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         cluster.node(2).installed = Simulation.OLD;
         edit(HOURS, "24");
 
@@ -437,7 +437,7 @@ class PendingEditsTest {
         assertThat(cluster.features).containsEntry("metadata.version", 21);
 
         cluster.node(2).installed = Simulation.NEW;
-        simulation.run(coordinator -> coordinator.finalizeUpgrade(plan)).throwIfFailed();
+        simulation.run(coordinator -> coordinator.finalizeUpgrade(plan)).requireSuccess();
     }
 
     @ParameterizedTest
@@ -472,12 +472,12 @@ class PendingEditsTest {
         assertThat(cluster.rounds).isEmpty();
         simulation
                 .start(plan(UpgradeRequest.restart().override(PreflightCheck.NEXT_START, "replaced")))
-                .throwIfFailed();
+                .requireSuccess();
 
         runWith(Map.of(HOURS, "720"));
         edit("log.message.downconversion.enable", "no");
         assertThat(plan().isExecutable()).isFalse();
-        simulation.start(plan(UpgradeRequest.to(Simulation.NEW))).throwIfFailed();
+        simulation.start(plan(UpgradeRequest.to(Simulation.NEW))).requireSuccess();
     }
 
     @ParameterizedTest
@@ -486,6 +486,6 @@ class PendingEditsTest {
         edit("message.max.bytes", placeholder);
 
         assertThat(plan().describe()).contains("next-start WARNING");
-        simulation.start(plan()).throwIfFailed();
+        simulation.start(plan()).requireSuccess();
     }
 }

@@ -55,7 +55,7 @@ class ReadBackTest {
 
         assertThat(simulation.start(plan).describe()).contains("BLOCKED", KEY + " not set");
 
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         assertThat(cluster.rounds).hasSize(4);
         assertAllRunWith(Map.of(KEY, "2"));
     }
@@ -71,14 +71,14 @@ class ReadBackTest {
 
         assertThat(simulation.start(plan).describe()).contains("BLOCKED", "runs 3.9.2, expected 4.3.1");
 
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         assertThat(cluster.nodes.values()).allMatch(node -> node.runs.equals(Simulation.NEW));
     }
 
     @Test
     void nothingIsFinalizedWhileANodeHasLostTheSetting() {
         UpgradePlan plan = simulation.plan(request -> request.change(ConfigChange.setting(KEY, "2")));
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         first().loaded.clear();
 
         assertThat(simulation
@@ -86,8 +86,8 @@ class ReadBackTest {
                         .describe())
                 .contains("BLOCKED", "Nothing was finalized");
 
-        simulation.start(plan).throwIfFailed();
-        simulation.run(coordinator -> coordinator.finalizeUpgrade(plan)).throwIfFailed();
+        simulation.start(plan).requireSuccess();
+        simulation.run(coordinator -> coordinator.finalizeUpgrade(plan)).requireSuccess();
         assertAllRunWith(Map.of(KEY, "2"));
     }
 
@@ -126,7 +126,7 @@ class ReadBackTest {
     void aRollbackRestartsAPodThatWasEvictedIntoTheNewTemplate(String key) {
         Simulation pods = simulation.with(SwapOrder.INSTALL_STOP_START);
         pods.lifecycle().sharesSettings = true;
-        pods.start(pods.restart(key, "old-value")).throwIfFailed();
+        pods.start(pods.restart(key, "old-value")).requireSuccess();
         cluster.rounds.clear();
         UpgradePlan plan = pods.restart(key, "new-value");
         weather = now -> now.nodes.values().stream()
@@ -145,7 +145,7 @@ class ReadBackTest {
                 .hasSize(2);
         cluster.rounds.clear();
 
-        pods.rollBack(plan).throwIfFailed();
+        pods.rollBack(plan).requireSuccess();
 
         assertAllRunWith(Map.of(key, "old-value"));
         assertThat(cluster.rounds).hasSize(2);
@@ -160,9 +160,9 @@ class ReadBackTest {
             node.start(node.startedAt);
         });
         UpgradePlan plan = pods.restart("broker.rack", "one");
-        pods.start(plan).throwIfFailed();
+        pods.start(plan).requireSuccess();
 
-        pods.rollBack(plan).throwIfFailed();
+        pods.rollBack(plan).requireSuccess();
 
         assertThat(cluster.nodes.values()).allSatisfy(node -> {
             assertThat(node.files).containsEntry("broker.rack", "$(POD)");

@@ -89,18 +89,18 @@ class RejectedThreadCountsTest {
     void aRollbackNamesTheBrokerWhoseCountMustBeSetBack() {
         cluster.dynamic.putAll(Map.of("1/" + FETCHERS, "4", "1/log.retention.ms", "-1"));
         UpgradePlan plan = plan(UpgradeRequest.restart().change(ConfigChange.setting(FETCHERS, "4")));
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
 
         assertThat(simulation.rollBack(plan).describe()).contains("BLOCKED", "broker 1 rejects", FETCHERS);
         cluster.dynamic.put("1/" + FETCHERS, "2");
-        simulation.rollBack(plan).throwIfFailed();
+        simulation.rollBack(plan).requireSuccess();
     }
 
     @Test
     void aBrokerWhoseCountMustBeSetBackKeepsNoOtherNodeDown() {
         cluster.dynamic.putAll(Map.of("1/" + FETCHERS, "4", "1/log.retention.ms", "-1"));
         UpgradePlan plan = plan(UpgradeRequest.restart().change(ConfigChange.setting(FETCHERS, "4")));
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         String process = cluster.node(1).startId();
         cluster.node(3).running = false;
         cluster.sleep(Duration.ofMinutes(1));
@@ -110,14 +110,14 @@ class RejectedThreadCountsTest {
         assertThat(cluster.node(3).running).isTrue();
         assertThat(cluster.node(1).startId()).isEqualTo(process);
         cluster.dynamic.put("1/" + FETCHERS, "2");
-        simulation.rollBack(plan).throwIfFailed();
+        simulation.rollBack(plan).requireSuccess();
     }
 
     @Test
     void aBrokerThatIsDownIsNotStartedWithACountThatDeletesRecords() {
         cluster.dynamic.putAll(Map.of("cluster/" + FETCHERS, "4", "cluster/log.retention.ms", "-1"));
         UpgradePlan plan = plan(UpgradeRequest.restart().change(ConfigChange.setting(FETCHERS, "4")));
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         cluster.node(3).running = false;
         cluster.sleep(Duration.ofMinutes(1));
 
@@ -129,7 +129,7 @@ class RejectedThreadCountsTest {
     @Test
     void aRollbackToAReleaseThatDoesNotCheckThePoolIsNotRefused() {
         UpgradePlan plan = plan(UpgradeRequest.to(KafkaVersion.of("4.0.1")));
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         cluster.dynamic.putAll(Map.of("cluster/" + READERS, "40", "cluster/log.retention.ms", "-1"));
 
         assertThat(simulation.rollBack(plan).describe()).contains("ROLLED_BACK").doesNotContain("KAFKA-20890");

@@ -176,9 +176,9 @@ class ReleasedRestartTest {
     @Test
     @Tag("sweep")
     void aSavedPlanThatHidesMoreThanTheJournalRollsBackWithoutItsValues() throws IOException {
-        simulation.start(UpgradePlanJson.read(savedPlan("bb4c173"), PLUGINS)).throwIfFailed();
+        simulation.start(UpgradePlanJson.read(savedPlan("bb4c173"), PLUGINS)).requireSuccess();
 
-        simulation.rollBack(UpgradePlanJson.read(savedPlan("bb4c173"))).throwIfFailed();
+        simulation.rollBack(UpgradePlanJson.read(savedPlan("bb4c173"))).requireSuccess();
 
         assertThat(simulation.cluster().nodes.values()).allMatch(node -> node.loaded.isEmpty());
     }

@@ -68,7 +68,7 @@ class RerunTest {
     @Test
     void finalizesAStartedRunOnlyWhenTheFailedChecksOfItsNewPlanPass() {
         Simulation simulation = Simulation.small();
-        simulation.start(plan(simulation)).throwIfFailed();
+        simulation.start(plan(simulation)).requireSuccess();
         simulation.cluster().minIsr = 3;
         UpgradePlan anew = plan(simulation);
 
@@ -79,7 +79,7 @@ class RerunTest {
         assertThat(simulation.cluster().features).isEqualTo(Map.of("metadata.version", 21));
 
         simulation.cluster().minIsr = 2;
-        simulation.run(coordinator -> coordinator.finalizeUpgrade(anew)).throwIfFailed();
+        simulation.run(coordinator -> coordinator.finalizeUpgrade(anew)).requireSuccess();
         assertThat(simulation.cluster().features).containsEntry("metadata.version", 30);
     }
 
@@ -101,7 +101,7 @@ class RerunTest {
 
     private static void program(Simulation simulation) {
         UpgradePlan plan = plan(simulation);
-        simulation.start(plan).throwIfFailed();
-        simulation.run(coordinator -> coordinator.finalizeUpgrade(plan)).throwIfFailed();
+        simulation.start(plan).requireSuccess();
+        simulation.run(coordinator -> coordinator.finalizeUpgrade(plan)).requireSuccess();
     }
 }

@@ -45,7 +45,7 @@ class RestoredFileTest {
         simulation.lifecycle().restoresKeys = false;
         runWith(Map.of(HOURS, "168", PASSWORD, "old"));
         plan = plan(UpgradeRequest.restart());
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         runWith(Map.of(HOURS, "720", "broker.rack", "a"));
         cluster.oldestRecords.put("t0", cluster.now().minus(Duration.ofDays(10)));
     }
@@ -98,14 +98,14 @@ class RestoredFileTest {
         assertThat(catchThrowable(() -> rollBackWith("applyConfig", (hosts, method, arguments) -> {
                             throw new KillingJournal.Killed();
                         })
-                        .throwIfFailed()))
+                        .requireSuccess()))
                 .isNotNull();
         assertThat(cluster.nodes.values()).anyMatch(node -> !node.running && node.files.containsValue("168"));
         if (corrects) {
             cluster.nodes.values().forEach(node -> node.files.put(HOURS, "900"));
         }
 
-        simulation.rollBack(plan).throwIfFailed();
+        simulation.rollBack(plan).requireSuccess();
         assertRolledBack(corrects ? "900" : "720");
     }
 
@@ -121,7 +121,7 @@ class RestoredFileTest {
         assertThat(result.describe()).contains("BLOCKED", "timed out");
         assertThat(cluster.nodes.values()).allMatch(node -> node.loaded.containsValue("720"));
 
-        simulation.rollBack(plan).throwIfFailed();
+        simulation.rollBack(plan).requireSuccess();
         assertRolledBack("720");
     }
 
@@ -152,7 +152,7 @@ class RestoredFileTest {
             plan = plan(UpgradeRequest.restart().override(PreflightCheck.NEXT_START, "the file is replaced"));
         }
 
-        simulation.rollBack(plan).throwIfFailed();
+        simulation.rollBack(plan).requireSuccess();
         assertRolledBack("720");
     }
 
@@ -161,7 +161,7 @@ class RestoredFileTest {
         cluster.node(2).files.put("message.max.bytes", "10MB");
         cluster.node(2).running = false;
 
-        simulation.rollBack(plan).throwIfFailed();
+        simulation.rollBack(plan).requireSuccess();
         assertRolledBack("720");
     }
 }

@@ -108,7 +108,7 @@ class ResumeTest {
         assertThatThrownBy(() -> resume(Map.of())).hasMessageContainingAll("Node 2 stays down", "rollBack(plan)");
 
         assertThat(simulation.cluster().node(2).running).isFalse();
-        simulation.rollBack(simulation.restart("ssl.key.password", "[hidden]")).throwIfFailed();
+        simulation.rollBack(simulation.restart("ssl.key.password", "[hidden]")).requireSuccess();
         assertThat(simulation.cluster().node(2).running).isTrue();
     }
 

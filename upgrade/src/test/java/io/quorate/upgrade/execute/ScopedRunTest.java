@@ -68,9 +68,9 @@ class ScopedRunTest {
                 .change(NodeRole.CONTROLLER, setting(KEY, "controller")));
         UpgradePlan plan = read(json(planned), Map.of());
 
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         assertThat(loaded(KEY)).containsExactly("unset", "controller", "unset", "common");
-        simulation.rollBack(plan).throwIfFailed();
+        simulation.rollBack(plan).requireSuccess();
 
         assertThat(loaded(KEY)).containsOnly("unset");
         assertThat(cluster.nodes.values()).extracting(node -> node.starts).containsExactly(1, 3, 1, 3);
@@ -100,23 +100,23 @@ class ScopedRunTest {
         assertThat(others)
                 .allSatisfy(other -> assertThatThrownBy(() -> simulation.start(other))
                         .hasMessageContaining("(KRaft), only [1, 2], nodes [1, 2, 3], set 1/" + KEY + "=a"));
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         assertThat(loaded(KEY)).containsExactly("a", "unset", "unset");
     }
 
     @Test
     void revertsANodeWithABadValueOfItsOwnAndAcceptsTheCorrection() {
-        simulation.start(simulation.restart(KEY, "old")).throwIfFailed();
+        simulation.start(simulation.restart(KEY, "old")).requireSuccess();
         int last = plan(restart()).rolls().getFirst().steps().get(2).nodeId();
         UpgradeRequest.Builder request = restart().change(NodeRole.BROKER, setting(KEY, "new"));
 
         UpgradeResult result = simulation.start(plan(request.change(last, setting(KEY, SimulatedLifecycle.FATAL))));
         assertThat(result.describe()).contains("BLOCKED", "Node " + last + " runs with its previous settings again");
         UpgradePlan corrected = plan(request.change(last, setting(KEY, "own")));
-        simulation.start(corrected).throwIfFailed();
+        simulation.start(corrected).requireSuccess();
         assertThat(loaded(KEY)).containsExactlyInAnyOrder("new", "new", "own");
 
-        simulation.rollBack(corrected).throwIfFailed();
+        simulation.rollBack(corrected).requireSuccess();
         assertThat(loaded(KEY)).containsOnly("old");
     }
 
@@ -130,19 +130,19 @@ class ScopedRunTest {
         UpgradePlan corrected =
                 plan(request.change(order.get(2), setting(KEY, "good")).change(order.get(0), setting(KEY, "good")));
 
-        simulation.start(corrected).throwIfFailed();
+        simulation.start(corrected).requireSuccess();
         assertThat(loaded(KEY)).containsOnly("good");
-        simulation.rollBack(corrected).throwIfFailed();
+        simulation.rollBack(corrected).requireSuccess();
         assertThat(loaded(KEY)).containsOnly("unset");
     }
 
     @Test
     void aRollbackOfChosenNodesDoesNotRestartABrokerThatJoinedLater() {
         UpgradePlan plan = plan(restart().onlyNodes(Set.of(2)).change(setting(KEY, "a")));
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         simulation.addBroker(Simulation.OLD);
 
-        simulation.rollBack(plan).throwIfFailed();
+        simulation.rollBack(plan).requireSuccess();
 
         assertThat(cluster.nodes.values()).extracting(node -> node.starts).containsExactly(1, 3, 1, 1);
     }
@@ -151,7 +151,7 @@ class ScopedRunTest {
     void anUpgradeGivesANodeItsChangeAndRollsBackAllNodes() {
         UpgradePlan plan = simulation.plan(request -> request.change(2, setting(KEY, "own")));
 
-        simulation.start(plan).throwIfFailed();
+        simulation.start(plan).requireSuccess();
         assertThat(loaded(KEY)).containsExactly("unset", "own", "unset");
         assertThat(successful(simulation.rollBack(plan)).warnings()).isEmpty();
 

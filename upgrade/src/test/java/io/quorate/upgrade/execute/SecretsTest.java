@@ -94,11 +94,11 @@ class SecretsTest {
                 .hasMessageContaining(KEY);
         simulation
                 .start(UpgradePlanJson.read(new ByteArrayInputStream(saved), Map.of(KEY, VALUE)))
-                .throwIfFailed();
+                .requireSuccess();
         assertThat(simulation.cluster().node(1).loaded).containsEntry(KEY, VALUE);
         simulation
                 .rollBack(UpgradePlanJson.read(new ByteArrayInputStream(saved)))
-                .throwIfFailed();
+                .requireSuccess();
         assertThat(simulation.cluster().node(1).loaded).isEmpty();
     }
 

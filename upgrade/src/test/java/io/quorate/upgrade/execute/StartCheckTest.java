@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.NodeRole;
@@ -469,7 +470,8 @@ class StartCheckTest {
         simulation.start(plan).requireSuccess();
         cluster.rounds.clear();
         editAndCrash(3, "720");
-        cluster.brokerSettingsGap = Optional.of(new Gap("configs of broker 1", failure, "no answer"));
+        cluster.brokerSettingsGap =
+                Optional.of(new Gap(StoredSubjects.parse("configs of broker 1"), failure, "no answer"));
 
         assertThat(simulation.rollBack(plan).describe())
                 .contains("BLOCKED", "whether the brokers keep their retention");
@@ -492,7 +494,8 @@ class StartCheckTest {
         if (cluster.node(changedNode).role.isBroker()) {
             editAndCrash(changedNode, "720");
         }
-        cluster.brokerSettingsGap = Optional.of(new Gap("configs of broker 1", Gap.Category.DENIED, "no ACL"));
+        cluster.brokerSettingsGap =
+                Optional.of(new Gap(StoredSubjects.parse("configs of broker 1"), Gap.Category.DENIED, "no ACL"));
 
         UpgradeResult result = simulation.rollBack(plan);
 

@@ -89,7 +89,7 @@ class UpgradeOutputTest {
         simulation.lifecycle().keepsSettings = false;
         simulation
                 .start(simulation.restart("ssl.keystore.password", "old-secret"))
-                .throwIfFailed();
+                .requireSuccess();
         UpgradePlan bad = simulation.restart("ssl.keystore.password", SimulatedLifecycle.FATAL);
         UpgradeResult result = simulation.start(bad);
 
@@ -109,7 +109,7 @@ class UpgradeOutputTest {
                 .build();
         UpgradePlan plan = simulation.plan();
 
-        coordinator.start(plan).await(Duration.ofMinutes(1)).throwIfFailed();
+        coordinator.start(plan).await(Duration.ofMinutes(1)).requireSuccess();
         UpgradeExecution rollback = coordinator.rollBack(plan);
         String runId = successful(rollback.await(Duration.ofMinutes(1))).runId();
 

@@ -37,8 +37,9 @@ class WrongClusterTest {
                         coordinator, migration.plan(), RunJournal.Mode.ROLL, migration.access()))) {
             assertThatThrownBy(call::run)
                     .isInstanceOf(RefusedException.class)
-                    .hasMessageContaining(
-                            ClusterMismatch.find("simulated", "production").orElseThrow())
+                    .hasMessageContaining(ClusterMismatch.find("simulated", "production")
+                            .orElseThrow()
+                            .message())
                     .hasCauseInstanceOf(OutdatedPlanException.class);
         }
         assertThat(simulation.cluster().rounds).isEmpty();

@@ -82,7 +82,7 @@ class SshLifecycleIT {
                         .contains(Runtime.version().feature());
                 assertThat(nodes.status(1)).as("reading changes nothing").isEqualTo(before);
                 try (UpgradeExecution run = upgrades.start(plan)) {
-                    run.await(SOON).throwIfFailed();
+                    run.await(SOON).requireSuccess();
                 }
                 assertThat(nodes.status(1).version()).contains(NEW);
                 assertThat(root.resolve("server.log")).content().contains("Kafka version: 4.3.1");

@@ -11,6 +11,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.problem.Subject;
 import io.quorate.upgrade.plan.GateReason.Category;
 import io.quorate.upgrade.plan.RestartPolicy.QuorumRule;
@@ -74,7 +75,8 @@ class RestartGateTest {
         ClusterState crashed = sound.toBuilder()
                 .brokerConfigs(Observed.of(
                         sound.brokerConfigs().orElseThrow(),
-                        List.of(new Gap("configs of broker 4", Gap.Category.UNREACHABLE, "timed out"))))
+                        List.of(new Gap(
+                                StoredSubjects.parse("configs of broker 4"), Gap.Category.UNREACHABLE, "timed out"))))
                 .build();
         ClusterState lost = sound.toBuilder()
                 .topics(sketch.partition("t", List.of(1, 2, 3, 5), List.of(1, 2, 3))
@@ -115,7 +117,9 @@ class RestartGateTest {
                         .map(quorum -> new MetadataQuorum(quorum.leadership(), quorum.voters(), List.of(), Map.of())))
                 .brokerConfigs(Observed.present(Map.of()))
                 .logDirs(Observed.of(
-                        Map.of(), List.of(new Gap("log dirs of broker 4", Gap.Category.UNREACHABLE, "timed out"))))
+                        Map.of(),
+                        List.of(new Gap(
+                                StoredSubjects.parse("log dirs of broker 4"), Gap.Category.UNREACHABLE, "timed out"))))
                 .build();
 
         for (ClusterState state : List.of(lost, unanswered)) {
@@ -384,7 +388,7 @@ class RestartGateTest {
 
     @Test
     void neverTakesWhatCannotBeSeenForSafe() {
-        Gap gap = new Gap("topic orders", Gap.Category.UNREACHABLE, "TimeoutException");
+        Gap gap = new Gap(StoredSubjects.parse("topic orders"), Gap.Category.UNREACHABLE, "TimeoutException");
         ClusterState.Builder state = healthy().builder();
 
         assertThat(categories(

@@ -53,7 +53,7 @@ class FinalizationIT {
                     .override(PreflightCheck.MIGRATION, "it never used ZooKeeper")
                     .build());
             assertThat(plan.describe()).contains("former controller 7 is still registered", "temporary controller");
-            upgrades.start(plan).await(PATIENCE).throwIfFailed();
+            upgrades.start(plan).await(PATIENCE).requireSuccess();
             UpgradeResult refused = upgrades.finalizeUpgrade(plan).await(PATIENCE);
             assertThat(RunProblem.sentencesOf(refused.problems()).toString())
                     .contains("Controller 7", "temporary controller");
@@ -64,7 +64,7 @@ class FinalizationIT {
             awaitRegistration(cluster, 2);
             cluster.stop(7);
 
-            upgrades.finalizeUpgrade(plan).await(PATIENCE).throwIfFailed();
+            upgrades.finalizeUpgrade(plan).await(PATIENCE).requireSuccess();
             assertThat(Proof.metadataVersion(cluster)).containsExactly((short) 30);
         }
     }
@@ -133,8 +133,8 @@ class FinalizationIT {
                     .canarySoak(Duration.ZERO);
             Runnable program = () -> {
                 UpgradePlan plan = upgrades.plan(KafkaVersion.of("3.9.2"));
-                upgrades.start(plan).await(PATIENCE).throwIfFailed();
-                upgrades.finalizeUpgrade(plan).await(PATIENCE).throwIfFailed();
+                upgrades.start(plan).await(PATIENCE).requireSuccess();
+                upgrades.finalizeUpgrade(plan).await(PATIENCE).requireSuccess();
             };
             assertThatThrownBy(program::run).hasRootCauseMessage("killed");
 

@@ -30,7 +30,7 @@ public final class ClusterIdCheck {
     public static Optional<Reason> findMismatch(UpgradePlan plan, ClusterGateway gateway, BrokerLifecycle lifecycle) {
         return RequiredReads.tryOnce(() -> Observed.present(gateway.observeBrokers()))
                 .value()
-                .flatMap(state -> ClusterMismatch.findProblem(plan.clusterId(), state.clusterId()))
+                .flatMap(state -> ClusterMismatch.find(plan.clusterId(), state.clusterId()))
                 .or(() ->
                         findStorageMismatch(plan, lifecycle).map(text -> Reason.outdated(new Subject.Cluster(), text)));
     }
@@ -57,7 +57,7 @@ public final class ClusterIdCheck {
 
     /** Ends the run as {@code BLOCKED} if the state was read from another cluster than the plan was made for. */
     public static void requireClusterOfPlan(UpgradePlan plan, ClusterState state) {
-        ClusterMismatch.findProblem(plan.clusterId(), state.clusterId()).ifPresent(reason -> {
+        ClusterMismatch.find(plan.clusterId(), state.clusterId()).ifPresent(reason -> {
             throw RunStoppedException.blockedBy(reason, reason.message());
         });
     }

@@ -3,12 +3,27 @@ package io.quorate.result;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class SummaryTest {
+class CombinedResultTest {
     private record Reset(int group, boolean isSuccess) implements OperationResult {
+        @Override
+        public List<Problem> problems() {
+            return isSuccess
+                    ? List.of()
+                    : List.of(Reason.of(Problem.Kind.FAILED, new Subject.Group("g" + group), describe()));
+        }
+
+        @Override
+        public Changed changed() {
+            return isSuccess ? Changed.ALL : Changed.NOTHING;
+        }
+
         @Override
         public String describe() {
             return "Reset " + (isSuccess ? 1 : 0) + " of 1 partition of group g" + group;
