@@ -173,6 +173,6 @@ enum Ticket {
             case DURABILITY -> moves.start((DurabilityPlan) again).await(LONG);
             case ELECTION -> quorate.elections().apply((ElectionPlan) again, Set.of(loss));
         };
-        var _ = result.requireSuccess();
+        result.requireSuccess();
     }
 }

@@ -37,7 +37,7 @@ class DurabilityTicketTest {
     @Test
     void anEditOfAnyFieldThatARunReadsIsRefused() {
         assertThat(JsonEdits.unnoticed(TICKET, json -> restore(json, CLUSTER)))
-                .containsOnly("steps", "advice", "checksums");
+                .containsOnly("steps", "advice", "typedProblems", "checksums");
     }
 
     private static void restore(String json, ClusterState state) {

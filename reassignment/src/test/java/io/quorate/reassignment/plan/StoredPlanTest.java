@@ -267,7 +267,7 @@ class StoredPlanTest {
         assertThat(JsonEdits.unnoticed(
                         ReassignmentPlanner.plan(CLUSTER, request).toJson(),
                         json -> assertThat(Tickets.restore(json, CLUSTER)).isNotNull()))
-                .containsOnly("text", "warnings", "checksums");
+                .containsOnly("text", "warnings", "typedProblems", "checksums");
     }
 
     @Test
