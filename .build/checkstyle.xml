@@ -1,12 +1,22 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN"
     "https://checkstyle.org/dtds/configuration_1_3.dtd">
-<!-- Only what no other tool checks: the size of files and of parameter lists, and missing Javadoc (docs/adr/0001). -->
+<!-- Only what no other tool checks: the size of files and of parameter lists, decisions by our own text, and missing Javadoc (docs/adr/0001). -->
 <module name="Checker">
   <!-- Matches a file with a 401st line of code. Comments, imports and blank lines do not count. -->
   <module name="RegexpMultiline">
     <property name="format" value="\A(?:(?:[ \t]*+(?:(?:/\*|\*|//|import )[^\n]*+)?\r?\n)*+[^\n]*+\n){401}+"/>
     <property name="message" value="The file has more than 400 lines of code. Split it by job."/>
+  </module>
+  <module name="RegexpMultiline">
+    <property name="id" value="ownText"/>
+    <property name="format" value="\b(?:describe|message|remedy|detail|reason|saw|why|summary|subject\(\)\s*\.text)\(\)\s*\.(?:startsWith|endsWith|contains|matches|indexOf|lastIndexOf|split)\("/>
+    <property name="message" value="This decides by our own text, which a rewording would change. Give the value a field instead."/>
+  </module>
+  <!-- The refusals of a client audit hold the messages of Kafka. AdminErrors only avoids printing a diagnosis twice. -->
+  <module name="SuppressionSingleFilter">
+    <property name="id" value="ownText"/>
+    <property name="files" value="[\\/](client[\\/]Refusals|AdminErrors)\.java"/>
   </module>
   <module name="SuppressionSingleFilter">
     <property name="checks" value="Javadoc|RecordComponentNumber"/>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.cluster;
 
+import io.quorate.internal.gap.StoredSubjects;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -109,7 +110,7 @@ public final class Clusters {
     }
 
     public static Gap gap(String subject) {
-        return new Gap(subject, Gap.Category.UNREACHABLE, "TimeoutException: no answer");
+        return new Gap(StoredSubjects.parse(subject), Gap.Category.UNREACHABLE, "TimeoutException: no answer");
     }
 
     /** The topic {@code ledger} is hidden. */

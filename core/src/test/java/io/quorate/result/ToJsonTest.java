@@ -160,7 +160,26 @@ class ToJsonTest {
         OperationResult result = ChangeResult.notMade(
                 "Not done: group \"ü\\: two\nlines", new Gap("group \"ü\\", Gap.Category.FAILED, "two\nlines"));
 
-        assertThat(parse(result.toJson())).isEqualTo(Map.of("success", false, "text", result.describe()));
+        assertThat(parse(result.toJson()))
+                .isEqualTo(Map.of(
+                        "success",
+                        false,
+                        "text",
+                        result.describe(),
+                        "changed",
+                        "NOTHING",
+                        "subject",
+                        "group \"ü\\",
+                        "unverified",
+                        List.of(),
+                        "typedProblems",
+                        List.of(Map.of(
+                                "kind",
+                                "FAILED",
+                                "subject",
+                                "group \"ü\\",
+                                "message",
+                                result.problems().getFirst().message()))));
     }
 
     @Test

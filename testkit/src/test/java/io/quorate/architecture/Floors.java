@@ -179,6 +179,16 @@ public final class Floors {
             .allowEmptyShould(true);
 
     @ArchTest
+    static final ArchRule ONLY_THE_READERS_OF_FILES_PARSE_SUBJECTS = noClasses()
+            .that()
+            .haveNameNotMatching(".*\\.(Stored[A-Za-z]+|RecordDeletionPlan)(\\$.*)?")
+            .should()
+            .dependOnClassesThat()
+            .haveSimpleName("StoredSubjects")
+            .because("a gap gets its typed subject where it is made, and stored text is parsed once")
+            .allowEmptyShould(true);
+
+    @ArchTest
     static final ArchRule ONLY_THE_POLLER_SLEEPS = noClasses()
             .that()
             .resideOutsideOfPackages(

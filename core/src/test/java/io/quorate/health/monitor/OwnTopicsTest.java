@@ -17,6 +17,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.health.ClusterHealth;
 import io.quorate.health.HealthPolicy;
 import io.quorate.health.TopicReadiness;
+import io.quorate.problem.Subject;
 import io.quorate.time.ManualTime;
 import java.time.Duration;
 import java.util.List;
@@ -90,8 +91,7 @@ class OwnTopicsTest {
 
         time.advance(Duration.ofDays(1));
         poll(UP, "min.insync.replicas is met");
-        source.fault = state -> state.topics(
-                Observed.of(Map.of(), List.of(late(Gap.topicSubject("orders").text()))));
+        source.fault = state -> state.topics(Observed.of(Map.of(), List.of(late(Gap.topicSubject("orders")))));
         poll(UNKNOWN, "could not be described");
         source.fault = state -> state;
         poll(UP, "min.insync.replicas is met");
@@ -102,8 +102,8 @@ class OwnTopicsTest {
     void sparingZooKeeperRepeatsAFailedReadAndNoticesALoweredMinIsr() {
         source.sparing = true;
         source.topics = List.of(topic("orders", partition(0, ALL, List.of(1))));
-        source.fault = state -> state.topicConfigs(Observed.of(
-                Map.of(), List.of(late(Gap.topicConfigsSubject("orders").text()))));
+        source.fault =
+                state -> state.topicConfigs(Observed.of(Map.of(), List.of(late(Gap.topicConfigsSubject("orders")))));
         poll(UNKNOWN, "min.insync.replicas is unknown");
         source.fault = state -> state;
         poll(DOWN, "below min.insync.replicas=2");
@@ -135,7 +135,7 @@ class OwnTopicsTest {
                 .count();
     }
 
-    private static Gap late(String subject) {
+    private static Gap late(Subject subject) {
         return new Gap(subject, Gap.Category.UNREACHABLE, "timed out");
     }
 

@@ -147,9 +147,11 @@ final class FaultyCalls {
             throw constructor.newInstance(gap(), error());
         }
         if (call.equals("claim")) {
-            var constructor = ClaimException.class.getDeclaredConstructor(String.class, List.class, Optional.class);
+            var constructor =
+                    ClaimException.class.getDeclaredConstructor(String.class, List.class, List.class, Optional.class);
             constructor.setAccessible(true);
-            throw constructor.newInstance("Could not claim: " + gap().cause(), List.of(), Optional.of(gap()));
+            throw constructor.newInstance(
+                    "Could not claim: " + gap().cause(), List.of(gap()), List.of(), Optional.of(gap()));
         }
         return switch (call) {
             case "answers", "acceptsNewLogin" -> false;

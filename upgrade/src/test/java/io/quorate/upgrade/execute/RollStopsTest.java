@@ -7,6 +7,9 @@ import io.quorate.claim.ClaimException;
 import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.journal.JournalSession;
 import io.quorate.upgrade.journal.UpgradeRecord;
@@ -19,7 +22,6 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.AbstractList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
@@ -167,8 +169,9 @@ class RollStopsTest {
 
     private UpgradeResult startWithClaimThatIsLostIf(BooleanSupplier isLost) throws ReflectiveOperationException {
         // A lease needs brokers. Without one, a claim asks only its parents for a loss, so their list reports it.
-        ClaimException loss =
-                construct(ClaimException.class, "Stopped, because the claim is lost.", List.of(), Optional.empty());
+        ClaimException loss = construct(
+                ClaimException.class,
+                Reason.of(Problem.Kind.CONFLICT, new Subject.Cluster(), "Stopped, because the claim is lost."));
         List<HeldClaim> parents = new AbstractList<>() {
             @Override
             public HeldClaim get(int index) {

@@ -5,6 +5,9 @@ import io.quorate.claim.ClaimException;
 import io.quorate.claim.Claims;
 import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.Claim;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -30,10 +33,13 @@ final class SimulatedClaims {
 
     private ClaimException refusal() {
         try {
-            var constructor = ClaimException.class.getDeclaredConstructor(String.class, List.class, Optional.class);
+            var constructor =
+                    ClaimException.class.getDeclaredConstructor(String.class, List.class, List.class, Optional.class);
             constructor.setAccessible(true);
+            String message = "Could not claim the nodes: the storage team holds " + nodesOfOtherTool + ".";
             return constructor.newInstance(
-                    "Could not claim the nodes: the storage team holds " + nodesOfOtherTool + ".",
+                    message,
+                    List.of(Reason.of(Problem.Kind.CONFLICT, new Subject.Cluster(), message)),
                     List.of(Claim.on(nodesOfOtherTool, "storage team", "new disks", Instant.MAX)),
                     Optional.empty());
         } catch (ReflectiveOperationException e) {

@@ -19,6 +19,7 @@ class ReleasedJsonKeysTest extends ReleasedJsonKeys {
                 ReleasedFile.of("2319528/upgrade-plan-3.9.json").path())) {
             return List.of(
                     UpgradePlanJson.read(in),
+                    new Subject.Topic("x"),
                     Reason.of(TopicAuthorizationException.class, new Subject.Topic("x"), "x"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
