@@ -10,6 +10,7 @@ import io.quorate.internal.text.Repeats;
 import io.quorate.problem.Finding;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.result.AbstractPlan;
 import io.quorate.result.Consent;
 import io.quorate.topic.PlanReport;
@@ -26,6 +27,7 @@ import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.logging.Level;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 
@@ -106,7 +108,7 @@ public final class AccessChanges extends AbstractPlan {
      * @param obstacle what keeps the plan from fixing it
      * @param reason why it is not fixed
      */
-    public record LeftOut(AccessDrift drift, Obstacle obstacle, Reason reason) {
+    public record LeftOut(AccessDrift drift, Obstacle obstacle, Reason reason) implements Problem {
         /** What keeps a plan from fixing a violation. */
         public enum Obstacle {
             /** Quorate has no fix for it. The reason is the remedy of the violation. */
@@ -132,7 +134,29 @@ public final class AccessChanges extends AbstractPlan {
             return new LeftOut(drift, Obstacle.NO_FIX, drift.toProblem().withMessage(drift.remedy()));
         }
 
-        private String text() {
+        @Override
+        public Kind kind() {
+            return reason.kind();
+        }
+
+        @Override
+        public Subject subject() {
+            return reason.subject();
+        }
+
+        @Override
+        public Optional<Class<? extends Throwable>> errorType() {
+            return reason.errorType();
+        }
+
+        /** {@return {@code WARNING}, because the rest of the plan can be applied} */
+        @Override
+        public Level level() {
+            return Level.WARNING;
+        }
+
+        @Override
+        public String message() {
             return "will not change " + drift.subject() + ": " + drift.describe() + " (" + reason.message() + ")";
         }
     }
@@ -232,7 +256,7 @@ public final class AccessChanges extends AbstractPlan {
         }
         List<String> lines =
                 new ArrayList<>(Repeats.same(steps, AccessChanges::resource, step -> "will " + text(step)));
-        lines.addAll(Repeats.same(leftOut, AccessChanges::leftOutName, LeftOut::text));
+        lines.addAll(Repeats.same(leftOut, AccessChanges::leftOutName, LeftOut::message));
         return String.join("\n", lines);
     }
 
@@ -293,10 +317,9 @@ public final class AccessChanges extends AbstractPlan {
 
     /** {@return a problem for each violation that is left out} Those that only the mode leaves out come last. */
     @Override
-    public List<Problem> problems() {
+    public List<LeftOut> problems() {
         return leftOut.stream()
                 .sorted(Comparator.comparing(left -> left.obstacle() == LeftOut.Obstacle.MODE))
-                .<Problem>map(left -> left.reason().withMessage(left.text()))
                 .toList();
     }
 

@@ -12,7 +12,9 @@ import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.internal.text.Repeats;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
+import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.result.AbstractPlan;
 import io.quorate.result.Consent;
 import io.quorate.topic.Risk;
@@ -21,9 +23,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.logging.Level;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
@@ -90,9 +94,47 @@ public final class ElectionPlan extends AbstractPlan {
         return leftOut;
     }
 
-    /** {@return mistakes in the request, such as an unknown partition; if there are any, nothing is elected} */
-    public List<Gap> problems() {
-        return problems;
+    /**
+     * {@return the mistakes in the request, such as an unknown partition, and then a warning for each partition that is
+     * {@linkplain #leftOut() left out}} After a mistake, the plan is not executable, and nothing is elected.
+     */
+    @Override
+    public List<Problem> problems() {
+        return Stream.<Problem>concat(problems.stream(), leftOut.stream().map(LeftOut::new))
+                .toList();
+    }
+
+    /** A partition that is left out. It is only a warning, because the other elections still run. */
+    private record LeftOut(Gap gap) implements Problem {
+        @Override
+        public Kind kind() {
+            return gap.kind();
+        }
+
+        @Override
+        public Subject subject() {
+            return gap.subject();
+        }
+
+        @Override
+        public Optional<Class<? extends Throwable>> errorType() {
+            return gap.errorType();
+        }
+
+        @Override
+        public Level level() {
+            return Level.WARNING;
+        }
+
+        @Override
+        public String message() {
+            return gap.describe();
+        }
+
+        @Override
+        public String toString() {
+            return message();
+        }
     }
 
     /** {@return {@link Risk#DATA_LOSS}, or {@link Risk#NONE} if nothing would be elected} */
@@ -147,12 +189,7 @@ public final class ElectionPlan extends AbstractPlan {
 
     @Override
     public List<Finding> findings() {
-        return Stream.<Finding>concat(
-                        problems.stream(),
-                        Finding.of(
-                                List.of(), leftOut.stream().map(Gap::describe).toList())
-                                .stream())
-                .toList();
+        return List.copyOf(problems());
     }
 
     /** {@return the committed offsets that could not be read, so that more groups may be affected than the plan shows} */

@@ -136,7 +136,7 @@ public final class Elections {
      * Runs the planned unclean elections. <b>Records that the new leader lacks are permanently lost</b>: the other replicas truncate their
      * logs when they return.
      *
-     * <p>Nothing is done if the plan has {@linkplain ElectionPlan#problems() problems}, if the plan is for another cluster, or if you have
+     * <p>Nothing is done if the plan is not {@linkplain ElectionPlan#isExecutable() executable}, if the plan is for another cluster, or if you have
      * not accepted data loss for every affected topic. A partition is {@linkplain ElectionPlan#leftOut() left out} and reported as a
      * failure if, at planning time, it had no online replica, or had an online replica that could lead without an unclean election.
      *

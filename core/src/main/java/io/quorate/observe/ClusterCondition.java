@@ -2,8 +2,8 @@
 package io.quorate.observe;
 
 import io.quorate.cluster.ClusterState;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A condition that you can wait for, and that can say why it is not met yet. */
 @FunctionalInterface
@@ -24,10 +24,8 @@ public interface ClusterCondition {
      * @return the combined condition
      */
     default ClusterCondition and(ClusterCondition other) {
-        return state -> {
-            List<String> missing = new ArrayList<>(missing(state));
-            missing.addAll(other.missing(state));
-            return missing;
-        };
+        return new TypedCondition(state -> Stream.of(this, other)
+                .flatMap(condition -> TypedCondition.problemsOf(condition, state).stream())
+                .toList());
     }
 }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.observe;
 
-import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.problem.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,14 +25,15 @@ public final class ClusterConditions {
      * @return the condition
      */
     public static ClusterCondition brokersOnline(Set<Integer> nodeIds) {
-        return state -> {
+        return new TypedCondition(state -> {
             Set<Integer> absent = new TreeSet<>(nodeIds);
             absent.removeAll(state.onlineBrokers());
             return absent.stream()
                     .map(id -> "broker " + id + " is "
                             + (state.broker(id).isPresent() ? "registered but fenced" : "not registered"))
+                    .map(TypedCondition::unmet)
                     .toList();
-        };
+        });
     }
 
     /**
@@ -45,14 +46,14 @@ public final class ClusterConditions {
      * @return the condition
      */
     public static ClusterCondition topicsExist(Set<String> names) {
-        return state -> {
-            List<String> missing = gaps(state.topics());
+        return new TypedCondition(state -> {
+            List<Problem> missing = gaps(state.topics());
             new TreeSet<>(names)
                     .stream()
                             .filter(name -> state.topic(name).isEmpty())
-                            .forEach(name -> missing.add("topic " + name + " was not found"));
+                            .forEach(name -> missing.add(TypedCondition.unmet("topic " + name + " was not found")));
             return missing;
-        };
+        });
     }
 
     /**
@@ -62,19 +63,19 @@ public final class ClusterConditions {
      * @return the condition
      */
     public static ClusterCondition everyIsrFull(Predicate<String> topics) {
-        return state -> {
-            List<String> missing = gaps(state.topics());
-            state.topicVisibility().gap(topics).ifPresent(gap -> missing.add(gap.describe()));
+        return new TypedCondition(state -> {
+            List<Problem> missing = gaps(state.topics());
+            state.topicVisibility().gap(topics).ifPresent(missing::add);
             for (Topic topic : state.topics().orElse(Map.of()).values()) {
                 if (topics.test(topic.name())) {
-                    topic.replicaGap().ifPresent(gap -> missing.add(gap.describe()));
+                    topic.replicaGap().ifPresent(missing::add);
                     topic.partitions().stream()
                             .filter(partition -> partition.isOffline() || !partition.isFullyInSync())
-                            .forEach(partition -> missing.add(outOfSync(topic, partition)));
+                            .forEach(partition -> missing.add(TypedCondition.unmet(outOfSync(topic, partition))));
                 }
             }
             return missing;
-        };
+        });
     }
 
     /**
@@ -84,35 +85,36 @@ public final class ClusterConditions {
      * @return the condition
      */
     public static ClusterCondition quorumVoters(Set<Integer> nodeIds) {
-        return state -> {
-            List<String> missing = gaps(state.quorum());
+        return new TypedCondition(state -> {
+            List<Problem> missing = gaps(state.quorum());
             state.quorum().value().ifPresent(quorum -> {
                 if (quorum.leadership().leaderId() < 0) {
-                    missing.add("the quorum has no leader");
+                    missing.add(TypedCondition.unmet("the quorum has no leader"));
                 }
                 new TreeSet<>(nodeIds)
                         .stream()
                                 .filter(id -> !quorum.isVoter(id))
-                                .forEach(id -> missing.add("node " + id + " is " + role(quorum, id)));
+                                .forEach(id ->
+                                        missing.add(TypedCondition.unmet("node " + id + " is " + role(quorum, id))));
             });
             return missing;
-        };
+        });
     }
 
     /** {@return a condition that holds when no partition is being reassigned} Needs {@link Section#REASSIGNMENTS}. */
     public static ClusterCondition noReassignment() {
-        return state -> {
-            List<String> missing = gaps(state.reassignments());
+        return new TypedCondition(state -> {
+            List<Problem> missing = gaps(state.reassignments());
             state.reassignments()
                     .orElse(List.of())
-                    .forEach(ongoing ->
-                            missing.add(ongoing.partition() + " is being reassigned to " + ongoing.target()));
+                    .forEach(ongoing -> missing.add(
+                            TypedCondition.unmet(ongoing.partition() + " is being reassigned to " + ongoing.target())));
             return missing;
-        };
+        });
     }
 
-    private static List<String> gaps(Observed<?> section) {
-        return new ArrayList<>(section.gaps().stream().map(Gap::describe).toList());
+    private static List<Problem> gaps(Observed<?> section) {
+        return new ArrayList<>(section.gaps());
     }
 
     private static String outOfSync(Topic topic, Partition partition) {

@@ -3,20 +3,17 @@ package io.quorate.observe;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cluster.ClusterState;
+import io.quorate.error.KafkaOperationException;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.poll.Poller;
+import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
-import io.quorate.problem.Reason;
-import io.quorate.problem.Subject;
 import io.quorate.time.Time;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Waits until a cluster meets a condition. The watch polls the cluster, and reports the unmet conditions if the timeout expires. If the
@@ -34,6 +31,7 @@ import java.util.stream.Stream;
  */
 public final class ClusterWatch {
     private static final Duration INTERVAL = Duration.ofMillis(200);
+    private static final int SHOWN_PROBLEMS = 10;
 
     private final Supplier<ClusterState> observer;
     private final Time time;
@@ -91,7 +89,7 @@ public final class ClusterWatch {
      * @param condition what to wait for
      * @param timeout how long to wait; the last poll may overrun this timeout by a small multiple of the observer's call timeout
      * @return the last state that met the condition
-     * @throws ConditionNotMetException after the timeout; it lists the unmet conditions
+     * @throws KafkaOperationException after the timeout; its problems say why the condition was not met at the last poll
      * @throws OperationInterruptedException if the thread is interrupted
      */
     @CanIgnoreReturnValue
@@ -106,13 +104,15 @@ public final class ClusterWatch {
         if (result.isMet()) {
             return result.last().state().orElseThrow();
         }
-        List<Problem> missing = result.last().missing();
-        throw new ConditionNotMetException(
-                timeout,
-                missing.isEmpty()
-                        ? List.of(unmet("the condition held for only " + result.metInARow() + " of " + polls
-                                + " consecutive polls"))
-                        : missing);
+        List<Problem> missing = result.last().missing().isEmpty()
+                ? List.of(TypedCondition.unmet(
+                        "the condition held for only " + result.metInARow() + " of " + polls + " consecutive polls"))
+                : result.last().missing();
+        throw new KafkaOperationException(
+                "Timed out after " + Text.duration(timeout) + " waiting for the cluster. "
+                        + Text.count(missing.size(), "unmet condition") + ": "
+                        + Text.clauses(missing.stream().map(Problem::message).toList(), SHOWN_PROBLEMS) + ".",
+                missing);
     }
 
     private record Poll(Optional<ClusterState> state, List<Problem> missing) {}
@@ -120,24 +120,9 @@ public final class ClusterWatch {
     private Poll poll(ClusterCondition condition) {
         try {
             ClusterState state = observer.get();
-            // A condition answers in sentences. If one is the description of a gap, the gap says why the condition is
-            // unmet.
-            Map<String, Problem> gaps = new HashMap<>();
-            Stream.of(state.brokers(), state.topics(), state.quorum(), state.reassignments())
-                    .flatMap(section -> section.gaps().stream())
-                    .forEach(gap -> gaps.put(gap.describe(), gap));
-            state.topicVisibility().gap().ifPresent(gap -> gaps.put(gap.describe(), gap));
-            return new Poll(
-                    Optional.of(state),
-                    condition.missing(state).stream()
-                            .map(sentence -> gaps.getOrDefault(sentence, unmet(sentence)))
-                            .toList());
+            return new Poll(Optional.of(state), TypedCondition.problemsOf(condition, state));
         } catch (ClusterObservationException e) {
             return new Poll(Optional.empty(), List.of(e.gap()));
         }
-    }
-
-    private static Problem unmet(String sentence) {
-        return Reason.of(Problem.Kind.FAILED, new Subject.Cluster(), sentence);
     }
 }

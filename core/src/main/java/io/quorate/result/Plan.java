@@ -32,7 +32,7 @@ public interface Plan extends HasProblems {
 
     /**
      * {@return why applying the plan would not do all that was asked} A plan that is not executable always has a problem. An executable
-     * plan of topics, access or a restore has one for each change that it leaves out. A consent that is passed to {@code apply} is no
+     * plan of topics, access, elections or a restore has one for each change that it leaves out. A consent that is passed to {@code apply} is no
      * problem of the plan; see {@link #requiredConsents()}.
      */
     @Override

@@ -16,6 +16,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.election.ElectionPlan.Choice;
 import io.quorate.internal.gap.StoredSubjects;
+import io.quorate.problem.Finding;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
 import java.io.IOException;
@@ -384,6 +385,11 @@ class UncleanPlanningTest {
     private static String leftOut(UncleanPlanning planning) {
         ElectionPlan plan = plan(planning, ORDERS);
         assertThat(plan.choices()).isEmpty();
+        assertThat(plan.isExecutable()).isTrue();
+        assertThat(plan.problems()).singleElement().satisfies(problem -> {
+            assertThat(problem.kind()).isEqualTo(plan.leftOut().getFirst().kind());
+            assertThat(problem.level()).isEqualTo(Finding.Level.WARNING);
+        });
         return plan.leftOut().getFirst().cause();
     }
 }

@@ -9,7 +9,11 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.error.KafkaOperationException;
 import io.quorate.error.OperationInterruptedException;
+import io.quorate.problem.Problem;
 import io.quorate.time.ManualTime;
 import io.quorate.time.Time;
 import java.time.Duration;
@@ -18,6 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
 
@@ -61,11 +66,11 @@ class ClusterWatchTest {
     void givesUpInTimeAndSaysWhatIsMissing() {
         ClusterWatch watch = watch(() -> healthy(1, 2));
 
-        assertThatExceptionOfType(ConditionNotMetException.class)
+        assertThatExceptionOfType(KafkaOperationException.class)
                 .isThrownBy(() -> watch.await(THREE_ONLINE, Duration.ofSeconds(1)))
                 .withMessage("Timed out after 1 s waiting for the cluster. 2 unmet conditions: broker 2 is not"
                         + " registered; broker 3 is not registered.")
-                .satisfies(e -> assertThat(e.missing()).hasSize(2));
+                .satisfies(e -> assertThat(e.problems()).hasSize(2));
         assertThat(time.now()).isEqualTo(NOW.plusSeconds(1));
     }
 
@@ -89,10 +94,27 @@ class ClusterWatchTest {
             throw new ClusterObservationException(gap("brokers"), new TimeoutException("no answer"));
         });
 
-        assertThatExceptionOfType(ConditionNotMetException.class)
+        assertThatExceptionOfType(KafkaOperationException.class)
                 .isThrownBy(() -> watch.await(THREE_ONLINE, Duration.ZERO))
-                .satisfies(e ->
-                        assertThat(e.missing()).containsExactly("brokers: UNREACHABLE (TimeoutException: no answer)"));
+                .satisfies(e -> assertThat(e.problems())
+                        .map(Problem::message)
+                        .containsExactly("brokers: UNREACHABLE (TimeoutException: no answer)"));
+    }
+
+    @Test
+    void keepsTheKindOfAFailedReadThroughACombinedCondition() {
+        Gap denied = new Gap("reassignments", Gap.Category.DENIED, "Missing ACL: DESCRIBE on the cluster");
+        ClusterWatch watch = watch(() -> healthy(1, 1).toBuilder()
+                .reassignments(Observed.unavailable(denied))
+                .build());
+        ClusterCondition own = _ -> List.of("my own condition");
+
+        assertThatExceptionOfType(KafkaOperationException.class)
+                .isThrownBy(() -> watch.await(own.and(ClusterConditions.noReassignment()), Duration.ZERO))
+                .withCauseInstanceOf(AuthorizationException.class)
+                .satisfies(e -> assertThat(e.problems())
+                        .map(Problem::kind)
+                        .containsExactly(Problem.Kind.FAILED, Problem.Kind.DENIED));
     }
 
     @Test
@@ -101,11 +123,11 @@ class ClusterWatchTest {
                 IntStream.rangeClosed(1, 11).mapToObj(i -> "thing " + i).toList();
         ClusterWatch watch = watch(() -> healthy(1, 1));
 
-        assertThatExceptionOfType(ConditionNotMetException.class)
+        assertThatExceptionOfType(KafkaOperationException.class)
                 .isThrownBy(() -> watch.await(state -> missing, Duration.ZERO))
                 .withMessageContaining("11 unmet conditions: thing 1; ")
                 .withMessageEndingWith("thing 10; and 1 more.")
-                .satisfies(e -> assertThat(e.missing()).isEqualTo(missing));
+                .satisfies(e -> assertThat(e.problems()).map(Problem::message).isEqualTo(missing));
     }
 
     @Test

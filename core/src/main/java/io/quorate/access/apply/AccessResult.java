@@ -94,7 +94,8 @@ public record AccessResult(
                 .filter(drift -> !seen.contains(drift))
                 .map(AccessDrift::toProblem)
                 .forEach(problems::add);
-        problems.addAll(changes.problems());
+        // What was only a warning in the plan is an error in a result that has failed because of it.
+        changes.problems().forEach(left -> problems.add(left.withMessage(left.message())));
         return problems.isEmpty()
                 ? after.violations().stream()
                         .<Problem>map(AccessDrift::toProblem)

@@ -6,6 +6,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.error.KafkaOperationException;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ClientContext;
@@ -16,7 +17,6 @@ import io.quorate.internal.connection.Diagnoses;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.ClusterWatch;
-import io.quorate.observe.ConditionNotMetException;
 import io.quorate.observe.Section;
 import io.quorate.time.Time;
 import java.time.Duration;
@@ -76,7 +76,7 @@ public final class BrokerProbe implements AutoCloseable {
      * broker. Call it once, and again after you add brokers.
      *
      * @return a human-readable summary of the changes
-     * @throws ProbeTopicException if the topic could not be created
+     * @throws KafkaOperationException if the topic could not be created
      * @throws OperationInterruptedException if the thread is interrupted
      */
     public synchronized String prepareTopic() {
@@ -196,7 +196,9 @@ public final class BrokerProbe implements AutoCloseable {
             // Brokers hear of a new topic one after the other.
             try {
                 return ClusterWatch.using(observer).await(state -> unmetTopicConditions(state, partitions), timeout);
-            } catch (ConditionNotMetException _) {
+            } catch (OperationInterruptedException e) {
+                throw e;
+            } catch (KafkaOperationException _) {
                 return observer.observe();
             }
         }

@@ -4,6 +4,7 @@ package io.quorate.health.probe;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
@@ -14,6 +15,7 @@ import io.quorate.internal.topic.ReplicationFactorEvidence;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -78,7 +80,11 @@ final class ProbeTopic {
             if (AdminErrors.classify(e) == AdminErrors.Kind.ALREADY_DONE) {
                 return "Topic " + name + " was just created by another client, or is still being deleted.";
             }
-            throw new ProbeTopicException(name, e);
+            Reason problem = AdminErrors.writeProblem(new Subject.Topic(name), e);
+            String message = "Could not create the probe topic " + name + ": "
+                    + e.getClass().getSimpleName() + ": " + e.getMessage()
+                    + ". The principal needs CREATE and DESCRIBE on the topic.";
+            throw new KafkaOperationException(message, List.of(problem.withMessage(message)), e);
         }
     }
 

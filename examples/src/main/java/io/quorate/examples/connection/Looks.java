@@ -2,9 +2,10 @@
 package io.quorate.examples.connection;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.error.KafkaOperationException;
+import io.quorate.error.OperationInterruptedException;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.ClusterWatch;
-import io.quorate.observe.ConditionNotMetException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
@@ -26,7 +27,9 @@ public final class Looks {
         try {
             return ClusterWatch.using(observer)
                     .await(state -> expected.test(state) ? List.of() : List.of("the expected state"), LONGEST);
-        } catch (ConditionNotMetException _) {
+        } catch (OperationInterruptedException e) {
+            throw e;
+        } catch (KafkaOperationException _) {
             return observer.observe();
         }
     }
