@@ -109,7 +109,9 @@ final class PreferredElection {
             // After a read without an answer, the partition stays pending. If its election was sent, it keeps the
             // reason that the outcome is unknown.
             if (gap.category() != Gap.Category.UNREACHABLE) {
-                fail(name, gap);
+                // A read that is denied, say, does not show what has become of an election that was sent.
+                boolean mayBeElected = sent.contains(name) && gap.category() != Gap.Category.VANISHED;
+                fail(name, mayBeElected ? ElectionReader.outcomeUnknown(gap.withMessage(gap.cause())) : gap);
             } else if (!sent.contains(name)) {
                 pending.put(name, gap);
             }

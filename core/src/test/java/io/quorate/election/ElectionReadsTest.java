@@ -5,17 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.health.bench.WireCluster;
+import io.quorate.result.OperationResult;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponsePartition;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic;
+import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.apache.kafka.common.message.ElectLeadersResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 class ElectionReadsTest {
@@ -39,6 +46,44 @@ class ElectionReadsTest {
 
             assertThat(plan.describe()).contains(OFFLINE);
             assertThat(read).containsExactly(OFFLINE);
+        }
+    }
+
+    @Test
+    void anAcceptedElectionWhoseOutcomeCannotBeReadMayHaveChangedTheLeader() throws IOException {
+        AtomicBoolean isElected = new AtomicBoolean();
+        try (WireCluster wire = new WireCluster(3, 1);
+                Admin admin = Admin.create(Map.of("bootstrap.servers", wire.bootstrapServers()))) {
+            wire.answerWith((_, request) -> {
+                if (request instanceof ElectLeadersRequestData) {
+                    isElected.set(true);
+                    var accepted = new ElectLeadersResponseData.ReplicaElectionResult()
+                            .setTopic(OFFLINE)
+                            .setPartitionResult(List.of(new ElectLeadersResponseData.PartitionResult()));
+                    var response = new ElectLeadersResponseData();
+                    response.replicaElectionResults().add(accepted);
+                    return Optional.of(response);
+                }
+                if (!(request instanceof DescribeTopicPartitionsRequestData asked)) {
+                    return Optional.empty();
+                }
+                DescribeTopicPartitionsResponseData response = describe(asked);
+                response.topics()
+                        .forEach(topic -> topic.setErrorCode(
+                                        (isElected.get() ? Errors.TOPIC_AUTHORIZATION_FAILED : Errors.NONE).code())
+                                .partitions()
+                                .getFirst()
+                                .setLeaderId(2)
+                                .setReplicaNodes(List.of(1, 2))
+                                .setIsrNodes(List.of(1, 2)));
+                return Optional.of(response);
+            });
+
+            ElectionResult result =
+                    Quorate.using(admin).elections().electPreferred(Set.of(new TopicPartition(OFFLINE, 0)));
+
+            assertThat(isElected).as(result.describe()).isTrue();
+            assertThat(result.changed()).isEqualTo(OperationResult.Changed.UNKNOWN);
         }
     }
 

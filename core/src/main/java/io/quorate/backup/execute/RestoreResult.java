@@ -105,6 +105,9 @@ public record RestoreResult(RestorePlan plan, List<StepResult> steps, List<Reaso
 
     @Override
     public Changed changed() {
+        if (steps.stream().anyMatch(step -> step.changed() == Changed.UNKNOWN)) {
+            return Changed.UNKNOWN;
+        }
         return Changed.of(
                 steps.stream().filter(StepResult.Done.class::isInstance).count(), problems());
     }

@@ -7,6 +7,10 @@ import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.result.OperationResult;
 import java.util.List;
+import org.apache.kafka.common.errors.OffsetMetadataTooLarge;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicIdException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** The result of one step of restoring a metadata backup to a cluster. */
 public sealed interface StepResult extends OperationResult {
@@ -70,6 +74,22 @@ public sealed interface StepResult extends OperationResult {
      * @param gap the error
      */
     record Failed(RestoreStep step, Gap gap) implements StepResult {
+        /** {@return what the step has changed} A coordinator that rejects one partition of a commit still accepts the others. */
+        @Override
+        public Changed changed() {
+            boolean mayBePartial = step instanceof RestoreStep.CommitOffsets commit
+                    && commit.commits().size() > 1
+                    && gap.errorType().filter(Failed::isOfOnePartition).isPresent();
+            return mayBePartial ? Changed.UNKNOWN : StepResult.super.changed();
+        }
+
+        private static boolean isOfOnePartition(Class<? extends Throwable> errorType) {
+            return errorType == TopicAuthorizationException.class
+                    || errorType == UnknownTopicOrPartitionException.class
+                    || errorType == UnknownTopicIdException.class
+                    || errorType == OffsetMetadataTooLarge.class;
+        }
+
         @Override
         public String describe() {
             return "failed: " + step.describe() + ": " + gap.category() + " (" + gap.cause() + ")";

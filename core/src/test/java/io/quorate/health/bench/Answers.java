@@ -32,6 +32,7 @@ final class Answers {
     private static final String CLUSTER = "simulated-cluster-id-1";
     private static final List<ApiKeys> KNOWN = List.of(
             ApiKeys.API_VERSIONS,
+            ApiKeys.ELECT_LEADERS,
             ApiKeys.METADATA,
             ApiKeys.DESCRIBE_CLUSTER,
             ApiKeys.DESCRIBE_QUORUM,
