@@ -18,7 +18,6 @@ import io.quorate.result.ChangeResult;
 import io.quorate.result.Consent;
 import io.quorate.result.Execution;
 import io.quorate.result.OperationResult;
-import io.quorate.result.OperationResult.Changed;
 import io.quorate.result.Plan;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.security.Security;
@@ -362,8 +361,10 @@ class OutcomesIT {
     }
 
     static int status(HasProblems outcome) {
-        if (outcome instanceof OperationResult result && !result.isSuccess() && result.changed() != Changed.NOTHING) {
-            return result.changed() == Changed.UNKNOWN ? 504 : 207;
+        if (outcome instanceof OperationResult result
+                && !result.isSuccess()
+                && result.changed() != OperationResult.Changed.NOTHING) {
+            return result.changed() == OperationResult.Changed.UNKNOWN ? 504 : 207;
         }
         if (outcome.problems().isEmpty()) {
             return 200;

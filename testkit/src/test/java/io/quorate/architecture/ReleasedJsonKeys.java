@@ -170,6 +170,9 @@ public abstract class ReleasedJsonKeys {
         if (type instanceof WildcardType wildcard) {
             return make(wildcard.getUpperBounds()[0], variables);
         }
+        if (type instanceof ParameterizedType generic && generic.getRawType() == Class.class) {
+            return IllegalStateException.class;
+        }
         if (type instanceof ParameterizedType generic) {
             return generic((Class<?>) generic.getRawType(), makeAll(generic.getActualTypeArguments(), variables));
         }
@@ -218,7 +221,10 @@ public abstract class ReleasedJsonKeys {
 
     private Object construct(Class<?> type, List<Object> arguments) throws ReflectiveOperationException {
         if (type.isSealed() && Modifier.isAbstract(type.getModifiers())) {
-            Class<?> subtype = pick(type.getPermittedSubclasses());
+            Class<?> subtype = pick(Stream.of(type.getPermittedSubclasses())
+                    // A subtype that contains its own supertype would never end.
+                    .filter(one -> Stream.of(one.getDeclaredFields()).noneMatch(field -> field.getType() == type))
+                    .toArray(Class<?>[]::new));
             return arguments.isEmpty() ? make(subtype, Map.of()) : construct(subtype, arguments);
         }
         Map<Type, Object> variables = new HashMap<>();
