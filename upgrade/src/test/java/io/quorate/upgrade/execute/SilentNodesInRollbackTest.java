@@ -4,6 +4,7 @@ package io.quorate.upgrade.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.result.OperationResult;
 import io.quorate.upgrade.journal.FileUpgradeJournal;
 import io.quorate.upgrade.journal.JournalOwnershipException;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -48,6 +49,18 @@ class SilentNodesInRollbackTest {
 
         assertRolledBack(simulation, simulation.rollBack(plan));
         assertThat(simulation.cluster().rounds.subList(0, 2)).containsExactly(Set.of(2), Set.of(5));
+    }
+
+    @Test
+    void aRollbackWaitsForTheLoginIfEveryBrokerRefusesIt() {
+        Simulation simulation = Simulation.withDedicatedControllers(3, SimulatedCluster.Weather.CALM);
+        UpgradePlan plan = upgrade(simulation);
+        silence(simulation, 1, 2, 3);
+
+        UpgradeResult result = simulation.rollBack(plan);
+
+        assertThat(result.describe()).contains("BLOCKED", "The login failed for 5 min");
+        assertThat(simulation.cluster().rounds).isEmpty();
     }
 
     @Test
@@ -137,6 +150,7 @@ class SilentNodesInRollbackTest {
         assertThat(result.describe())
                 .contains("BLOCKED", "nodes 1 and 3: have the run's change")
                 .doesNotContain("decommission", "gone for good");
+        assertThat(result.changed()).isEqualTo(OperationResult.Changed.NOTHING);
         assertThat(simulation.cluster().rounds).isEmpty();
 
         simulation.cluster().node(1).running = false;

@@ -432,10 +432,20 @@ final class SimulatedCluster implements PartialGateway, Time {
 
     @Override
     public Optional<Problem> loginFailure(int brokerId, Duration limit) {
-        // A run waits out a problem of the kind LOGIN_FAILED. This simulation does not model that wait.
         return node(brokerId).refusesLogins()
-                ? Optional.of(Reason.of(Problem.Kind.FAILED, new Subject.Broker(brokerId), "SSL handshake failed"))
+                ? Optional.of(
+                        Reason.of(Problem.Kind.LOGIN_FAILED, new Subject.Broker(brokerId), "SSL handshake failed"))
                 : Optional.empty();
+    }
+
+    @Override
+    public boolean acceptsNewLogin(int brokerId) {
+        return answers(brokerId);
+    }
+
+    @Override
+    public boolean refusesNewLogin(int brokerId) {
+        return node(brokerId).refusesLogins();
     }
 
     @Override
