@@ -89,7 +89,8 @@ public final class RunEffects {
     private static boolean isRefusal(Throwable failure) {
         return failure instanceof FencedException
                 || (failure instanceof ApiException
-                        && AdminErrors.classify(failure) != AdminErrors.Kind.OUTCOME_UNKNOWN);
+                        && AdminErrors.classify(failure) != AdminErrors.Kind.OUTCOME_UNKNOWN
+                        && !AdminErrors.isUnknownServerError(failure));
     }
 
     /** Makes a change that goes through neither the lifecycle nor the gateway, such as a write to ZooKeeper. */
