@@ -7,7 +7,9 @@ import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
 import io.quorate.internal.text.ReadableTimes;
 import io.quorate.problem.Finding;
+import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.result.AbstractPlan;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.migration.state.MigrationPhase;
@@ -18,10 +20,12 @@ import io.quorate.upgrade.plan.internal.SafetyFacts;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The plan for migrating a cluster from ZooKeeper to KRaft, and for rolling back before finalization. Immutable; planning changes nothing.
@@ -115,16 +119,27 @@ public final class MigrationPlan extends AbstractPlan {
 
     @Override
     public List<Finding> findings() {
-        return preflight.findings().stream()
-                .filter(found -> found.level() != Finding.Level.INFO)
-                .map(Finding.class::cast)
+        return Stream.<Finding>concat(
+                        finalized().stream(),
+                        preflight.findings().stream().filter(found -> found.level() != Finding.Level.INFO))
                 .toList();
     }
 
-    /** {@return the findings that block this plan} A migration that can no longer be rolled back has nothing to start, but no problem. */
+    /** {@return the findings that block this plan} For a migration that is finalized, one says that nothing is left to start. */
     @Override
-    public List<PreflightFinding> problems() {
-        return preflight.blocking();
+    public List<Problem> problems() {
+        return Stream.<Problem>concat(finalized().stream(), preflight.blocking().stream())
+                .toList();
+    }
+
+    private Optional<Reason> finalized() {
+        return survey.signs()
+                .phase()
+                .filter(phase -> !phase.canRollBack())
+                .map(_ -> Reason.of(
+                        Problem.Kind.UNSAFE,
+                        new Subject.Cluster(),
+                        "The migration is finalized and cannot be rolled back."));
     }
 
     /** {@return what the checks could not read, as far as that does not block this plan} */

@@ -17,6 +17,7 @@ import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.problem.Problem;
 import io.quorate.result.PlanChangedException;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.HostLimits;
@@ -93,6 +94,18 @@ class MigrationPlanTest {
         request.controllerSetting(interval, "5000");
         assertThat(plan().settings().controller(11).set()).containsEntry(interval, "5000");
         assertThat(plan().settings().finalized().unset()).doesNotContain(interval);
+    }
+
+    @Test
+    void aFinalizedMigrationSaysWhyItIsNotExecutable() {
+        mode = BrokerMode.KRAFT;
+        controllers = Map.of(11, false, 12, false, 13, false);
+
+        assertThat(plan().isExecutable()).isFalse();
+        assertThat(plan().problems())
+                .map(Problem::message)
+                .containsExactly("The migration is finalized and cannot be rolled back.");
+        assertThat(plan().findings()).containsAll(plan().problems());
     }
 
     /** A run takes nothing from the ticket of a migration, so only its facts can mislead. */
