@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Observed;
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.UpgradePlan;
@@ -398,6 +399,19 @@ class FollowerCheckTest {
         simulation.rollBack(plan).requireSuccess();
 
         assertThat(cluster.violations).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 3", "true, 0"})
+    void followersAreUnverifiedOnlyOnAnIdleCluster(boolean hasTraffic, int count) {
+        isWriting = () -> hasTraffic;
+
+        assertThat(successful(simulation.start(plainRestart())).unverified())
+                .filteredOn(
+                        problem -> problem.message().startsWith("Not verified that followers can fetch from broker"))
+                .map(Problem::subject)
+                .doesNotHaveDuplicates()
+                .hasSize(count);
     }
 
     @Test

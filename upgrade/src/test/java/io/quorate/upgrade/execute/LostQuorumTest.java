@@ -11,6 +11,8 @@ import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.run.ClusterGateway;
 import io.quorate.upgrade.internal.run.ListenerCertificate;
 import io.quorate.upgrade.journal.JournalSession;
@@ -547,9 +549,15 @@ class LostQuorumTest {
         scene.set("listener.security.protocol.map", "CONTROLLER:" + protocol);
         scene.reportsEndpoints = false;
 
-        assertThat(successful(scene.start("renewed")).warnings())
+        UpgradeResult result = successful(scene.start("renewed"));
+
+        assertThat(result.warnings())
                 .filteredOn(warning -> warning.contains("were not checked"))
                 .hasSize(count);
+        assertThat(result.unverified())
+                .filteredOn(problem -> problem.subject().equals(new Subject.Other("certificates of the controllers")))
+                .hasSize(count)
+                .allMatch(problem -> problem.kind() == Problem.Kind.UNSUPPORTED);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.quorate.problem.Problem;
 import io.quorate.upgrade.internal.migration.MigrationAccess;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.journal.UpgradeJournal;
@@ -13,6 +14,7 @@ import io.quorate.upgrade.lifecycle.ZooKeeperNodes.Place;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.migration.state.MigrationSigns;
 import io.quorate.upgrade.progress.RunProblem;
+import io.quorate.upgrade.progress.UpgradeResult;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -209,9 +211,15 @@ class MigrationFailbackTest {
         operator.run(Mode.ROLL, Outcome.ROLLED);
         hosts.storageVersion = node -> Optional.empty();
 
-        assertThat(operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK).warnings())
+        UpgradeResult result = operator.run(Mode.ROLL_BACK, Outcome.ROLLED_BACK);
+
+        assertThat(result.warnings())
                 .filteredOn(warning -> warning.contains("Could not check the storage of brokers [1, 2, 3]"))
                 .hasSize(1);
+        assertThat(result.unverified())
+                .filteredOn(problem -> problem.message().contains("Could not check the storage of brokers [1, 2, 3]"))
+                .map(Problem::kind)
+                .containsExactly(Problem.Kind.UNSUPPORTED);
     }
 
     private void restartByHand(int node, Map<String, String> file) {

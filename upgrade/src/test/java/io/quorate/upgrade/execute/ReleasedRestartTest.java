@@ -26,6 +26,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -102,6 +103,24 @@ class ReleasedRestartTest {
                         line -> assertThat(line)
                                 .startsWith("- This run restarted no other node.")
                                 .endsWith("rollBack(plan)."));
+    }
+
+    /** No released journal was abandoned, so the test appends the record with which releases did that. */
+    @Test
+    void aRunThatAReleaseHasAbandonedIsNotAborted() throws IOException {
+        UpgradeJournal released = open("upgrade-journal-ended");
+        try (JournalSession session = released.open(SimulatedCluster.ID)) {
+            session.append(new UpgradeRecord(
+                    Instant.EPOCH,
+                    UpgradeRecord.Kind.ENDED,
+                    Map.of("outcome", "ABORTED", "why", "enough", "abandoned", "true")));
+        }
+
+        UpgradeStatus status =
+                simulation.with(released).coordinator().build().status().orElseThrow();
+
+        assertThat(status.outcome()).contains(Outcome.ABANDONED);
+        assertThat(status.describe()).contains("enough");
     }
 
     /** Only the journal knows that the broker "admitted" the run before, and that its previous value may be "resolved". */

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.problem.Problem;
+import io.quorate.result.OperationResult;
 import io.quorate.upgrade.lifecycle.BrokerLifecycle;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.LifecycleException;
@@ -125,6 +127,16 @@ class RestoredFileTest {
         assertRolledBack("720");
     }
 
+    @Test
+    void aStopThatFailsMayHaveChangedTheNode() {
+        UpgradeResult result = rollBackWith("stop", (hosts, method, arguments) -> {
+            throw new LifecycleException(1, "The command timed out.", null);
+        });
+
+        assertThat(result.describe()).contains("BLOCKED", "timed out");
+        assertThat(result.changed()).isEqualTo(OperationResult.Changed.UNKNOWN);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {2, 1000})
     void aFailedReadIsRepeatedAndThenWarnedOfOncePerNode(int failures) {
@@ -138,6 +150,10 @@ class RestoredFileTest {
         assertThat(result.warnings())
                 .filteredOn(text -> text.startsWith("Not verified what"))
                 .hasSize(failures == 2 ? 0 : 3);
+        assertThat(result.unverified())
+                .filteredOn(problem -> problem.subject().text().startsWith("next start"))
+                .hasSize(failures == 2 ? 0 : 3)
+                .allMatch(problem -> problem.kind() == Problem.Kind.FAILED);
         assertRolledBack("720");
     }
 
