@@ -12,8 +12,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
-import org.apache.kafka.common.errors.RebalanceInProgressException;
-import org.apache.kafka.common.errors.UnknownMemberIdException;
 
 /**
  * A reason why an offset reset was refused or failed.
@@ -98,12 +96,8 @@ public record ResetProblem(Category category, Reason reason) implements Problem 
     }
 
     static ResetProblem notWritten(TopicPartition partition, KafkaException error) {
-        Reason reason = AdminErrors.writeProblem(new Subject.Partition(partition), error);
-        // A coordinator answers so if a consumer has joined since the group was checked.
-        Throwable answer = AdminErrors.unwrap(error);
-        boolean hasMembers =
-                answer instanceof UnknownMemberIdException || answer instanceof RebalanceInProgressException;
-        return new ResetProblem(Category.NOT_WRITTEN, hasMembers ? reason.withKind(Kind.CONFLICT) : reason);
+        return new ResetProblem(
+                Category.NOT_WRITTEN, AdminErrors.commitProblem(new Subject.Partition(partition), error));
     }
 
     /** {@return one human-readable line} */

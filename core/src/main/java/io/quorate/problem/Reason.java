@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import javax.security.auth.login.LoginException;
 import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 
 /**
@@ -90,7 +89,8 @@ public record Reason(Kind kind, Subject subject, String message, Optional<Class<
         // A client whose login module gets no token or ticket cannot even be created, so Kafka has no API error for
         // that.
         if (chain.stream()
-                .anyMatch(link -> link instanceof AuthenticationException || link instanceof LoginException)) {
+                .anyMatch(link ->
+                        ErrorKinds.of(link.getClass()) == Kind.LOGIN_FAILED || link instanceof LoginException)) {
             return known.filter(reason -> reason.errorType.isPresent())
                     .orElseGet(() -> of(SaslAuthenticationException.class, subject, message))
                     .withKind(Kind.LOGIN_FAILED);

@@ -215,9 +215,10 @@ public final class ClusterRestore {
     /** A validation without a response has changed nothing, but a write may have. */
     private static Gap failure(RestoreStep step, KafkaException error, WriteMode mode) {
         Gap gap = AdminErrors.gap(step.subject(), error);
-        Problem.Kind kind = mode == WriteMode.APPLY
-                ? AdminErrors.writeProblem(step.subject(), error).kind()
-                : gap.kind();
+        Reason ofWrite = step instanceof RestoreStep.CommitOffsets
+                ? AdminErrors.commitProblem(step.subject(), error)
+                : AdminErrors.writeProblem(step.subject(), error);
+        Problem.Kind kind = mode == WriteMode.APPLY ? ofWrite.kind() : gap.kind();
         return new Gap(gap.category(), gap.reason().withKind(kind), gap.diagnosis(), gap.needsNewerClient());
     }
 

@@ -30,6 +30,7 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.NetworkException;
 import org.apache.kafka.common.errors.NoReassignmentInProgressException;
+import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
@@ -38,6 +39,7 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -236,6 +238,15 @@ public final class AdminErrors {
     public static Reason writeProblem(Subject subject, Throwable error) {
         Reason problem = problem(subject, error);
         return classify(error) == Kind.OUTCOME_UNKNOWN ? problem.withKind(Problem.Kind.OUTCOME_UNKNOWN) : problem;
+    }
+
+    /** Like {@link #writeProblem}, for a commit. A coordinator rejects it as from an unknown member if a consumer has joined the group. */
+    public static Reason commitProblem(Subject subject, Throwable error) {
+        Reason problem = writeProblem(subject, error);
+        Throwable answer = unwrap(error);
+        boolean hasMembers =
+                answer instanceof UnknownMemberIdException || answer instanceof RebalanceInProgressException;
+        return hasMembers ? problem.withKind(Problem.Kind.CONFLICT) : problem;
     }
 
     /** The gap that an error leaves. */

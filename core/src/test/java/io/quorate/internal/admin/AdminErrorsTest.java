@@ -18,6 +18,7 @@ import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -135,6 +136,17 @@ class AdminErrorsTest {
         assertThat(AdminErrors.gap(cluster, new TimeoutException("late")).kind())
                 .isEqualTo(Problem.Kind.UNREACHABLE);
         assertThat(AdminErrors.writeGap(cluster, new TimeoutException("late")).kind())
+                .isEqualTo(Problem.Kind.OUTCOME_UNKNOWN);
+    }
+
+    @Test
+    void aCommitThatMeetsAMemberIsAConflict() {
+        Subject group = new Subject.Group("billing");
+
+        assertThat(AdminErrors.commitProblem(group, new UnknownMemberIdException())
+                        .kind())
+                .isEqualTo(Problem.Kind.CONFLICT);
+        assertThat(AdminErrors.commitProblem(group, new TimeoutException()).kind())
                 .isEqualTo(Problem.Kind.OUTCOME_UNKNOWN);
     }
 }
