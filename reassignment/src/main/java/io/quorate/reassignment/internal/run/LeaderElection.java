@@ -73,7 +73,7 @@ public record LeaderElection(
                                 () -> due.add(name));
             }
             Map<TopicPartition, KafkaException> errors = PreferredLeaders.electOneRound(
-                    due, round -> writes.record(round.size(), gateway.electPreferredLeaders(round)));
+                    due, round -> writes.record(round.size(), () -> gateway.electPreferredLeaders(round)));
             errors.values().forEach(CallErrors::throwIfFatal);
             for (TopicPartition name : due) {
                 KafkaException error = errors.get(name);

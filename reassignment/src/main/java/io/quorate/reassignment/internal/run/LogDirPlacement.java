@@ -329,7 +329,7 @@ public final class LogDirPlacement {
                 ? Map.of()
                 : context.reporter()
                         .writes()
-                        .record(toRequest.size(), context.gateway().moveLogDirs(toRequest));
+                        .record(toRequest.size(), () -> context.gateway().moveLogDirs(toRequest));
         context.control().setCopying(isCopying());
         // A request also cancels a copy of its replica to another log dir.
         var copying = running.stream().map(LogDirPlacement::replica).collect(Collectors.toSet());

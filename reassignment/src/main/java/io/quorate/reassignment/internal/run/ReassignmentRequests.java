@@ -201,7 +201,7 @@ public final class ReassignmentRequests {
         Map<TopicPartition, KafkaException> refused = new HashMap<>();
         requests.forEach((change, targets) -> refused.putAll(context.reporter()
                 .writes()
-                .record(targets.size(), context.gateway().reassign(targets, change))));
+                .record(targets.size(), () -> context.gateway().reassign(targets, change))));
         steps.stream()
                 .map(PartitionMove::partition)
                 .filter(partition -> !refused.containsKey(partition))

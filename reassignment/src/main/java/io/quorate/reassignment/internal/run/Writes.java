@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.run;
 
+import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.problem.Subject;
 import io.quorate.result.OperationResult;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -16,8 +18,9 @@ public final class Writes {
     private boolean hasAccepted;
     private boolean hasUnconfirmed;
 
-    /** Records a request with {@code sent} parts, and returns its errors. */
-    public <K> Map<K, KafkaException> record(int sent, Map<K, KafkaException> errors) {
+    /** Sends a request with {@code sent} parts, and returns its errors. */
+    public <K> Map<K, KafkaException> record(int sent, Supplier<Map<K, KafkaException>> request) {
+        Map<K, KafkaException> errors = send(request);
         hasAccepted |= sent > errors.size();
         hasUnconfirmed |= errors.values().stream().anyMatch(Writes::mayBeApplied);
         return errors;
@@ -25,11 +28,21 @@ public final class Writes {
 
     /** Makes a write that throws if it fails. */
     public void run(Runnable write) {
-        try {
+        var _ = record(1, () -> {
             write.run();
-            hasAccepted = true;
+            return Map.of();
+        });
+    }
+
+    private <T> T send(Supplier<T> request) {
+        try {
+            return request.get();
         } catch (KafkaException e) {
             hasUnconfirmed |= mayBeApplied(e);
+            throw e;
+        } catch (OperationInterruptedException e) {
+            // The request was sent, and only the wait for its response has ended.
+            hasUnconfirmed = true;
             throw e;
         }
     }
