@@ -37,6 +37,11 @@ public enum Risk {
      * key's new records from its old ones.
      */
     DATA_LOSS("may delete records that are currently retained"),
+    /**
+     * A consumer group may skip records that the topic keeps, because it gets no valid offset in a partition that is created or whose start
+     * moves. With Kafka's default of {@code auto.offset.reset=latest}, it then jumps to the end. One consent covers all groups of the topic.
+     */
+    SKIPPED_RECORDS("may make consumer groups skip records"),
     /** Fewer failures are tolerated after the change. */
     DURABILITY("leaves acknowledged records on fewer replicas"),
     /** Writes that are currently accepted may be rejected. */
@@ -69,7 +74,7 @@ public enum Risk {
     /** {@return whether a {@link TopicConsent} can allow a change with this risk} To accept {@link #HEAVY}, use {@link Mode#REASSIGN}. */
     public boolean canBeConsentedTo() {
         return switch (this) {
-            case ORDERING, DATA_LOSS, DURABILITY, AVAILABILITY, PRODUCER_BREAK, UNKNOWN_OWNER -> true;
+            case ORDERING, DATA_LOSS, SKIPPED_RECORDS, DURABILITY, AVAILABILITY, PRODUCER_BREAK, UNKNOWN_OWNER -> true;
             case NONE, SAFE, HEAVY, IDENTITY, IMPOSSIBLE -> false;
         };
     }

@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.quorate.internal.position;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
+import io.quorate.group.ConsumerGroup;
+import io.quorate.group.ConsumerGroups;
+import io.quorate.group.GroupPhase;
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.GroupCalls;
+import io.quorate.internal.admin.ListingVisibility;
+import io.quorate.internal.admin.Replies;
+import io.quorate.internal.client.ClientFeature;
+import io.quorate.internal.topic.GroupStanding;
+import io.quorate.problem.Subject;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.common.acl.AclOperation;
+
+/**
+ * Finds the visible groups that read some topics, and whether each can be moved, for the plans that create partitions or delete records. It
+ * asks the brokers what the principal may do, which needs only DESCRIBE. If they do not say, the group counts as one that can be moved.
+ */
+public final class GroupStandings {
+    private GroupStandings() {}
+
+    /**
+     * Returns the standings by topic and then by group id, with an entry for every given topic. A group reads a topic if it has a commit in
+     * it, or a member to which it is assigned. The gaps say which groups may be missing.
+     */
+    public static Observed<Map<String, SortedMap<String, GroupStanding>>> read(
+            AdminCalls calls, Collection<String> topics) {
+        if (topics.isEmpty()) {
+            return Observed.present(Map.of());
+        }
+        Observed<Map<String, ConsumerGroup>> groups = observeGroups(calls, topics);
+        return Observed.of(of(calls, topics, groups.orElse(Map.of()).values()), gapsThatMayHideReaders(groups));
+    }
+
+    /** Kafka cannot look up groups by topic, so the members and commits of all groups are read. Only readers get their lag. */
+    public static Observed<Map<String, ConsumerGroup>> observeGroups(AdminCalls calls, Collection<String> topics) {
+        return ConsumerGroups.builder(calls.admin())
+                .callTimeout(calls.callTimeout())
+                .everyType()
+                .lagOfReaders(Set.copyOf(topics))
+                .build()
+                .observe();
+    }
+
+    /** Drops the gaps about hidden or unreadable topics: the caller has described its own topics, so these gaps concern others. */
+    public static List<Gap> gapsThatMayHideReaders(Observed<Map<String, ConsumerGroup>> groups) {
+        return groups.gaps().stream()
+                .filter(gap -> !ListingVisibility.isHiddenCommitsGap(gap) && !(gap.subject() instanceof Subject.Topic))
+                .toList();
+    }
+
+    public static boolean reads(ConsumerGroup group, String topic) {
+        return group.lagByTopic().containsKey(topic)
+                || group.assignedTopics().orElse(Set.of()).contains(topic);
+    }
+
+    /** Like {@link #read}, for a caller that has the groups from {@link #observeGroups}. Sends no request unless a reader is stopped. */
+    public static Map<String, SortedMap<String, GroupStanding>> of(
+            AdminCalls calls, Collection<String> topics, Collection<ConsumerGroup> groups) {
+        Map<String, SortedMap<String, GroupStanding>> standings = new TreeMap<>();
+        topics.forEach(topic -> standings.put(topic, new TreeMap<>()));
+        Map<String, Set<String>> topicsByGroup = new TreeMap<>();
+        for (ConsumerGroup group : groups) {
+            Set<String> read = new HashSet<>(group.lagByTopic().keySet());
+            read.addAll(group.assignedTopics().orElse(Set.of()));
+            read.retainAll(standings.keySet());
+            topicsByGroup.put(group.groupId(), read);
+        }
+        List<ConsumerGroup> readers = groups.stream()
+                .filter(group ->
+                        !topicsByGroup.getOrDefault(group.groupId(), Set.of()).isEmpty())
+                .toList();
+        List<ConsumerGroup> stopped = readers.stream()
+                .filter(group -> !isOfType(group, "SHARE") && isStopped(group))
+                .toList();
+        Map<String, GroupStanding> ofStopped = readStandingsOfStoppedGroups(calls, stopped);
+        Set<String> deniedTopics = stopped.isEmpty()
+                ? Set.of()
+                : namesWithoutRead(calls.topics()
+                        .readAuthorizedOperations(stopped.stream()
+                                .flatMap(group -> topicsByGroup.getOrDefault(group.groupId(), Set.of()).stream())
+                                .collect(Collectors.toSet())));
+        for (ConsumerGroup group : readers) {
+            GroupStanding standing = ofStopped.getOrDefault(
+                    group.groupId(), isOfType(group, "SHARE") ? GroupStanding.SHARE_GROUP : GroupStanding.MEMBERS);
+            for (String topic : topicsByGroup.getOrDefault(group.groupId(), Set.of())) {
+                requireNonNull(standings.get(topic))
+                        .put(
+                                group.groupId(),
+                                standing.canBeMoved() && deniedTopics.contains(topic)
+                                        ? GroupStanding.NO_READ_ON_TOPIC
+                                        : standing);
+            }
+        }
+        return standings;
+    }
+
+    /** The type is compared by name, because old Kafka clients lack the constants for share groups and Streams groups. */
+    private static boolean isOfType(ConsumerGroup group, String type) {
+        return group.type().name().equals(type);
+    }
+
+    private static boolean isStopped(ConsumerGroup group) {
+        return group.phase() == GroupPhase.EMPTY
+                || group.phase() == GroupPhase.DEAD
+                || (group.phase() == GroupPhase.UNKNOWN && group.members().orElse(1) == 0);
+    }
+
+    /**
+     * A commit for an unknown group creates a classic group without a protocol type, whichever protocol its consumer is set to. The first
+     * member gives the group a protocol type or another group type, which it keeps when it is empty again.
+     */
+    private static Map<String, GroupStanding> readStandingsOfStoppedGroups(
+            AdminCalls calls, List<ConsumerGroup> groups) {
+        Map<String, GroupStanding> standings = new TreeMap<>();
+        if (groups.isEmpty()) {
+            return standings;
+        }
+        GroupCalls groupCalls = calls.groups()
+                .batchedIfSupported(groups.stream().map(ConsumerGroup::type).toList());
+        List<String> streams = groups.stream()
+                .filter(group -> isOfType(group, "STREAMS"))
+                .map(ConsumerGroup::groupId)
+                .toList();
+        List<String> others = groups.stream()
+                .filter(group -> !isOfType(group, "STREAMS"))
+                .map(ConsumerGroup::groupId)
+                .toList();
+        Map<String, Boolean> lacksProtocolType = groupCalls
+                .describeConsumerGroups(others, ConsumerGroupDescription::isSimpleConsumerGroup)
+                .observed(Subject.Group::new)
+                .orElse(Map.of());
+        streams.forEach(id -> standings.put(id, GroupStanding.STOPPED));
+        // Without an answer, the group gets the standing that promises less.
+        others.forEach(id -> standings.put(
+                id,
+                lacksProtocolType.getOrDefault(id, true) ? GroupStanding.NEVER_HAD_MEMBERS : GroupStanding.STOPPED));
+        Set<String> denied = namesWithoutRead(groupCalls.readAuthorizedOperations(others));
+        if (!streams.isEmpty() && ClientFeature.STREAMS_GROUPS.isAvailable()) {
+            denied.addAll(namesWithoutRead(groupCalls.readAuthorizedOperationsOfStreamsGroups(streams)));
+        }
+        denied.forEach(id -> standings.put(id, GroupStanding.NO_READ_ON_GROUP));
+        return standings;
+    }
+
+    private static Set<String> namesWithoutRead(Replies<String, Set<AclOperation>> replies) {
+        Set<String> denied = new HashSet<>();
+        replies.observed(Subject.Other::new).orElse(Map.of()).forEach((name, allowed) -> {
+            // A principal that could ask has DESCRIBE, so an empty set means that the cluster does not report it.
+            if (!allowed.isEmpty() && !allowed.contains(AclOperation.READ) && !allowed.contains(AclOperation.ALL)) {
+                denied.add(name);
+            }
+        });
+        return denied;
+    }
+}
