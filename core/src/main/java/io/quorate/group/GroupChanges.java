@@ -96,7 +96,8 @@ public final class GroupChanges {
      *
      * <p>The plan is refused if the group does not exist or has members, if the request selects nothing, if something that the plan needs
      * is unreadable, or if the target is a time and a partition's records have no timestamps. An offline partition does not stop an
-     * export of a consumer group with {@link ResetTarget.Current}.
+     * export of a consumer group with {@link ResetTarget.Current}. A reset by time that moves the group forward past records whose age
+     * could not be checked needs {@link ResetRequest.Builder#allowUncheckedOffsets}.
      *
      * @param request the group and its target offsets
      * @return the plan, with its changes and every problem that prevents it from being applied

@@ -364,6 +364,23 @@ final class ResetDecision {
             return Optional.empty();
         }
         long offset = found.value().get();
+        // NOT_ASKED means that the records just before the offset could not be read, and may be recent ones without a
+        // timestamp. That loses nothing if the group has already read them, or if the time is in the future.
+        Optional<Gap> unchecked = found.gaps().stream()
+                .filter(gap -> gap.category() == Gap.Category.NOT_ASKED)
+                .findFirst();
+        long position = Math.max(from.orElse(0) + range.acknowledged(), range.start());
+        boolean movesForward = position < (offset >= 0 ? offset : range.end());
+        if (unchecked.isPresent() && movesForward && !inFuture && !request.allowsUnchecked()) {
+            problems.add(ResetProblem.unreadable(
+                    unchecked.get(),
+                    subject,
+                    "could not check whether the reset skips unread records without a timestamp ("
+                            + unchecked.get().cause()
+                            + "); if every producer sets timestamps, as Kafka's Java producer does,"
+                            + " use allowUncheckedOffsets()"));
+            return Optional.empty();
+        }
         if (offset >= 0) {
             return Optional.of(offset);
         }

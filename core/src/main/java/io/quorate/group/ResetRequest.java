@@ -191,6 +191,10 @@ public final class ResetRequest {
          * report its log end offset. The target offset cannot be checked against that partition's log. If the offset turns out to be
          * outside the log, {@code auto.offset.reset} decides where the group resumes.
          *
+         * <p>It also allows a reset by time to move the group forward although the records before the target could not be read, which needs
+         * {@code Quorate.connect} and {@code READ} on the topic. Kafka treats records without a timestamp as old, so the group may skip
+         * recent ones. Kafka's Java producer always sets a timestamp.
+         *
          * @return this builder
          */
         public Builder allowUncheckedOffsets() {

@@ -139,7 +139,7 @@ class DeniedGroupIT {
     }
 
     @Test
-    void aResetByTimeNeedsNoReadButSaysWhatItCouldNotCheck() {
+    void aResetByTimeWithoutReadSkipsUncheckedRecordsOnlyIfAllowed() {
         TestCluster cluster = KAFKA.cluster();
         Live.get(cluster.admin()
                 .createTopics(List.of(new NewTopic("events", 2, (short) 1).configs(Map.of("retention.ms", "-1"))))
@@ -169,9 +169,10 @@ class DeniedGroupIT {
             Live.get(producer.send(new ProducerRecord<>("events", 1, "key", "new")));
             producer.commitTransaction();
         }
-        var request = ResetRequest.builder("billing", new ResetTarget.Timestamp(Instant.ofEpochMilli(2000)))
-                .topics(Set.of("events"))
-                .build();
+        var builder = ResetRequest.builder("billing", new ResetTarget.Timestamp(Instant.ofEpochMilli(2000)))
+                .topics(Set.of("events"));
+        ResetRequest request = builder.build();
+        ResetRequest allowed = builder.allowUncheckedOffsets().build();
         Map<String, Object> noConsumer = new HashMap<>(cluster.clientConfig());
         noConsumer.put("max.poll.records", "0");
 
@@ -181,8 +182,15 @@ class DeniedGroupIT {
             assertThat(root.groupChanges().plan(request).changes())
                     .extracting(OffsetChange::to)
                     .containsExactly(1L, 1L);
-            assertThat(adminOnly.groupChanges().plan(request).problems()).isEmpty();
-            ResetPlan unchecked = denied.groupChanges().plan(request);
+            for (Quorate cannotRead : List.of(adminOnly, denied)) {
+                assertThat(cannotRead.groupChanges().plan(request).problems())
+                        .singleElement()
+                        .extracting(ResetProblem::message)
+                        .asString()
+                        .contains("events-0", "without a timestamp", "allowUncheckedOffsets()");
+            }
+            assertThat(adminOnly.groupChanges().plan(allowed).problems()).isEmpty();
+            ResetPlan unchecked = denied.groupChanges().plan(allowed);
             assertThat(unchecked.problems()).isEmpty();
             assertThat(unchecked.changes()).extracting(OffsetChange::to).containsExactly(2L, 1L);
             assertThat(unchecked.notes())

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.quorate.cluster.Clusters;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.PlanOrigin;
 import io.quorate.internal.planning.StoredPlanJson;
@@ -273,6 +274,28 @@ class ResetDecisionTest {
                 .containsExactly(ResetProblem.Category.AFTER_LAST_RECORD);
         assertThat(kinds(decide(request(new ResetTarget.Ago(Duration.ofHours(-1))), seen(EMPTY, 100L, -1L))))
                 .containsExactly(ResetProblem.Category.AFTER_LAST_RECORD);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"40, 60, true", ", 60, true", "40, -1, true", "60, 60, false", "80, 60, false", "100, -1, false"})
+    void anUncheckedTimeIsRefusedOnlyIfItSkipsUnreadRecords(@Nullable Long commit, long atTime, boolean refused) {
+        ResetObservation checked = seen(EMPTY, commit, atTime);
+        Gap notRead = new Gap("records of orders", Gap.Category.NOT_ASKED, "needs READ on the topic");
+        ResetObservation unchecked = new ResetObservation(
+                checked.group(),
+                checked.commits(),
+                checked.logs(),
+                Set.of(),
+                Map.of(ORDERS, Observed.of(atTime, List.of(notRead))));
+        var request = ResetRequest.builder("billing", new ResetTarget.Ago(Duration.ofHours(1)))
+                .outOfRange(ResetRequest.OutOfRange.CLAMP);
+
+        assertThat(kinds(decide(request.build(), checked))).isEmpty();
+        assertThat(kinds(decide(request.build(), unchecked)))
+                .isEqualTo(refused ? List.of(ResetProblem.Category.UNREADABLE) : List.of());
+        ResetPlan allowed = decide(request.allowUncheckedOffsets().build(), unchecked);
+        assertThat(allowed.problems()).isEmpty();
+        assertThat(allowed.unverified()).hasSize(1);
     }
 
     @Test
