@@ -53,7 +53,7 @@ import org.junit.jupiter.api.Test;
 public abstract class ReleasedJsonKeys {
     private static final Path CLASSES = Path.of("target", "classes");
     private static final Pattern TOKEN = Pattern.compile("\"((?:[^\"\\\\]++|\\\\.)*+)\"(\\s*:)?|[\\[\\]{}]");
-    private static final int VARIANTS = 30;
+    private static final int VARIANTS = 60;
     private static final List<Object> SIMPLE = List.of(
             "x",
             1,
@@ -252,7 +252,12 @@ public abstract class ReleasedJsonKeys {
         return value;
     }
 
+    /**
+     * In the first half of the variants all choices advance in step, so two enums whose sizes share a factor never meet in some combinations.
+     * The second half therefore shifts each choice by one after each of its rounds.
+     */
     private <T> T pick(T[] choices) {
-        return choices[variant % choices.length];
+        int shift = variant < VARIANTS / 2 ? 0 : variant / choices.length;
+        return choices[(variant + shift) % choices.length];
     }
 }
