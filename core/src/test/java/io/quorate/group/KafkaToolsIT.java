@@ -380,7 +380,10 @@ class KafkaToolsIT {
         deletion.apply(deletion.plan(Map.of(partition, 30L)).leavingGroups(), consent)
                 .requireSuccess();
         assertThat(commit(cluster, topic + "-slow", partition)).isEqualTo(15);
-        deletion.apply(deletion.plan(Map.of(partition, 60L)).movingGroups(), consent)
+        deletion.apply(
+                        deletion.plan(Map.of(partition, 60L)).movingGroups(),
+                        consent,
+                        new TopicConsent(topic, Risk.SKIPPED_RECORDS))
                 .requireSuccess();
         assertThat(start(cluster, partition)).isEqualTo(60);
         assertThat(commit(cluster, topic + "-slow", partition)).isEqualTo(60);

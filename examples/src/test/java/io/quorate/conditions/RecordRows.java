@@ -78,8 +78,12 @@ final class RecordRows {
     private static Operation.Call delete(User planner) {
         Names names = planner.names;
         RecordDeletionPlan plan = planner.quorate().recordDeletion().plan(Map.of(names.partition(1), 3L));
-        return user -> Result.of(
-                        user.quorate().recordDeletion().apply(plan, new TopicConsent(names.topic(), Risk.DATA_LOSS)))
+        return user -> Result.of(user.quorate()
+                        .recordDeletion()
+                        .apply(
+                                plan,
+                                new TopicConsent(names.topic(), Risk.DATA_LOSS),
+                                new TopicConsent(names.topic(), Risk.SKIPPED_RECORDS)))
                 .implying(f -> assertThat(plan.groups().orElse(List.of()))
                         .as("the groups that lose unread records")
                         .extracting(RecordDeletionPlan.AffectedGroup::groupId)

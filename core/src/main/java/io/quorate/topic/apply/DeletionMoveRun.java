@@ -3,194 +3,180 @@ package io.quorate.topic.apply;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.cluster.Gap;
-import io.quorate.cluster.Observed;
-import io.quorate.group.GroupChanges;
-import io.quorate.group.ResetPlan;
-import io.quorate.group.ResetProblem;
-import io.quorate.group.ResetTarget;
 import io.quorate.internal.admin.AdminCalls;
-import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.Reply;
+import io.quorate.internal.position.LogStartCommit;
+import io.quorate.internal.position.LogStartCommits;
 import io.quorate.internal.text.Repeats;
+import io.quorate.internal.topic.GroupStanding;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
 import io.quorate.result.ChangeResult;
-import io.quorate.result.CombinedResult;
+import io.quorate.result.Consent;
 import io.quorate.result.OperationResult;
 import io.quorate.result.OperationResult.Changed;
+import io.quorate.time.Time;
 import io.quorate.topic.apply.DeletionMoves.Choice;
-import io.quorate.topic.apply.DeletionMoves.Obstacle;
 import io.quorate.topic.apply.RecordDeletionPlan.AffectedGroup;
-import io.quorate.topic.apply.RecordDeletionPlan.Cut;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
  * Moves the commits of the groups that a deletion leaves out of range, for {@link DeletionRun}: it checks the moves before the records are
- * deleted, and makes them afterwards. All groups are planned and reset as one batch.
+ * deleted, and has {@link LogStartCommits} make them afterwards.
  */
 final class DeletionMoveRun {
     private final AdminCalls calls;
-    private final GroupChanges groups;
+    private final Time time;
     private final RecordDeletionPlan approved;
     private final RecordDeletionPlan plan;
-    private final boolean mustMoveAll;
     private final List<AffectedGroup> moves = new ArrayList<>();
     /** The commits that stay out of range, and why. */
     private final Map<AffectedGroup, String> left = new LinkedHashMap<>();
 
     /** {@code plan} is the plan that was just made again for the offsets of the approved one. */
-    DeletionMoveRun(AdminCalls calls, GroupChanges groups, RecordDeletionPlan approved, RecordDeletionPlan plan) {
+    DeletionMoveRun(AdminCalls calls, Time time, RecordDeletionPlan approved, RecordDeletionPlan plan) {
         this.calls = calls;
-        this.groups = groups;
+        this.time = time;
         this.approved = approved;
         this.plan = plan;
-        this.mustMoveAll = approved.movesGroups();
     }
 
-    /** Chooses the commits to move, and returns why nothing may be deleted; empty if every move that the plan relies on is possible. */
-    List<Reason> prepare() {
-        if (!mustMoveAll && approved.moves().choice() != Choice.STOPPED) {
-            return List.of();
-        }
+    /** Chooses the commits to move, and returns why nothing may be deleted; empty if no group can skip records without consent. */
+    List<Reason> prepare(Collection<? extends Consent> consents) {
         List<Reason> refusals = new ArrayList<>();
-        for (AffectedGroup move : movesOf(plan)) {
-            Obstacle obstacle = plan.moves().obstacle(move).orElse(null);
-            if (obstacle == null || (mustMoveAll && obstacle == Obstacle.MEMBERS)) {
-                // The plan of the reset reports the members, with the group's state.
-                moves.add(move);
-            } else if (mustMoveAll) {
-                refusals.add(obstacle.toProblem(move)
-                        .withMessage("cannot move group " + move.groupId() + " to the new start: "
-                                + obstacle.describe(move) + "; grant it, or plan without movingGroups()"));
-            } else {
-                // A missing ACL refuses nothing here, because a deletion needs none for the groups but DESCRIBE.
-                left.put(move, obstacle.describe(move));
+        List<AffectedGroup> atRisk = new ArrayList<>(plan.groupsThatMaySkip());
+        if (plan.movesGroups() || plan.moves().choice() == Choice.STOPPED) {
+            for (AffectedGroup move : movesOf(plan)) {
+                plan.moves()
+                        .obstacle(move)
+                        .ifPresentOrElse(obstacle -> leaveOrRefuse(move, obstacle, refusals), () -> moves.add(move));
             }
         }
-        moves.addAll(findOverlookedMoves());
-        Set<String> promised = movesOf(approved).stream()
-                .filter(approved.moves()::isMoved)
-                .map(AffectedGroup::groupId)
-                .collect(Collectors.toSet());
-        Map<TopicPartition, Long> starts = plan.cuts().stream()
-                .collect(Collectors.toMap(Cut::partition, cut -> Math.max(cut.before(), cut.logStart())));
-        for (ResetPlan reset : planForwardResets(moves, starts)) {
-            String groupId = reset.request().groupId();
-            for (ResetProblem problem : reset.problems()) {
-                // The start has passed the target only if retention has just advanced it; the move then follows it.
-                if (problem.category() == ResetProblem.Category.OUT_OF_RANGE) {
-                    continue;
+        if (plan.moves().choice() != Choice.NONE) {
+            findOverlookedMoves().forEach((move, reason) -> {
+                leaveOrRefuse(move, reason, refusals);
+                if (plan.skips().canSkipIn(move.partition())) {
+                    atRisk.add(move);
                 }
-                if (mustMoveAll || promised.contains(groupId)) {
-                    refusals.add(problem.withMessage("cannot move a group to the new start: " + problem.describe()
-                            + (mustMoveAll ? "" : "; to delete without moving groups, use leavingGroups()")));
-                } else {
-                    moves.stream()
-                            .filter(move -> move.groupId().equals(groupId))
-                            .forEach(move -> left.putIfAbsent(move, problem.describe()));
-                }
-            }
+            });
         }
-        moves.removeIf(left::containsKey);
+        if (refusals.isEmpty()) {
+            refusals.addAll(DeletionSkips.findRefusals(atRisk, consents));
+        }
         return refusals.stream().distinct().toList();
     }
 
-    /** Moves the commits to the given log start offsets. Returns no result if there is nothing to say about any group. */
-    List<OperationResult> moveTo(Map<TopicPartition, Long> starts) {
-        List<OperationResult> results = new ArrayList<>();
-        List<ResetPlan> resets = planForwardResets(moves, starts);
-        if (!resets.isEmpty()) {
-            OperationResult result = groups.applyAll(resets);
-            // A commit that is at or past the start by now is not among the changes.
-            boolean hasMovedAll = result.isSuccess()
-                    && resets.stream()
-                                    .mapToLong(reset -> reset.changes().size())
-                                    .sum()
-                            == moves.stream()
-                                    .filter(move -> starts.containsKey(move.partition()))
-                                    .count();
-            results.addAll(hasMovedAll ? List.of(result) : settleMoves(result, starts));
+    private void leaveOrRefuse(AffectedGroup move, Reason obstacle, List<Reason> refusals) {
+        if (plan.movesGroups()) {
+            refusals.add(obstacle.withMessage(
+                    "cannot move group " + move.groupId() + " to the new start: " + obstacle.message()
+                            + (obstacle.kind() == Problem.Kind.DENIED
+                                    ? "; grant it"
+                                    : "; apply the plan again once that has changed")
+                            + ", or plan without movingGroups()"));
+        } else {
+            left.put(move, obstacle.message());
         }
+    }
+
+    /** Moves the commits in the partitions of the given log start offsets. Returns no result if there is nothing to say about any group. */
+    List<OperationResult> moveTo(Map<TopicPartition, Long> starts) {
+        Map<String, List<AffectedGroup>> byGroup = moves.stream()
+                .filter(move -> starts.containsKey(move.partition()))
+                .collect(Collectors.groupingBy(AffectedGroup::groupId));
+        Map<String, List<TopicPartition>> partitions = new HashMap<>();
+        byGroup.forEach((id, ofGroup) -> partitions.put(
+                id, ofGroup.stream().map(AffectedGroup::partition).toList()));
+        List<OperationResult> results = new ArrayList<>();
+        Map<AffectedGroup, Long> pastStart = new LinkedHashMap<>();
+        for (LogStartCommit commit : new LogStartCommits(calls, time).commit(partitions)) {
+            List<AffectedGroup> ofGroup = requireNonNull(byGroup.get(commit.groupId()));
+            if (hasStartedHarmlessly(commit, ofGroup)) {
+                ofGroup.forEach(move -> left.put(move, "it has members"));
+            } else if (commit.problem().isPresent() || !commit.committed().isEmpty()) {
+                results.add(withRemedy(commit.toResult()));
+            }
+            for (AffectedGroup move : ofGroup) {
+                long kept = commit.kept().getOrDefault(move.partition(), -1L);
+                if (kept > requireNonNull(starts.get(move.partition())) && wasPromisedNotToSkip(move)) {
+                    pastStart.put(move, kept);
+                }
+            }
+        }
+        reportThosePastStart(pastStart, starts).ifPresent(results::add);
         Repeats.similar(
                         left.keySet().stream()
                                 .filter(move -> starts.containsKey(move.partition()))
                                 .toList(),
                         AffectedGroup::groupId,
                         move -> "Group " + move.groupId() + " was not moved in " + move.partition()
-                                + ", and may skip the kept records: " + left.get(move))
+                                + (plan.skips().keepsRecordsIn(move.partition())
+                                        ? ", and may skip the kept records: "
+                                        : ": ")
+                                + left.get(move))
                 .forEach(line -> results.add(
                         new ChangeResult(new Subject.Cluster(), Changed.NOTHING, line, List.of(), List.of())));
         return results;
     }
 
-    /**
-     * Reads the starts and the commits again after an incomplete move. Retention may have advanced the start, in which case the groups are
-     * moved there. A consumer may also have started since the check.
-     */
-    private List<OperationResult> settleMoves(OperationResult attempt, Map<TopicPartition, Long> starts) {
-        Map<TopicPartition, Long> later = new HashMap<>(starts);
-        later.putAll(calls.leaders(List.of())
-                .listOffsets(OffsetQuery.START, starts.keySet())
-                .observed(Subject.Partition::new)
-                .orElse(Map.of()));
-        var commits = readCommits(moves);
-        List<AffectedGroup> behind = keepThoseBehind(moves, commits, later);
-        List<OperationResult> results = new ArrayList<>(reportThosePastStart(commits.orElse(Map.of()), later));
-        if (!behind.isEmpty()) {
-            OperationResult last = later.equals(starts) ? attempt : groups.applyAll(planForwardResets(behind, later));
-            results.add(
-                    last.isSuccess()
-                            ? last
-                            : new CombinedResult(
-                                    last.describe()
-                                            + "\n  The records are deleted; plan the same offsets again to move the group.",
-                                    List.of(last)));
-        } else if (results.isEmpty()) {
-            results.add(new ChangeResult(
-                    new Subject.Cluster(),
-                    attempt.changed() == Changed.NOTHING ? Changed.NOTHING : Changed.ALL,
-                    "Every group that was to be moved is at the new start.",
-                    List.of(),
-                    List.of()));
-        }
-        return results;
+    /** A group that gets members during a purge cannot be moved, but finds no record to skip. */
+    private boolean hasStartedHarmlessly(LogStartCommit commit, List<AffectedGroup> ofGroup) {
+        return !plan.movesGroups()
+                && commit.problem()
+                        .filter(problem -> problem.kind() == Problem.Kind.CONFLICT)
+                        .isPresent()
+                && ofGroup.stream().noneMatch(move -> plan.skips().keepsRecordsIn(move.partition()));
+    }
+
+    /** A consumer that uses {@code assign()} goes on committing during the deletion, and the caller has consented to its risk. */
+    private boolean wasPromisedNotToSkip(AffectedGroup move) {
+        return plan.skips().canSkipIn(move.partition()) && plan.moves().standing(move) == GroupStanding.STOPPED;
+    }
+
+    private static ChangeResult withRemedy(ChangeResult move) {
+        return move.isSuccess()
+                ? move
+                : new ChangeResult(
+                        move.subject(),
+                        move.changed(),
+                        move.describe() + "\n  The records are deleted; plan the same offsets again to move the group.",
+                        move.problems(),
+                        move.unverified());
     }
 
     /** A commit past the start does not tell whether the group has read the kept records, or was out of range and jumped to the end. */
-    private List<OperationResult> reportThosePastStart(
-            Map<String, Map<TopicPartition, OffsetAndMetadata>> commits, Map<TopicPartition, Long> starts) {
+    private static Optional<OperationResult> reportThosePastStart(
+            Map<AffectedGroup, Long> commits, Map<TopicPartition, Long> starts) {
+        if (commits.isEmpty()) {
+            return Optional.empty();
+        }
         Map<AffectedGroup, String> reasons = new LinkedHashMap<>();
-        for (AffectedGroup move : moves) {
-            OffsetAndMetadata commit =
-                    commits.getOrDefault(move.groupId(), Map.of()).get(move.partition());
-            Long start = starts.get(move.partition());
-            if (commit != null && start != null && commit.offset() > start) {
-                reasons.put(
-                        move,
-                        "Group " + move.groupId() + " committed offset " + commit.offset() + " in " + move.partition()
-                                + " during the deletion, and may have skipped the kept records from offset " + start
-                                + ". If its auto.offset.reset is latest, which is the default, stop the group and"
-                                + " reset it to the earliest offset of that partition.");
-            }
-        }
-        if (reasons.isEmpty()) {
-            return List.of();
-        }
+        commits.forEach((move, commit) -> reasons.put(
+                move,
+                "Group " + move.groupId() + " committed offset " + commit + " in " + move.partition()
+                        + " during the deletion, and may have skipped the kept records from offset "
+                        + starts.get(move.partition())
+                        + ". If its auto.offset.reset is latest, which is the default, stop the group and"
+                        + " reset it to the earliest offset of that partition."));
         List<Problem> problems = new ArrayList<>();
         reasons.forEach((move, reason) -> problems.add(
                 Reason.of(Problem.Kind.CONFLICT, new Subject.GroupOffset(move.groupId(), move.partition()), reason)));
         List<String> lines =
                 Repeats.similar(reasons.keySet(), AffectedGroup::groupId, move -> requireNonNull(reasons.get(move)));
-        return List.of(new ChangeResult(
+        return Optional.of(new ChangeResult(
                 new Subject.Cluster(), Changed.NOTHING, String.join("\n", lines), problems, List.of()));
     }
 
@@ -201,64 +187,38 @@ final class DeletionMoveRun {
     }
 
     /**
-     * Returns the approved moves that the new plan lacks, unless the group's commits show that they are no longer needed. The new plan
-     * also lacks a group that could not be listed, for example because its coordinator is offline.
+     * Returns the commits of the approved plan that the new plan lacks, with the reason, unless they turn out to be in range by now. The new
+     * plan also lacks a group that could not be listed, for example because its coordinator is offline or ACLs hide it.
      */
-    private List<AffectedGroup> findOverlookedMoves() {
+    private Map<AffectedGroup, Reason> findOverlookedMoves() {
         Set<List<Object>> known = movesOf(plan).stream().map(DeletionRules::key).collect(Collectors.toSet());
-        List<AffectedGroup> overlooked = movesOf(approved).stream()
-                .filter(approved.moves()::isMoved)
+        List<AffectedGroup> candidates = movesOf(approved).stream()
                 .filter(move -> !known.contains(DeletionRules.key(move)))
                 .toList();
-        return overlooked.isEmpty() ? overlooked : keepThoseBehind(overlooked, readCommits(overlooked), plan.offsets());
-    }
-
-    private Observed<Map<String, Map<TopicPartition, OffsetAndMetadata>>> readCommits(List<AffectedGroup> candidates) {
-        return calls.groups()
+        Map<AffectedGroup, Reason> overlooked = new LinkedHashMap<>();
+        if (candidates.isEmpty()) {
+            return overlooked;
+        }
+        Map<String, Reply<Map<TopicPartition, OffsetAndMetadata>>> commits = new HashMap<>();
+        calls.groups()
                 .fetchOffsets(candidates.stream()
                         .map(AffectedGroup::groupId)
                         .distinct()
                         .toList())
-                .observed(Subject.Group::new);
-    }
-
-    /** Returns the moves whose commit is still before the start, or cannot be read. By default, a hidden group is left as it is. */
-    private List<AffectedGroup> keepThoseBehind(
-            List<AffectedGroup> candidates,
-            Observed<Map<String, Map<TopicPartition, OffsetAndMetadata>>> observed,
-            Map<TopicPartition, Long> starts) {
-        var commits = observed.orElse(Map.of());
-        Set<Subject> hidden = observed.gaps().stream()
-                .filter(gap -> gap.category() == Gap.Category.DENIED)
-                .map(Gap::subject)
-                .collect(Collectors.toSet());
-        List<AffectedGroup> behind = new ArrayList<>();
+                .forEach(commits::put);
+        Map<TopicPartition, Long> cuts = plan.offsets();
         for (AffectedGroup move : candidates) {
-            var ofGroup = commits.get(move.groupId());
-            var commit = ofGroup == null ? null : ofGroup.get(move.partition());
-            if (!mustMoveAll && hidden.contains(new Subject.Group(move.groupId()))) {
-                left.put(move, Obstacle.NO_READ_ON_GROUP.describe(move));
-            } else if (ofGroup == null
-                    || (commit != null && commit.offset() < starts.getOrDefault(move.partition(), 0L))) {
-                behind.add(move);
+            Subject group = new Subject.Group(move.groupId());
+            try {
+                OffsetAndMetadata commit =
+                        requireNonNull(commits.get(move.groupId())).get().get(move.partition());
+                if (commit != null && commit.offset() < cuts.getOrDefault(move.partition(), 0L)) {
+                    overlooked.put(move, Reason.outdated(group, "it could not be listed"));
+                }
+            } catch (KafkaException e) {
+                overlooked.put(move, AdminErrors.problem(group, e));
             }
         }
-        return behind;
-    }
-
-    /** Plans to move the commits, but only forwards, because a group may have consumed further in the meantime. */
-    private List<ResetPlan> planForwardResets(List<AffectedGroup> commits, Map<TopicPartition, Long> starts) {
-        Map<String, Map<TopicPartition, Long>> offsets = new HashMap<>();
-        for (AffectedGroup group : commits) {
-            Long start = starts.get(group.partition());
-            if (start != null) {
-                offsets.computeIfAbsent(group.groupId(), _ -> new HashMap<>()).put(group.partition(), start);
-            }
-        }
-        Map<String, ResetTarget> targets = new HashMap<>();
-        offsets.forEach((groupId, ofGroup) -> targets.put(groupId, new ResetTarget.Offsets(ofGroup)));
-        return groups.planAll(targets).stream()
-                .map(reset -> reset.only(change -> change.from().orElse(change.to()) < change.to()))
-                .toList();
+        return overlooked;
     }
 }

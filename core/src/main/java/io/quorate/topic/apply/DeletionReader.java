@@ -10,8 +10,10 @@ import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LeaderCalls;
 import io.quorate.internal.admin.MissingTopics;
 import io.quorate.internal.admin.OffsetQuery;
+import io.quorate.internal.position.GroupStandings;
 import io.quorate.internal.records.PrecedingRecords;
 import io.quorate.internal.topic.ByPartition;
+import io.quorate.internal.topic.GroupStanding;
 import io.quorate.internal.topic.RecordTime;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
@@ -90,10 +92,11 @@ final class DeletionReader {
         return plan(deleteBefore, lastStableOffsets);
     }
 
-    /** Makes a plan for the same offsets, to be compared with the given one. */
+    /** Makes a plan for the same offsets and the same choice of groups, to be compared with the given one. */
     RecordDeletionPlan planAgain(RecordDeletionPlan plan) {
         plan.cuts().forEach(cut -> plannedEnds.put(cut.partition(), cut.logEnd()));
-        return planBeforeOffsets(plan.offsets());
+        RecordDeletionPlan again = planBeforeOffsets(plan.offsets());
+        return again.withMoves(again.moves().withChoice(plan.moves().choice()));
     }
 
     RecordDeletionPlan planAllRecords() {
@@ -263,8 +266,38 @@ final class DeletionReader {
         return plan(cuts, affected)
                 .withMoves(new DeletionMoves(
                         DeletionMoves.Choice.STOPPED,
-                        DeletionObstacles.read(calls, affected.orElse(List.of()), groups.orElse(Map.of()))))
+                        readStandings(affected.orElse(List.of()), groups.orElse(Map.of()))))
                 .withMarks(new DeletionLogMarks(leaderEpochs, Map.of()));
+    }
+
+    /** Returns the standings that {@link DeletionMoves} keeps. A stopped group without a commit has no position to lose. */
+    private Map<List<Object>, GroupStanding> readStandings(
+            List<AffectedGroup> affected, Map<String, ConsumerGroup> groups) {
+        List<AffectedGroup> withPosition = affected.stream()
+                .filter(group -> group.needsMove()
+                        || Objects.requireNonNull(groups.get(group.groupId()))
+                                        .members()
+                                        .orElse(1)
+                                > 0)
+                .toList();
+        var byTopic = GroupStandings.of(
+                calls,
+                withPosition.stream().map(group -> group.partition().topic()).collect(Collectors.toSet()),
+                withPosition.stream()
+                        .map(AffectedGroup::groupId)
+                        .distinct()
+                        .map(id -> Objects.requireNonNull(groups.get(id)))
+                        .toList());
+        Map<List<Object>, GroupStanding> standings = new HashMap<>();
+        for (AffectedGroup group : withPosition) {
+            GroupStanding standing = Objects.requireNonNull(
+                            byTopic.get(group.partition().topic()))
+                    .getOrDefault(group.groupId(), GroupStanding.MEMBERS);
+            if (group.needsMove() ? standing != GroupStanding.STOPPED : standing == GroupStanding.MEMBERS) {
+                standings.put(DeletionRules.key(group), standing);
+            }
+        }
+        return standings;
     }
 
     /** Reads the log ends once more, after the lag of the share groups, so that the count has every new record that is in their lag. */
@@ -283,8 +316,7 @@ final class DeletionReader {
     /** Leaves out the gaps for an outage of other topics, which would otherwise void every plan in a cluster with a share group. */
     private Observed<Map<String, ConsumerGroup>> readGroups() {
         Set<String> names = topics.stream().map(Topic::name).collect(Collectors.toSet());
-        Observed<Map<String, ConsumerGroup>> groups =
-                TopicReaders.groups(calls, names).observe();
+        Observed<Map<String, ConsumerGroup>> groups = GroupStandings.observeGroups(calls, names);
         Set<Gap> unrelated =
                 DeletionRules.shareGapsOfOtherTopics(groups.orElse(Map.of()).values(), names);
         // A share coordinator that is offline can hide an offset in any topic.

@@ -8,17 +8,18 @@ import io.quorate.group.CommittedOffset;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.GroupPartition;
 import io.quorate.group.PartitionLag;
-import io.quorate.internal.admin.ListingVisibility;
 import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.planning.ClusterMismatch;
+import io.quorate.internal.position.GroupStandings;
 import io.quorate.internal.text.Text;
+import io.quorate.internal.topic.GroupStanding;
 import io.quorate.internal.topic.InternalTopics;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
+import io.quorate.result.Consent;
 import io.quorate.topic.apply.DeletionMoves.Choice;
-import io.quorate.topic.apply.DeletionMoves.Obstacle;
 import io.quorate.topic.apply.RecordDeletionPlan.AffectedGroup;
 import io.quorate.topic.apply.RecordDeletionPlan.Cut;
 import java.util.ArrayList;
@@ -142,12 +143,7 @@ final class DeletionRules {
                         .ifPresent(affected::add);
             }
         }
-        // Drop the gaps about hidden or unreadable topics: the topics of the cuts were described, so these gaps
-        // concern other topics.
-        List<Gap> gaps = groups.gaps().stream()
-                .filter(gap -> !ListingVisibility.isHiddenCommitsGap(gap) && !(gap.subject() instanceof Subject.Topic))
-                .toList();
-        return Observed.of(List.copyOf(affected), gaps);
+        return Observed.of(List.copyOf(affected), GroupStandings.gapsThatMayHideReaders(groups));
     }
 
     private static Optional<AffectedGroup> affected(
@@ -206,7 +202,8 @@ final class DeletionRules {
                 .collect(Collectors.toSet());
         return replanned.groups().orElse(List.of()).stream()
                 .filter(group -> moved.contains(key(group))
-                        && replanned.moves().obstacle(group).equals(Optional.of(Obstacle.MEMBERS)))
+                        && replanned.moves().standing(group) == GroupStanding.MEMBERS
+                        && replanned.skips().keepsRecordsIn(group.partition()))
                 .map(
                         group -> Reason.outdated(
                                 new Subject.Group(group.groupId()),
@@ -260,6 +257,19 @@ final class DeletionRules {
                 .filter(gap -> gap.category() != Gap.Category.VANISHED && !gapSubjectsInPlan.contains(gap.subject()))
                 .forEach(gap -> problems.add(gap.withMessage("could not check the groups again: " + gap.describe())));
         return problems;
+    }
+
+    /** Returns whether a group may skip records without consent in a partition that has grown since the plan. */
+    static boolean lacksConsentWhileWrittenTo(
+            RecordDeletionPlan plan, RecordDeletionPlan replanned, Collection<? extends Consent> consents) {
+        Map<TopicPartition, Long> ends = plan.cuts().stream().collect(Collectors.toMap(Cut::partition, Cut::logEnd));
+        Set<TopicPartition> grown = replanned.cuts().stream()
+                .filter(cut -> cut.logEnd() > ends.getOrDefault(cut.partition(), cut.logEnd()))
+                .map(Cut::partition)
+                .collect(Collectors.toSet());
+        return replanned.groupsThatMaySkip().stream()
+                .anyMatch(group ->
+                        grown.contains(group.partition()) && !consents.contains(DeletionSkips.consentFor(group)));
     }
 
     /** How many more offsets a new plan deletes at the end of each log. */

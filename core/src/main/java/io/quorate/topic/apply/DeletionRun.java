@@ -4,7 +4,6 @@ package io.quorate.topic.apply;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
-import io.quorate.group.GroupChanges;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.LeaderCalls;
@@ -18,10 +17,13 @@ import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
 import io.quorate.result.ChangeResult;
 import io.quorate.result.CombinedResult;
+import io.quorate.result.Consent;
 import io.quorate.result.OperationResult;
 import io.quorate.result.OperationResult.Changed;
+import io.quorate.time.Time;
 import io.quorate.topic.apply.RecordDeletionPlan.Cut;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,14 +39,14 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class DeletionRun {
     private final AdminCalls calls;
-    private final GroupChanges groupChanges;
+    private final Time time;
     private final RecordDeletionPlan plan;
     private final List<OperationResult> steps = new ArrayList<>();
     /** Why the request must not be sent again, for each partition that is no longer the planned one. It may have been repeated before. */
     private final Map<TopicPartition, Reason> notRepeated = new HashMap<>();
 
-    DeletionRun(AdminCalls calls, GroupChanges groupChanges, RecordDeletionPlan plan) {
-        this.groupChanges = groupChanges;
+    DeletionRun(AdminCalls calls, Time time, RecordDeletionPlan plan) {
+        this.time = time;
         this.calls = calls;
         this.plan = plan;
     }
@@ -61,9 +63,9 @@ final class DeletionRun {
                         new Subject.Cluster(), Changed.NOTHING, text, List.copyOf(problems), plan.unverified())));
     }
 
-    CombinedResult run(RecordDeletionPlan approved) {
-        DeletionMoveRun moves = new DeletionMoveRun(calls, groupChanges, approved, plan);
-        List<Reason> obstacles = moves.prepare();
+    CombinedResult run(RecordDeletionPlan approved, Collection<? extends Consent> consents) {
+        DeletionMoveRun moves = new DeletionMoveRun(calls, time, approved, plan);
+        List<Reason> obstacles = moves.prepare(consents);
         if (!obstacles.isEmpty()) {
             return refused(plan, obstacles);
         }

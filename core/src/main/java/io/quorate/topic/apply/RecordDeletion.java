@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.topic.apply;
 
-import io.quorate.group.GroupChanges;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.planning.StoredPlanJson;
+import io.quorate.internal.poll.Poller;
 import io.quorate.internal.records.PrecedingRecords;
 import io.quorate.internal.records.TruncationSearch;
 import io.quorate.problem.Reason;
@@ -15,6 +15,7 @@ import io.quorate.time.Time;
 import io.quorate.topic.Risk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,8 +36,7 @@ import org.apache.kafka.common.TopicPartition;
  * quorate.recordDeletion().apply(plan, new TopicConsent("orders", Risk.DATA_LOSS)).requireSuccess();
  * }</pre>
  *
- * <p>The committed offsets of stopped groups are moved to the new log start offset, so that those groups read the kept records. A group that
- * has members, or that the principal may not move, stays as it is, and the plan says so. {@link RecordDeletionPlan#movingGroups()} insists
+ * <p>The committed offsets of stopped groups are moved to the new log start offset, so that those groups read the kept records. A group that has members, or that the principal may not move, stays as it is. If it {@linkplain RecordDeletionPlan#groupsThatMaySkip() may skip the kept records}, the plan also needs consent to {@link Risk#SKIPPED_RECORDS}. {@link RecordDeletionPlan#movingGroups()} insists
  * on moving every group, and {@link RecordDeletionPlan#leavingGroups()} moves none.
  *
  * <p>The principal needs DELETE on the topics, and DESCRIBE on the groups so that the plan can list them. To move a group, it needs READ on
@@ -56,10 +56,12 @@ import org.apache.kafka.common.TopicPartition;
  * records were deleted but a group's committed offsets could not be moved, make and apply a new plan for the same offsets.
  */
 public final class RecordDeletion {
+    /** A little more than Kafka's default {@code auto.commit.interval.ms}. */
+    private static final Duration COMMIT_WAIT = Duration.ofSeconds(7);
+
     private final AdminCalls calls;
     private final Time time;
     private final PrecedingRecords preceding;
-    private final GroupChanges groupChanges;
 
     /**
      * For Quorate's own use. Call {@code quorate.recordDeletion()} instead.
@@ -71,7 +73,6 @@ public final class RecordDeletion {
         this.calls = context.calls();
         this.time = context.time();
         this.preceding = new PrecedingRecords(records.orElse(null));
-        this.groupChanges = new GroupChanges(context, Optional.empty());
     }
 
     /**
@@ -165,7 +166,7 @@ public final class RecordDeletion {
      * Applies a plan, as {@link #apply(RecordDeletionPlan, Collection)} does.
      *
      * @param plan the plan
-     * @param consents your acceptance of {@link Risk#DATA_LOSS} for each topic that loses records
+     * @param consents your acceptance of {@link Risk#DATA_LOSS} for each topic that loses records, and of {@link Risk#SKIPPED_RECORDS} where a group may skip
      * @return the result, with the reason for each failure
      */
     public CombinedResult apply(RecordDeletionPlan plan, Consent... consents) {
@@ -174,11 +175,11 @@ public final class RecordDeletion {
 
     /**
      * Applies a plan. Nothing is deleted if the plan has problems, a consent is missing, the cluster id or a topic id has changed since
-     * planning, a group would lose more unread records than the plan says, or a group that the plan moves cannot be moved. Once these checks
-     * pass, each partition succeeds or fails independently. A missing ACL for a move blocks only a plan from
-     * {@link RecordDeletionPlan#movingGroups()}; otherwise the result names the group that was not moved.
+     * planning, a group would lose more unread records than the plan says, or a group that the plan moves has started and may skip records. Once these checks pass, each partition succeeds or fails independently. The result names the groups that were not moved.
      *
-     * <p>A consumer that starts between the deletion and the move of its group may jump to the end. If a group has committed past the new
+     * <p>The groups are read again, and their present state decides whether {@link Risk#SKIPPED_RECORDS} is needed. So a purge can come to need it once new records have arrived, and no plan needs it for a group that has passed the cut by now. If that consent is missing for a topic that was written to since planning, this method waits up to 7 s for the groups' next commits before it refuses.
+     *
+     * <p>A consumer that starts between the deletion and the move of its group may jump to the end. If a stopped group has committed past the new
      * start by then, the result is a failure that names it, because its commit does not tell whether it has read the kept records.
      *
      * <p>Nothing is deleted either if an unclean election has truncated a log, and newer records have taken the planned offsets. They are
@@ -189,21 +190,22 @@ public final class RecordDeletion {
      * added ids).
      *
      * @param plan the plan
-     * @param consents your acceptance of {@link Risk#DATA_LOSS} for each topic that loses records
+     * @param consents your acceptance of {@link Risk#DATA_LOSS} for each topic that loses records, and of {@link Risk#SKIPPED_RECORDS} where a group may skip
      * @return the result. It is successful if Kafka reports every new log start offset, and if all planned group offsets were committed
      */
     public CombinedResult apply(RecordDeletionPlan plan, Collection<? extends Consent> consents) {
         List<Reason> problems = new ArrayList<>(plan.problems());
-        plan.findMissingConsents().stream()
+        plan.consentsToDataLoss().stream()
                 .filter(consent -> !consents.contains(consent))
                 .forEach(consent -> problems.add(Reason.needsConsent(
                         consent.subject(),
                         "topic " + consent.topic() + " would lose records; consent with new TopicConsent(\""
                                 + consent.topic() + "\", Risk.DATA_LOSS)")));
         if (!problems.isEmpty()) {
+            problems.addAll(DeletionSkips.findRefusals(plan.groupsThatMaySkip(), consents));
             return DeletionRun.refused(plan, problems);
         }
-        RecordDeletionPlan now = readerOf(plan.offsets()).planAgain(plan);
+        RecordDeletionPlan now = planAgainOnceGroupsHaveCommitted(plan, consents);
         List<Reason> outdated = new ArrayList<>(DeletionRules.reasonsOutdated(plan, now));
         if (outdated.isEmpty()) {
             outdated.addAll(plan.findTruncations(
@@ -213,7 +215,22 @@ public final class RecordDeletion {
         }
 
         return outdated.isEmpty()
-                ? new DeletionRun(calls, groupChanges, now).run(plan)
+                ? new DeletionRun(calls, time, now).run(plan, consents)
                 : DeletionRun.refused(now, outdated);
+    }
+
+    /**
+     * While a topic is being written to, the commits of a consumer that has caught up trail the log end, so it seems to lag behind the cut of
+     * a purge. Its next commit shows that it cannot skip anything.
+     */
+    private RecordDeletionPlan planAgainOnceGroupsHaveCommitted(
+            RecordDeletionPlan plan, Collection<? extends Consent> consents) {
+        return Poller.every(Duration.ofSeconds(1), time)
+                .timeout(COMMIT_WAIT)
+                .until(
+                        "waiting for the commits of running groups",
+                        () -> readerOf(plan.offsets()).planAgain(plan),
+                        now -> !now.isExecutable() || !DeletionRules.lacksConsentWhileWrittenTo(plan, now, consents))
+                .last();
     }
 }

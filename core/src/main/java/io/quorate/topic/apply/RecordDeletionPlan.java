@@ -7,6 +7,7 @@ import io.quorate.internal.admin.PlanOrigin;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.document.JsonTree;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
@@ -17,7 +18,6 @@ import io.quorate.internal.text.Text;
 import io.quorate.problem.Finding;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
-import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.result.AbstractPlan;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
@@ -42,6 +42,7 @@ public final class RecordDeletionPlan extends AbstractPlan {
     private final List<Cut> cuts;
     private final Observed<List<AffectedGroup>> groups;
     private final List<Reason> problems;
+    private final DeletionSkips skips;
     private final DeletionMoves moves;
     private final List<String> notes;
     private final DeletionLogMarks marks;
@@ -85,6 +86,7 @@ public final class RecordDeletionPlan extends AbstractPlan {
         this.clusterId = clusterId;
         this.topicIds = topicIds;
         this.cuts = List.copyOf(cuts);
+        this.skips = DeletionSkips.of(cuts);
         this.groups = groups;
         this.problems = List.copyOf(problems);
         this.moves = new DeletionMoves(movesGroups ? Choice.ALL : Choice.UNSTATED, Map.of());
@@ -97,6 +99,7 @@ public final class RecordDeletionPlan extends AbstractPlan {
         this.clusterId = plan.clusterId;
         this.topicIds = plan.topicIds;
         this.cuts = plan.cuts;
+        this.skips = plan.skips;
         this.groups = plan.groups;
         this.problems = plan.problems;
         this.moves = moves;
@@ -118,6 +121,10 @@ public final class RecordDeletionPlan extends AbstractPlan {
 
     RecordDeletionPlan withMarks(DeletionLogMarks logMarks) {
         return new RecordDeletionPlan(this, moves, notes, logMarks);
+    }
+
+    DeletionSkips skips() {
+        return skips;
     }
 
     DeletionMoves moves() {
@@ -158,6 +165,15 @@ public final class RecordDeletionPlan extends AbstractPlan {
 
     @Override
     protected List<TopicConsent> findMissingConsents() {
+        return Stream.concat(
+                        consentsToDataLoss().stream(),
+                        groupsThatMaySkip().stream()
+                                .map(DeletionSkips::consentFor)
+                                .distinct())
+                .toList();
+    }
+
+    List<TopicConsent> consentsToDataLoss() {
         return cuts.stream()
                 .filter(cut -> cut.deleted() > 0)
                 .map(cut -> new TopicConsent(cut.partition().topic(), Risk.DATA_LOSS))
@@ -167,8 +183,7 @@ public final class RecordDeletionPlan extends AbstractPlan {
 
     /**
      * {@return a plan that deletes nothing unless it can move every affected group to the new log start offset} It cannot be applied while
-     * such a group has members, or while the principal lacks READ on the group or the topic. The default plan leaves those groups as they
-     * are, and moves the others.
+     * such a group has members, or while the principal lacks READ on the group or the topic. The default plan leaves those groups as they are, with consent to {@link Risk#SKIPPED_RECORDS}, and moves the others. Both plans need that consent for a group that never had members.
      */
     public RecordDeletionPlan movingGroups() {
         return withMoves(moves.withChoice(Choice.ALL));
@@ -176,7 +191,7 @@ public final class RecordDeletionPlan extends AbstractPlan {
 
     /**
      * {@return a plan that changes no committed offset} The offsets before the new log start offset are then out of range, so each
-     * consumer's {@code auto.offset.reset} decides: with {@code none} it fails, and with {@code latest} it also skips the kept records.
+     * consumer's {@code auto.offset.reset} decides: with {@code none} it fails, and with {@code latest} it also skips the kept records. This choice counts as consent to {@link Risk#SKIPPED_RECORDS}.
      */
     public RecordDeletionPlan leavingGroups() {
         return withMoves(moves.withChoice(Choice.NONE));
@@ -194,6 +209,20 @@ public final class RecordDeletionPlan extends AbstractPlan {
     public List<AffectedGroup> groupsLeftBehind() {
         return groups.orElse(List.of()).stream()
                 .filter(group -> group.needsMove() && !moves.isMoved(group))
+                .toList();
+    }
+
+    /**
+     * {@return those of {@link #groups()} for which the plan needs consent to {@link Risk#SKIPPED_RECORDS}} These are the groups that are left
+     * behind, those with members but no committed offset, and those that never had members, because Kafka does not show whether a consumer
+     * that uses {@code assign()} is running. A partition counts only if it both loses and keeps records. The list is empty after
+     * {@link #leavingGroups()}, which is that consent.
+     */
+    public List<AffectedGroup> groupsThatMaySkip() {
+        return groups.orElse(List.of()).stream()
+                .filter(group -> moves.choice() != Choice.NONE
+                        && moves.mayLoseItsPosition(group)
+                        && skips.canSkipIn(group.partition()))
                 .toList();
     }
 
@@ -237,15 +266,19 @@ public final class RecordDeletionPlan extends AbstractPlan {
         List<AffectedGroup> affected = groups.orElse(List.of());
         lines.addAll(Repeats.perVictim(
                 affected,
-                group -> List.of(group.needsMove(), moves.isMoved(group), moves.obstacle(group)),
+                group -> List.of(
+                        group.needsMove(),
+                        moves.isMoved(group),
+                        moves.standing(group),
+                        skips.keepsRecordsIn(group.partition())),
                 AffectedGroup::groupId,
                 AffectedGroup::unread,
                 group -> loss(group)
                         + (group.commit().isPresent()
                                 ? " (commit " + group.commit().getAsLong() + ")"
                                 : " (no commit)")
-                        + moves.describeOutcome(group)));
-        if (!groupsLeftBehind().isEmpty()) {
+                        + moves.describeOutcome(group, skips)));
+        if (groupsLeftBehind().stream().anyMatch(group -> skips.keepsRecordsIn(group.partition()))) {
             lines.add("note: a group that is not moved skips the kept records if it has auto.offset.reset=latest; "
                     + (moves.choice() == Choice.STOPPED
                             ? "to have it moved, stop its consumers, and plan again with READ on the group and the topic"
@@ -269,7 +302,7 @@ public final class RecordDeletionPlan extends AbstractPlan {
         lines.addAll(Repeats.same(
                 findMissingConsents(),
                 TopicConsent::topic,
-                consent -> "needs consent to DATA_LOSS for topic " + consent.topic()));
+                consent -> "needs consent to " + consent.risk() + " for topic " + consent.topic()));
         return lines.isEmpty() ? "No records to delete.\n" : "Delete records\n  " + String.join("\n  ", lines) + "\n";
     }
 
@@ -287,8 +320,8 @@ public final class RecordDeletionPlan extends AbstractPlan {
     public List<Finding> findings() {
         List<String> warnings = new ArrayList<>(notes);
         groups.orElse(List.of())
-                .forEach(group ->
-                        warnings.add(loss(group) + (isLeftByDeletion(group) ? moves.describeOutcome(group) : "")));
+                .forEach(group -> warnings.add(
+                        loss(group) + (isLeftByDeletion(group) ? moves.describeOutcome(group, skips) : "")));
         groups.gaps().forEach(gap -> warnings.add("more groups may be affected; could not read " + gap.describe()));
         return Stream.<Finding>concat(problems.stream(), Finding.of(List.of(), warnings).stream())
                 .toList();
@@ -296,7 +329,7 @@ public final class RecordDeletionPlan extends AbstractPlan {
 
     /** The plan of a topic's deletion keeps no records, and so states no choice. */
     private boolean isLeftByDeletion(AffectedGroup group) {
-        return moves.choice() != Choice.UNSTATED && !moves.isMoved(group);
+        return moves.choice() != Choice.UNSTATED && moves.mayLoseItsPosition(group);
     }
 
     @Override

@@ -29,6 +29,7 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -41,6 +42,8 @@ class GroupStartsDuringDeletionTest {
 
     private final WireCluster wire;
     private final Admin admin;
+    private volatile long cut = CUT;
+    private volatile long logEnd = LOG_END;
     private volatile long logStart;
     private volatile long commit = 100;
     private volatile String state = "Empty";
@@ -77,16 +80,26 @@ class GroupStartsDuringDeletionTest {
         assertThat(commit).isEqualTo(CUT);
     }
 
+    @Test
+    void aCommitPastTheStartIsNoFailureOfAPurgeThatLeftNoRecord() {
+        cut = LOG_END;
+
+        delete("Stable", LOG_END + 5, false).requireSuccess();
+
+        assertThat(commit).isEqualTo(LOG_END + 5);
+    }
+
     private OperationResult delete(String laterState, long laterCommit, boolean mustMoveGroups) {
         duringDeletion = () -> {
             state = laterState;
             commit = laterCommit;
+            logEnd = Math.max(logEnd, laterCommit);
         };
         RecordDeletion deletion = Quorate.builder(admin)
                 .callTimeout(Duration.ofSeconds(10))
                 .build()
                 .recordDeletion();
-        RecordDeletionPlan plan = deletion.plan(Map.of(PARTITION, CUT));
+        RecordDeletionPlan plan = deletion.plan(Map.of(PARTITION, cut));
         return deletion.apply(mustMoveGroups ? plan.movingGroups() : plan, plan.requiredConsents());
     }
 
@@ -125,7 +138,7 @@ class GroupStartsDuringDeletionTest {
         long timestamp = request.topics().getFirst().partitions().getFirst().timestamp();
         var found = new ListOffsetsResponseData.ListOffsetsPartitionResponse()
                 .setLeaderEpoch(1)
-                .setOffset(timestamp == -2 ? logStart : LOG_END);
+                .setOffset(timestamp == -2 ? logStart : logEnd);
         return new ListOffsetsResponseData()
                 .setTopics(List.of(new ListOffsetsResponseData.ListOffsetsTopicResponse()
                         .setName(PARTITION.topic())
@@ -152,10 +165,10 @@ class GroupStartsDuringDeletionTest {
     }
 
     private ApiMessage deleteRecords() {
-        logStart = CUT;
+        logStart = cut;
         duringDeletion.run();
         var topic = new DeleteRecordsResponseData.DeleteRecordsTopicResult().setName(PARTITION.topic());
-        topic.partitions().add(new DeleteRecordsResponseData.DeleteRecordsPartitionResult().setLowWatermark(CUT));
+        topic.partitions().add(new DeleteRecordsResponseData.DeleteRecordsPartitionResult().setLowWatermark(cut));
         var response = new DeleteRecordsResponseData();
         response.topics().add(topic);
         return response;

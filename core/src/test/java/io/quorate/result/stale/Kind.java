@@ -153,7 +153,12 @@ enum Kind {
                         .filter(group -> group.commit().orElse(0) < Cell.RECORDS_AT_PLANNING)
                         .map(RecordDeletionPlan.AffectedGroup::groupId)
                         .toList(),
-                () -> deletion.apply(deletion.restorePlan(plan.toJson()), cell.consentToDataLoss()));
+                // The groups are made by commits alone, so they need consent to skip the records that arrive after the
+                // plan.
+                () -> deletion.apply(
+                        deletion.restorePlan(plan.toJson()),
+                        cell.consentToDataLoss(),
+                        new TopicConsent(cell.topic(), Risk.SKIPPED_RECORDS)));
     }
 
     private static Planned planRestore(Quorate quorate, Cell cell, ClusterBackup backup) {

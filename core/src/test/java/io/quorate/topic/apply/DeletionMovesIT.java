@@ -15,8 +15,12 @@ import io.quorate.result.Results;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
 import io.quorate.testkit.security.Security;
+import io.quorate.time.Time;
+import io.quorate.topic.Risk;
+import io.quorate.topic.TopicConsent;
 import io.quorate.topic.apply.RecordDeletionPlan.AffectedGroup;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +53,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a deletion of records does to the groups that have not read them. */
 class DeletionMovesIT {
@@ -93,7 +99,10 @@ class DeletionMovesIT {
                     _ -> !consumer.assignment().isEmpty());
             RecordDeletionPlan plan = deletion.plan(Map.of(partition, 5L));
             assertThat(apply(deletion, early).describe()).contains("Did not delete", "running now has members");
-            assertThat(apply(deletion, plan.movingGroups()).describe()).contains("Did not delete", "GROUP_NOT_EMPTY");
+            OperationResult insisting = deletion.apply(plan.movingGroups(), plan.requiredConsents());
+            assertRefused(insisting, Problem.Kind.CONFLICT);
+            assertThat(insisting.describe()).contains("Did not delete", "group running", "it has members");
+            assertRefused(deletion.apply(plan, loss(partition)), Problem.Kind.NEEDS_CONSENT);
             assertThat(logStart(partition)).isZero();
 
             assertThat(plan.groupsLeftBehind()).map(AffectedGroup::groupId).containsExactly("running");
@@ -104,8 +113,116 @@ class DeletionMovesIT {
         assertThat(committed("running-not", partition)).isEqualTo(5);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"classic", "consumer"})
+    void onlyAGroupThatMayBeRunningNeedsConsentToSkip(String protocol) {
+        TopicPartition partition = createWithTenRecords("readers-" + protocol);
+        String subscriber = "subscriber-" + protocol;
+        String assigner = "assigner-" + protocol;
+        try (var consumer = consumerOf(subscriber, protocol)) {
+            join(consumer, partition);
+            consumer.commitSync(Map.of(partition, new OffsetAndMetadata(2)));
+            assertRefused(
+                    deletion.apply(deletion.plan(Map.of(partition, 3L)), loss(partition)), Problem.Kind.NEEDS_CONSENT);
+            assertThat(logStart(partition)).isZero();
+            deletion.apply(deletion.plan(Map.of(partition, 2L)), loss(partition))
+                    .requireSuccess();
+        }
+        Live.until(
+                () -> Live.get(admin.describeConsumerGroups(List.of(subscriber)).all())
+                        .values(),
+                groups -> groups.stream().allMatch(group -> group.groupState() == GroupState.EMPTY));
+        deletion.apply(deletion.plan(Map.of(partition, 4L)), loss(partition)).requireSuccess();
+        assertThat(committed(subscriber, partition)).isEqualTo(4);
+
+        try (var consumer = consumerOf(assigner, protocol)) {
+            consumer.assign(List.of(partition));
+            consumer.commitSync(Map.of(partition, new OffsetAndMetadata(4)));
+            RecordDeletionPlan plan = deletion.plan(Map.of(partition, 6L));
+            assertThat(plan.groupsThatMaySkip()).map(AffectedGroup::groupId).containsExactly(assigner);
+            assertRefused(deletion.apply(plan, loss(partition)), Problem.Kind.NEEDS_CONSENT);
+            assertThat(logStart(partition)).isEqualTo(4);
+
+            apply(deletion, plan).requireSuccess();
+            assertThat(committed(assigner, partition)).isEqualTo(6);
+        }
+        try (var consumer = consumerOf(subscriber, protocol)) {
+            assertThat(join(consumer, partition)).isEqualTo(6);
+            deletion.apply(deletion.planPurge(partition.topic()), loss(partition))
+                    .requireSuccess();
+        }
+        assertThat(logStart(partition)).isEqualTo(10);
+    }
+
     @Test
-    void aMissingAclBlocksOnlyAnExplicitMove() {
+    void aPurgeNeedsConsentForLaterRecordsUntilTheRunningGroupHasPassedTheCut() {
+        TopicPartition partition = createWithTenRecords("busy");
+        try (var consumer = consumerOf("busy", "classic")) {
+            join(consumer, partition);
+            consumer.commitSync(Map.of(partition, new OffsetAndMetadata(9)));
+            RecordDeletionPlan purge = deletion.planPurge("busy");
+            assertThat(purge.requiredConsents()).containsExactly(loss(partition));
+            writeTenRecords("busy");
+
+            assertRefused(
+                    deletionThatDoesWhileWaiting(() -> {}).apply(purge, loss(partition)), Problem.Kind.NEEDS_CONSENT);
+            assertThat(logStart(partition)).isZero();
+
+            deletionThatDoesWhileWaiting(() -> consumer.commitSync(Map.of(partition, new OffsetAndMetadata(15))))
+                    .apply(purge, loss(partition))
+                    .requireSuccess();
+        }
+        assertThat(logStart(partition)).isEqualTo(10);
+        assertThat(committed("busy", partition)).isEqualTo(15);
+    }
+
+    /** Each pause runs the action, and lets its time pass at once. */
+    private RecordDeletion deletionThatDoesWhileWaiting(Runnable action) {
+        Time time = new Time() {
+            private Duration elapsed = Duration.ZERO;
+
+            @Override
+            public Instant now() {
+                return Instant.EPOCH.plus(elapsed);
+            }
+
+            @Override
+            public long nanos() {
+                return elapsed.toNanos();
+            }
+
+            @Override
+            public void sleep(Duration duration) {
+                action.run();
+                elapsed = elapsed.plus(duration);
+            }
+        };
+        return Quorate.builder(admin).time(time).build().recordDeletion();
+    }
+
+    private static KafkaConsumer<String, String> consumerOf(String group, String protocol) {
+        Map<String, Object> settings = settingsOf(group);
+        settings.putAll(Map.of("group.protocol", protocol, "enable.auto.commit", "false"));
+        return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+    }
+
+    /** Returns the offset of the first record that the consumer gets while it joins, or else its position. */
+    private static long join(KafkaConsumer<String, String> consumer, TopicPartition partition) {
+        consumer.subscribe(List.of(partition.topic()));
+        var records = Live.until(
+                () -> consumer.poll(Duration.ofMillis(100)),
+                _ -> !consumer.assignment().isEmpty());
+        return records.isEmpty()
+                ? consumer.position(partition)
+                : records.records(partition).getFirst().offset();
+    }
+
+    private static TopicConsent loss(TopicPartition partition) {
+        return new TopicConsent(partition.topic(), Risk.DATA_LOSS);
+    }
+
+    @Test
+    void aMissingAclNeedsConsentAndBlocksOnlyAnExplicitMove() {
         TopicPartition partition = createWithTenRecords("guarded");
         commit("guarded-own", partition, 1);
         commit("guarded-other", partition, 1);
@@ -119,6 +236,8 @@ class DeletionMovesIT {
             assertThat(plan.describe()).contains("lacks READ on the group", "lacks READ on topic guarded");
             assertThat(apply(operator, plan.movingGroups()).describe()).contains("Did not delete", "lacks READ");
             assertThat(logStart(partition)).isZero();
+
+            assertRefused(operator.apply(plan, loss(partition)), Problem.Kind.NEEDS_CONSENT);
 
             // The plan of a principal that may move the groups needs no more ACLs than the operator's own.
             assertThat(Results.textOfSuccess(apply(operator, deletion.plan(Map.of(partition, 3L)))))

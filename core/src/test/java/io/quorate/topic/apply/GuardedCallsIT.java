@@ -171,7 +171,7 @@ class GuardedCallsIT {
         commit("caught-up", "trimmed", 5);
         Live.get(cluster.admin().deleteConsumerGroups(List.of("gone")).all());
 
-        quorate.recordDeletion().apply(plan, consent("trimmed")).requireSuccess();
+        quorate.recordDeletion().apply(plan, plan.requiredConsents()).requireSuccess();
 
         assertThat(List.of("caught-up", "gone", "slow"))
                 .map(group ->

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cluster.Clusters;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.planning.StoredPlanJson;
+import io.quorate.internal.topic.GroupStanding;
 import io.quorate.result.ReleasedTicket;
-import io.quorate.topic.apply.DeletionMoves.Obstacle;
 import io.quorate.topic.apply.RecordDeletionPlan.AffectedGroup;
 import io.quorate.topic.apply.RecordDeletionPlan.Cut;
 import java.io.IOException;
@@ -28,10 +28,10 @@ class ReleasedDeletionTicketsTest {
     private static final AffectedGroup RUNNING = behind("running");
     private static final AffectedGroup GROUP_DENIED = behind("group-denied");
     private static final AffectedGroup TOPIC_DENIED = behind("topic-denied");
-    private static final Map<AffectedGroup, Obstacle> OBSTACLES = Map.of(
-            RUNNING, Obstacle.MEMBERS,
-            GROUP_DENIED, Obstacle.NO_READ_ON_GROUP,
-            TOPIC_DENIED, Obstacle.NO_READ_ON_TOPIC);
+    private static final Map<AffectedGroup, GroupStanding> OBSTACLES = Map.of(
+            RUNNING, GroupStanding.MEMBERS,
+            GROUP_DENIED, GroupStanding.NO_READ_ON_GROUP,
+            TOPIC_DENIED, GroupStanding.NO_READ_ON_TOPIC);
 
     @Test
     void aTicketMovesOnlyTheGroupsWithoutAnObstacle() throws IOException {
@@ -43,11 +43,11 @@ class ReleasedDeletionTicketsTest {
         ticket.assertIsOf(restored, "cuts", "groups", "movesStoppedGroups");
         assertThat(restored.groupsLeftBehind()).containsExactly(RUNNING, GROUP_DENIED, TOPIC_DENIED);
         OBSTACLES.forEach((group, obstacle) ->
-                assertThat(restored.moves().obstacle(group)).contains(obstacle));
+                assertThat(restored.moves().standing(group)).isEqualTo(obstacle));
 
         ticket.assertRefuses(recordsBefore(6, OBSTACLES), "new start of orders-0");
         ticket.assertRefuses(recordsBefore(5, OBSTACLES).leavingGroups(), "movesStoppedGroups");
-        ticket.assertRefuses(recordsBefore(5, Map.of(STOPPED, Obstacle.MEMBERS)), "group stopped now has members");
+        ticket.assertRefuses(recordsBefore(5, Map.of(STOPPED, GroupStanding.MEMBERS)), "group stopped now has members");
     }
 
     @Test
@@ -92,8 +92,8 @@ class ReleasedDeletionTicketsTest {
         return new AffectedGroup(groupId, ORDERS, OptionalLong.of(1), 4, true);
     }
 
-    private static RecordDeletionPlan recordsBefore(long offset, Map<AffectedGroup, Obstacle> obstacles) {
-        Map<List<Object>, Obstacle> obstaclesByKey = new HashMap<>();
+    private static RecordDeletionPlan recordsBefore(long offset, Map<AffectedGroup, GroupStanding> obstacles) {
+        Map<List<Object>, GroupStanding> obstaclesByKey = new HashMap<>();
         obstacles.forEach((group, obstacle) -> obstaclesByKey.put(DeletionRules.key(group), obstacle));
         return records(new Cut(ORDERS, offset, 0, 9), List.of(STOPPED, RUNNING, GROUP_DENIED, TOPIC_DENIED))
                 .withMoves(new DeletionMoves(DeletionMoves.Choice.STOPPED, obstaclesByKey))

@@ -225,7 +225,11 @@ class CommonQuestionsIT {
 
         assertThat(deletion.apply(deletion.restorePlan(ticket)).isSuccess()).isFalse();
         assertThat(read("audit")).hasSize(3);
-        deletion.apply(deletion.restorePlan(ticket), new TopicConsent("audit", Risk.DATA_LOSS))
+        // The auditor never had members, so it may be running, and could skip the later record.
+        deletion.apply(
+                        deletion.restorePlan(ticket),
+                        new TopicConsent("audit", Risk.DATA_LOSS),
+                        new TopicConsent("audit", Risk.SKIPPED_RECORDS))
                 .requireSuccess();
         assertThat(read("audit")).extracting(ConsumerRecord::value).containsExactly("later");
         assertThat(inUse.committed("auditor")).isEqualTo(2);
@@ -234,6 +238,7 @@ class CommonQuestionsIT {
             producer.initTransactions();
             producer.beginTransaction();
             producer.send(new ProducerRecord<>("audit", "open")).get();
+            admin.deleteConsumerGroups(List.of("auditor")).all().get();
             assertThat(run("Purge a topic", "orders", "audit")).contains("audit-0 keeps its records from offset 3");
             producer.commitTransaction();
         }
