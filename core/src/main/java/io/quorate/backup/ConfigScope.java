@@ -21,7 +21,7 @@ public enum ConfigScope {
     /** Client metrics subscriptions (KIP-714), by name. Needs Kafka 3.7 or later. */
     CLIENT_METRICS("CLIENT_METRICS", "clientMetricsConfigs", "client metrics subscription");
 
-    /** The broker name that denotes the cluster-wide defaults. */
+    /** The broker name that denotes the cluster-wide defaults. In any other scope, it is an ordinary name. */
     public static final String EVERY_BROKER = "<default>";
 
     /** The name of the {@code ConfigResource.Type}. It is text because old versions of kafka-clients lack some of the constants. */
@@ -48,7 +48,8 @@ public enum ConfigScope {
             throw new IllegalStateException(
                     ClientFeature.GROUP_CONFIGS.gap(subject(name).text()).describe());
         }
-        return new ConfigResource(ConfigResource.Type.valueOf(type), name.equals(EVERY_BROKER) ? "" : name);
+        boolean isEveryBroker = this == BROKER && name.equals(EVERY_BROKER);
+        return new ConfigResource(ConfigResource.Type.valueOf(type), isEveryBroker ? "" : name);
     }
 
     /**

@@ -309,6 +309,9 @@ class ClusterRestoreIT {
                 List.of(new AlterConfigOp(new ConfigEntry("num.network.threads", "4"), operation)),
                 new ConfigResource(ConfigResource.Type.GROUP, "reader"),
                 List.of(new AlterConfigOp(new ConfigEntry("consumer.session.timeout.ms", "50000"), operation)),
+                // A backup uses this name for the defaults of all brokers too.
+                new ConfigResource(ConfigResource.Type.GROUP, "<default>"),
+                List.of(new AlterConfigOp(new ConfigEntry("consumer.session.timeout.ms", "55000"), operation)),
                 new ConfigResource(ConfigResource.Type.CLIENT_METRICS, "slow"),
                 List.of(new AlterConfigOp(new ConfigEntry("interval.ms", "600000"), operation)));
         Live.get(live.admin().incrementalAlterConfigs(changes).all());
@@ -345,7 +348,10 @@ class ClusterRestoreIT {
         return backup.topics().orElse(Map.of()).keySet().containsAll(Set.of("wiped", "kept"))
                 && backup.groups().orElse(Map.of()).keySet().containsAll(Set.of("reader", "shared"))
                 && backup.configs(ConfigScope.BROKER).orElse(Map.of()).keySet().containsAll(Set.of("<default>", "2"))
-                && backup.configs(ConfigScope.GROUP).orElse(Map.of()).containsKey("reader")
+                && backup.configs(ConfigScope.GROUP)
+                        .orElse(Map.of())
+                        .keySet()
+                        .containsAll(Set.of("reader", "<default>"))
                 && backup.configs(ConfigScope.CLIENT_METRICS).orElse(Map.of()).containsKey("slow")
                 && backup.access().acls().orElse(List.of()).size() == 2
                 && backup.access().quotas().orElse(List.of()).size() == 3;
