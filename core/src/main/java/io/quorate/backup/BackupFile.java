@@ -4,6 +4,7 @@ package io.quorate.backup;
 import io.quorate.backup.BackupLosses.Loss;
 import io.quorate.internal.file.FileReplacement;
 import io.quorate.internal.file.TextFile;
+import io.quorate.internal.text.Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -13,6 +14,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -27,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Saves a backup for {@link ClusterBackup#writeTo}. If the file that it replaces may still be needed, that file stays beside the new one
- * under a dated name. A kept file is never replaced or deleted.
+ * under a dated name. A kept file is never replaced, and only those that were kept for deleted topics expire.
  */
 final class BackupFile {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterBackup.class);
@@ -38,12 +40,21 @@ final class BackupFile {
     /** Limits the time that a write spends on reading kept files. What only an older one holds is kept once more. */
     private static final int MAX_KEPT_FILES_TO_READ = 5;
 
+    /** Ends the name of a file that was kept only because topics were deleted, as happens every night where topics are short-lived. */
+    private static final String DELETED_TOPICS = "-deleted-topics";
+
+    /** How long a deletion can go unnoticed and still be undone, however many other topics are deleted meanwhile. */
+    private static final Duration DELETED_TOPICS_RETENTION = Duration.ofDays(30);
+
+    /** This many stay at any age, so that nothing expires where deletions are rare, and a wrong clock cannot remove them all. */
+    private static final int MIN_FILES_OF_DELETED_TOPICS = 10;
+
     private final Path file;
     private final String stem;
     private final String extension;
 
-    /** Why the old file is kept, and the time for its name. */
-    private record Keeping(String reason, Instant time) {}
+    /** Why the old file is kept, the time for its name, and whether it is removed once it is old. */
+    private record Keeping(String reason, Instant time, boolean expires) {}
 
     private BackupFile(Path file) {
         this.file = file;
@@ -76,13 +87,33 @@ final class BackupFile {
             replacement.commit();
             return;
         }
-        Path kept = chooseDatedName(keeping.get().time());
+        Path kept = chooseDatedName(keeping.get());
         replacement.commitKeepingOldFileAs(kept);
         LOG.warn(
                 "Kept the previous content of {} as {}, because {}.",
                 file,
                 kept,
                 keeping.get().reason());
+        if (keeping.get().expires()) {
+            removeExpiredFiles(backup.observedAt(), kept);
+        }
+    }
+
+    /** The new backup is saved by now, so a file that cannot be removed does not fail the write. */
+    private void removeExpiredFiles(Instant now, Path justKept) {
+        String oldestName = stem + "-" + DATE.format(now.minus(DELETED_TOPICS_RETENTION));
+        List<Path> expired = listKeptFilesNewestFirst(DELETED_TOPICS).stream()
+                .skip(MIN_FILES_OF_DELETED_TOPICS)
+                .filter(kept -> String.valueOf(kept.getFileName()).compareTo(oldestName) < 0 && !kept.equals(justKept))
+                .toList();
+        for (Path kept : expired) {
+            try {
+                Files.deleteIfExists(kept);
+                LOG.info("Removed {}, which was kept for deleted topics and has expired.", kept);
+            } catch (IOException e) {
+                LOG.warn("Could not remove {}, which was kept for deleted topics and has expired.", kept, e);
+            }
+        }
     }
 
     private Optional<Keeping> decideKeeping(ClusterBackup newer) throws IOException {
@@ -93,10 +124,21 @@ final class BackupFile {
             return mayBeBackup()
                     ? Optional.of(new Keeping(
                             "it could not be read to compare it with the new backup",
-                            Files.getLastModifiedTime(file).toInstant()))
+                            Files.getLastModifiedTime(file).toInstant(),
+                            false))
                     : Optional.empty();
         }
-        return reasonToKeep(older, newer).map(reason -> new Keeping(reason, older.observedAt()));
+        return reasonToKeep(older, newer)
+                .map(reason -> new Keeping(reason, older.observedAt(), false))
+                .or(() -> decideKeepingForDeletedTopics(older, newer));
+    }
+
+    private static Optional<Keeping> decideKeepingForDeletedTopics(ClusterBackup older, ClusterBackup newer) {
+        List<String> deleted = BackupLosses.findDeletedTopics(older, newer);
+        return deleted.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Keeping(
+                        "it has topics that were deleted since: " + Text.list(deleted), older.observedAt(), true));
     }
 
     /** A damaged backup, or one of a later release, still begins as a JSON object. An empty placeholder does not. */
@@ -130,7 +172,11 @@ final class BackupFile {
     }
 
     private void removeLossesSavedInKeptFiles(List<Loss> losses, String clusterId) {
-        for (Path kept : listNewestKeptFiles()) {
+        // A file that will expire cannot stand in for one that stays.
+        List<Path> permanent = listKeptFilesNewestFirst("").stream()
+                .limit(MAX_KEPT_FILES_TO_READ)
+                .toList();
+        for (Path kept : permanent) {
             try {
                 // After an interrupted write, a kept file may be the file itself, which is then reported as kept.
                 if (!losses.isEmpty() && !Files.isSameFile(kept, file)) {
@@ -145,8 +191,9 @@ final class BackupFile {
         }
     }
 
-    private List<Path> listNewestKeptFiles() {
-        Pattern dated = Pattern.compile(Pattern.quote(stem) + "-\\d{8}T\\d{6}Z(-\\d+)?" + Pattern.quote(extension));
+    private List<Path> listKeptFilesNewestFirst(String suffix) {
+        Pattern dated =
+                Pattern.compile(Pattern.quote(stem) + "-\\d{8}T\\d{6}Z(-\\d+)?" + Pattern.quote(suffix + extension));
         List<Path> kept = new ArrayList<>();
         try (DirectoryStream<Path> siblings = Files.newDirectoryStream(
                 file.resolveSibling(""),
@@ -155,18 +202,16 @@ final class BackupFile {
         } catch (IOException | DirectoryIteratorException e) {
             LOG.debug("Could not list the kept backups beside {}", file, e);
         }
-        return kept.stream()
-                .sorted(Comparator.reverseOrder())
-                .limit(MAX_KEPT_FILES_TO_READ)
-                .toList();
+        return kept.stream().sorted(Comparator.reverseOrder()).toList();
     }
 
     /** Returns a free name, or the one that an interrupted write has already given to this file. */
-    private Path chooseDatedName(Instant time) throws IOException {
-        String dated = stem + "-" + DATE.format(time);
-        Path name = file.resolveSibling(dated + extension);
+    private Path chooseDatedName(Keeping keeping) throws IOException {
+        String dated = stem + "-" + DATE.format(keeping.time());
+        String ending = (keeping.expires() ? DELETED_TOPICS : "") + extension;
+        Path name = file.resolveSibling(dated + ending);
         for (int number = 2; isTakenByAnotherFile(name); number++) {
-            name = file.resolveSibling(dated + "-" + number + extension);
+            name = file.resolveSibling(dated + "-" + number + ending);
         }
         return name;
     }

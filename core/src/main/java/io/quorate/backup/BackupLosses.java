@@ -21,7 +21,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Finds what would be lost if a newer backup replaced an older one of the same cluster. {@link BackupFile} asks before it replaces a file.
- * An entry that the newer backup lacks is lost if a gap may hide it. Without such a gap it was deleted, which is no loss. Pure.
+ * An entry that the newer backup lacks is lost if a gap may hide it. Without such a gap it was deleted, which matters only for
+ * {@linkplain #findDeletedTopics a topic}. Pure.
  */
 final class BackupLosses {
     private final ClusterBackup older;
@@ -50,14 +51,7 @@ final class BackupLosses {
         if (topicsBefore.isEmpty()) {
             return isEmpty(newer) && !isEmpty(older);
         }
-        Map<String, TopicBackup> topicsNow = newer.topics().orElse(Map.of());
-        Predicate<String> mayHideTopic = mayHide(newer.topics().gaps(), GapSubjects::affectedTopic);
-        return topicsBefore.entrySet().stream().noneMatch(topic -> {
-            TopicBackup now = topicsNow.get(topic.getKey());
-            return now == null
-                    ? mayHideTopic.test(topic.getKey())
-                    : now.id().equals(topic.getValue().id());
-        });
+        return findDeletedTopics(older, newer).size() == topicsBefore.size();
     }
 
     /** Brokers, features and configs do not count, because a new cluster has some too. */
@@ -99,6 +93,21 @@ final class BackupLosses {
                 feature -> !newer.features().isComplete(),
                 feature -> "feature " + feature);
         return search.losses;
+    }
+
+    /** Returns the topics of the older backup that no longer exist. One that a client has created again has another id, so it counts too. */
+    static List<String> findDeletedTopics(ClusterBackup older, ClusterBackup newer) {
+        Map<String, TopicBackup> topicsNow = newer.topics().orElse(Map.of());
+        Predicate<String> mayHideTopic = mayHide(newer.topics().gaps(), GapSubjects::affectedTopic);
+        return older.topics().orElse(Map.of()).entrySet().stream()
+                .filter(topic -> {
+                    TopicBackup now = topicsNow.get(topic.getKey());
+                    return now == null
+                            ? !mayHideTopic.test(topic.getKey())
+                            : !now.id().equals(topic.getValue().id());
+                })
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** Returns whether the gaps may hide a name. A gap that is about one name hides no other, and any other gap may hide all. */

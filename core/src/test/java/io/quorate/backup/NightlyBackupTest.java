@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,10 +41,66 @@ class NightlyBackupTest {
     private Instant night = Instant.parse("2026-01-01T02:00:00Z");
 
     @Test
-    void ordinaryNightsLeaveNoExtraFileEvenIfTopicsAndGroupsWereDeleted() throws IOException {
-        write(good(1), good(2), next().topics(topics(1, "orders")).build());
+    void ordinaryNightsLeaveNoExtraFileEvenIfGroupsWereDeletedAndTopicsCreated() throws IOException {
+        write(
+                good(1),
+                good(2),
+                next().topics(topics(1, "orders", "payments", "new")).build());
 
         assertThat(kept()).isEmpty();
+    }
+
+    @Test
+    void theNightAfterATopicWasDeletedKeepsTheLastFileThatHasIt() throws IOException {
+        write(good(1));
+        ClusterBackup last = good(2);
+
+        write(
+                last,
+                next().topics(topics(1, "orders")).build(),
+                next().topics(topics(1, "orders")).build());
+
+        assertThat(kept()).containsExactly(last);
+        assertThat(directory.resolve("cluster-20260103T020000Z-deleted-topics.json"))
+                .exists();
+    }
+
+    @Test
+    void aTopicThatAClientHasCreatedAgainCountsAsDeleted() throws IOException {
+        ClusterBackup last = good(1);
+        Map<String, TopicBackup> now = new HashMap<>(topics(1, "payments").orElseThrow());
+        now.putAll(topics(2, "orders").orElseThrow());
+
+        write(last, next().topics(Observed.present(now)).build());
+
+        assertThat(kept()).containsExactly(last);
+    }
+
+    @Test
+    void filesOfShortLivedTopicsExpireAfterThirtyDaysButThatOfAnOutageStays() throws IOException {
+        ClusterBackup beforeOutage = good(1);
+        write(beforeOutage, outage(1));
+        List<ClusterBackup> nights = new ArrayList<>();
+        for (int job = 0; job < 40; job++) {
+            nights.add(
+                    next().topics(topics(1, "orders", "payments", "job-" + job)).build());
+            write(nights.getLast());
+        }
+
+        assertThat(kept().getFirst()).isEqualTo(beforeOutage);
+        assertThat(kept().stream().skip(1)).containsExactlyElementsOf(nights.subList(9, 39));
+    }
+
+    @Test
+    void theLastTenFilesOfDeletedTopicsStayAtAnyAge() throws IOException {
+        List<ClusterBackup> years = new ArrayList<>();
+        for (int job = 0; job < 13; job++) {
+            night = night.plus(Duration.ofDays(365));
+            years.add(next().topics(topics(1, "orders", "job-" + job)).build());
+            write(years.getLast());
+        }
+
+        assertThat(kept()).containsExactlyElementsOf(years.subList(2, 12));
     }
 
     @Test
@@ -90,7 +147,7 @@ class NightlyBackupTest {
                         .groups(Observed.of(groups(1, "audit"), List.of(gap("members of group audit"))))
                         .build());
 
-        assertThat(kept()).isEmpty();
+        assertThat(otherFiles()).containsExactly(directory.resolve("cluster-20260102T020000Z-deleted-topics.json"));
     }
 
     @Test
