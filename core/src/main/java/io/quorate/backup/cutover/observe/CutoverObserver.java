@@ -16,6 +16,7 @@ import io.quorate.group.GroupDescription;
 import io.quorate.group.ListedGroup;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.poll.Poller;
+import io.quorate.internal.text.Text;
 import io.quorate.internal.unit.Durations;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
@@ -26,7 +27,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -35,13 +35,13 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.errors.InvalidGroupIdException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one cluster for a {@link CutoverCheck}, which decides whether clients can switch from a source cluster to its mirror. The observer
  * reads topics and configs, two samples of all log end offsets, groups (including their committed offsets and members), ACLs, quotas, and
- * samples of the records. It changes nothing in the cluster, and refuses {@linkplain Builder#consumer a consumer} whose group is in use.
- * A consumer that it accepts can still commit automatically for its own group.
+ * samples of the records. It changes nothing in the cluster, and refuses {@linkplain Builder#consumer a consumer} that could commit offsets.
  *
  * <p>Reading records requires a consumer; {@link Builder#sampleSize} sets how many it fetches. Only the timestamp and a
  * checksum of each record are kept, not its contents. Reading quotas needs Kafka 2.6 or later.
@@ -94,10 +94,13 @@ public final class CutoverObserver {
      *
      * @return the snapshot
      * @throws io.quorate.observe.ClusterObservationException if no broker responds
-     * @throws IllegalArgumentException if the group of {@linkplain Builder#consumer the consumer} is in use; no record has then been read
+     * @throws IllegalArgumentException if {@linkplain Builder#consumer the consumer} could commit offsets; nothing has then been read
      * @throws OperationInterruptedException if the thread is interrupted
      */
     public SeenCluster observe() {
+        if (consumer != null && !consumerDoesNotCommit) {
+            refuseIfInGroup(consumer);
+        }
         ClusterObserver.Builder observer = ClusterObserver.builder(calls.admin())
                 .callTimeout(callTimeout)
                 .time(time)
@@ -130,22 +133,32 @@ public final class CutoverObserver {
                 .acls(acls.get())
                 .quotas(quotas.get());
 
-        Optional<ConsumerGroupGuard> guard = Optional.ofNullable(consumerDoesNotCommit ? null : consumer)
-                .flatMap(reader -> ConsumerGroupGuard.check(calls, callTimeout, state.clusterId(), reader));
+        Duration between = Duration.ofNanos(time.nanos() - firstSampleNanos);
+        RecordReader records = new RecordReader(consumer, time, callTimeout);
+        SeenLogs seenLogs = new SeenLogs(between, logs.readLogsWithSecondEnds(before, starts, records));
+        List<RecordPosition> commits = commits(seenGroups);
+        var read = seenLogs.partitions().orElse(Map.of());
+        return seen.logs(seenLogs)
+                .unconfirmedEnds(records.findUnconfirmedEnds(endsToConfirm(state, read)))
+                .records(records.readNextRecords(commits, read))
+                .samples(records.readSamples(commits, read, sampleSize))
+                .build();
+    }
+
+    /** A consumer does not reveal whether it commits automatically, but one without a group cannot commit at all. */
+    private static void refuseIfInGroup(Consumer<byte[], byte[]> consumer) {
+        String seen;
         try {
-            Duration between = Duration.ofNanos(time.nanos() - firstSampleNanos);
-            RecordReader records = new RecordReader(consumer, time, callTimeout);
-            SeenLogs seenLogs = new SeenLogs(between, logs.readLogsWithSecondEnds(before, starts, records));
-            List<RecordPosition> commits = commits(seenGroups);
-            var read = seenLogs.partitions().orElse(Map.of());
-            return seen.logs(seenLogs)
-                    .unconfirmedEnds(records.findUnconfirmedEnds(endsToConfirm(state, read)))
-                    .records(records.readNextRecords(commits, read))
-                    .samples(records.readSamples(commits, read, sampleSize))
-                    .build();
-        } finally {
-            guard.ifPresent(used -> used.rememberCommits(partitions));
+            seen = "has group.id=" + Text.printable(consumer.groupMetadata().groupId());
+        } catch (InvalidGroupIdException _) {
+            return;
+        } catch (UnsupportedOperationException _) {
+            seen = "does not tell whether it has a group.id";
         }
+        throw new IllegalArgumentException("The cutover observer read nothing, because its consumer " + seen
+                + ". Auto-commit would store the observer's positions, so that the group skips or repeats records."
+                + " Create the consumer without group.id and enable.auto.commit. If it has enable.auto.commit=false,"
+                + " you can call assumeConsumerDoesNotCommit() on the observer's builder instead.");
     }
 
     /**
@@ -234,8 +247,7 @@ public final class CutoverObserver {
          * Without a consumer, no timestamps are read, and the {@link CutoverCheck} rules that need them are reported as unknown.
          *
          * <p>The consumer needs no {@code group.id}. With one, auto-commit can store the observer's positions, so
-         * {@link CutoverObserver#observe} refuses the consumer if its group has members, or committed offsets that no observer in this
-         * process made. If the group is unused or cannot be read, it logs a warning. See {@link #assumeConsumerDoesNotCommit}.
+         * {@link CutoverObserver#observe} refuses the consumer, even if nobody uses that group yet. See {@link #assumeConsumerDoesNotCommit}.
          *
          * @param records a consumer for the cluster. It must not be used concurrently, and the caller closes it
          * @return this builder
@@ -246,7 +258,7 @@ public final class CutoverObserver {
         }
 
         /**
-         * Accepts a consumer whose group is in use, because it has {@code enable.auto.commit=false}. A consumer does not reveal that
+         * Accepts a consumer with a {@code group.id}, because it has {@code enable.auto.commit=false}. A consumer does not reveal that
          * setting, and the observer itself never commits.
          *
          * @return this builder

@@ -125,50 +125,29 @@ class CutoverObserverIT {
         try (var consumer = consumer(Map.of("group.id", "billing", "auto.commit.interval.ms", "0"))) {
             assertThatIllegalArgumentException()
                     .isThrownBy(observer(consumer, "billed").build()::observe)
-                    .withMessageContainingAll("group.id=billing", "billed-0", "assumeConsumerDoesNotCommit()");
+                    .withMessageContainingAll("group.id=billing", "assumeConsumerDoesNotCommit()");
         }
 
         assertThat(commits("billing")).containsExactly(Map.entry(partition, new OffsetAndMetadata(0)));
     }
 
     @Test
-    void aConsumerWhoseGroupHasAMemberIsRefused() {
-        create("shipped");
-        Map<String, String> settings = Map.of("group.id", "shipping", "enable.auto.commit", "false");
-        try (var member = consumer(settings);
-                var consumer = consumer(settings)) {
-            member.subscribe(List.of("shipped"));
-            Live.until(
-                    () -> member.poll(Duration.ofMillis(100)),
-                    polled -> !member.assignment().isEmpty());
-
-            assertThatIllegalArgumentException()
-                    .isThrownBy(observer(consumer, "shipped").build()::observe)
-                    .withMessageContaining("has 1 member");
-        }
-    }
-
-    @Test
-    void aCheckCanBeRepeatedWithAGroupOfItsOwnUntilSomebodyElseCommits() {
-        TopicPartition partition = create("repeated");
+    void aConsumerWhoseGroupIsUnusedIsRefusedAndLeavesNoCommit() {
+        TopicPartition partition = create("unread");
         write(partition, "all", now);
         // A group that nobody uses, in a cluster whose coordinators are ready.
         commit("neighbour", partition, 0);
-        Map<String, String> settings = Map.of("group.id", "cutover", "auto.commit.interval.ms", "0");
-        for (int check = 0; check < 3; check++) {
-            try (var consumer = consumer(settings)) {
-                assertThat(observer(consumer, "repeated").build().observe().unconfirmedEnds())
-                        .isEmpty();
+
+        for (String protocol : List.of("classic", "consumer")) {
+            try (var consumer = consumer(
+                    Map.of("group.id", "unused", "group.protocol", protocol, "auto.commit.interval.ms", "0"))) {
+                assertThatIllegalArgumentException()
+                        .isThrownBy(observer(consumer, "unread").build()::observe)
+                        .withMessageContainingAll("group.id=unused", "without group.id");
             }
         }
-        assertThat(commits("cutover")).containsKey(partition);
 
-        commit("cutover", partition, 7);
-
-        try (var consumer = consumer(settings)) {
-            assertThatIllegalArgumentException()
-                    .isThrownBy(observer(consumer, "repeated").build()::observe);
-        }
+        assertThat(commits("unused")).isEmpty();
     }
 
     private CutoverObserver.Builder observer(KafkaConsumer<byte[], byte[]> consumer, String prefix) {

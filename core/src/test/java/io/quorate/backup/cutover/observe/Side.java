@@ -42,6 +42,7 @@ record Side(TestCluster cluster) {
         try (KafkaConsumer<byte[], byte[]> records = consumer("not-used")) {
             return CutoverObserver.builder(admin())
                     .consumer(records)
+                    .assumeConsumerDoesNotCommit()
                     .settle(settle)
                     .callTimeout(Duration.ofSeconds(20))
                     .time(time)
