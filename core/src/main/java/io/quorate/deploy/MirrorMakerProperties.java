@@ -136,7 +136,8 @@ public final class MirrorMakerProperties {
         }
 
         /**
-         * Sets which topics are copied. If not set, all topics are copied except the internal topics of Kafka and MirrorMaker.
+         * Sets which topics are copied. If not set, all topics are copied except those that MirrorMaker takes for internal: its
+         * own, and those whose names begin with {@code __} or a dot. It never copies these, so {@link #build} refuses to name one.
          *
          * @param patterns names or regular expressions; at least one
          * @return this builder
@@ -149,7 +150,7 @@ public final class MirrorMakerProperties {
 
         /**
          * Sets the consumer groups whose offsets are translated. If not set, all groups are included except {@code console-consumer-.*},
-         * {@code connect-.*} and {@code __.*}.
+         * {@code connect-.*} and {@code __.*}. Such a group is included if any pattern other than {@code .*} matches it.
          *
          * @param patterns ids or regular expressions; at least one
          * @return this builder
@@ -327,8 +328,8 @@ public final class MirrorMakerProperties {
         /**
          * {@return the properties}
          *
-         * @throws IllegalArgumentException if a value refers to a config provider that was not added, or if a property was given
-         *     twice with two values
+         * @throws IllegalArgumentException if a value refers to a config provider that was not added, if a property was given
+         *     twice with two values, or if a topic is named that MirrorMaker never copies
          */
         public MirrorMakerProperties build() {
             return new MirrorMakerProperties(this);

@@ -2,6 +2,7 @@
 package io.quorate.deploy;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -13,6 +14,16 @@ import java.util.regex.Pattern;
 final class MirrorMakerSettings {
     private static final int ENOUGH_REPLICAS = 3;
     private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^:}]+):");
+
+    /** MirrorMaker's default without {@code .*\.replica}, which is the name of no topic of Kafka or of MirrorMaker. */
+    private static final String EXCLUDED_TOPICS = "mm2.*\\.internal|__.*";
+
+    /** MirrorMaker's default. */
+    private static final String EXCLUDED_GROUPS = "console-consumer-.*|connect-.*|__.*";
+
+    /** The names that {@code ReplicationPolicy.isInternalTopic} keeps from being copied, whatever the filters say. */
+    private static final Pattern NEVER_COPIED =
+            Pattern.compile("__.*|\\.[\\w-][\\w.-]*|mm2.*\\.internal|.*\\.checkpoints\\.internal");
 
     private final MirrorMakerProperties.Builder builder;
     private final String flow;
@@ -35,6 +46,7 @@ final class MirrorMakerSettings {
         builder.others.forEach(this::put);
         all.putIfAbsent(builder.target + ".producer.compression.type", "gzip");
         refuseUnknownProviders();
+        refuseTopicsThatAreNeverCopied();
         return all;
     }
 
@@ -56,7 +68,9 @@ final class MirrorMakerSettings {
         put(flow + "enabled", "true");
         put(builder.target + "->" + builder.source + ".enabled", "false");
         put(flow + "topics", String.join(",", builder.topics));
+        putExcludes("topics", builder.topics, EXCLUDED_TOPICS);
         put(flow + "groups", String.join(",", builder.groups));
+        putExcludes("groups", builder.groups, EXCLUDED_GROUPS);
         put("tasks.max", String.valueOf(builder.tasks));
         if (builder.naming == MirrorMakerProperties.Naming.SAME) {
             put("replication.policy.class", "org.apache.kafka.connect.mirror.IdentityReplicationPolicy");
@@ -71,6 +85,38 @@ final class MirrorMakerSettings {
         put("sync.topic.configs.interval.seconds", seconds(builder.refresh));
         put("sync.topic.acls.enabled", "false");
         put("emit.heartbeats.enabled", "false");
+    }
+
+    /** In MirrorMaker an exclude wins, so it must not match what the user has asked for. Excludes that the user has set stay as they are. */
+    private void putExcludes(String kind, List<String> included, String excluded) {
+        if (isSetByUser(kind + ".exclude") || isSetByUser(kind + ".blacklist")) {
+            return;
+        }
+        List<String> named = included.stream()
+                .map(String::strip)
+                .filter(pattern -> !pattern.equals(".*"))
+                .toList();
+        put(
+                flow + kind + ".exclude",
+                named.isEmpty() ? excluded : "(?!(?:" + String.join("|", named) + ")$)(?:" + excluded + ")");
+    }
+
+    private boolean isSetByUser(String key) {
+        return builder.others.containsKey(key) || builder.others.containsKey(flow + key);
+    }
+
+    private void refuseTopicsThatAreNeverCopied() {
+        List<String> neverCopied = builder.topics.stream()
+                .filter(pattern -> NEVER_COPIED
+                        .matcher(pattern.strip().replaceAll("\\\\[QE]?", ""))
+                        .matches())
+                .toList();
+        if (!neverCopied.isEmpty() && !isSetByUser("replication.policy.class")) {
+            throw new IllegalArgumentException("Cannot mirror " + neverCopied
+                    + ": MirrorMaker takes such names for internal topics, and never copies them. Take them out of"
+                    + " topics(...) and copy their records yourself, or set the property " + flow
+                    + "replication.policy.class to a policy of your own whose isInternalTopic lets them pass.");
+        }
     }
 
     private void putOffsetTranslation() {

@@ -21,6 +21,12 @@ final class MirrorMakerText {
                     "MirrorMaker does not keep the source's compression, and a larger copy reaches retention.bytes"
                             + " sooner. Some clients need a plugin for codecs other than gzip."),
             Map.entry(
+                    "topics.exclude",
+                    "Only internal topics are left out. MirrorMaker's default also drops names that end in .replica."),
+            Map.entry(
+                    "groups.exclude",
+                    "MirrorMaker's default, except for groups that are selected by a name or a pattern other than .*"),
+            Map.entry(
                     "replication.policy.class",
                     "Topics keep their names. Never mirror in the opposite direction at the same time: records"
                             + " would loop."),
@@ -87,6 +93,7 @@ final class MirrorMakerText {
         return WHY.entrySet().stream()
                 .filter(one -> key.equals(one.getKey())
                         || key.endsWith(">" + one.getKey())
+                        || (key.contains(">") && key.endsWith("." + one.getKey()))
                         || isAliasPrefixed(key, one.getKey()))
                 .map(Map.Entry::getValue)
                 .findFirst()

@@ -180,4 +180,17 @@ class MirrorMakerPropertiesTest {
                         .file())
                 .contains("client.id");
     }
+
+    @Test
+    void excludesThatTheUserHasSetStay() {
+        Map<String, String> properties = move.property("topics.exclude", "scratch")
+                .property("source->target.groups.exclude", "trial")
+                .build()
+                .properties();
+
+        assertThat(properties)
+                .containsEntry("topics.exclude", "scratch")
+                .doesNotContainKey("source->target.topics.exclude")
+                .containsEntry("source->target.groups.exclude", "trial");
+    }
 }
