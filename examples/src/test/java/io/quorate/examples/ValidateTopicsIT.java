@@ -116,9 +116,11 @@ class ValidateTopicsIT {
                 Files.writeString(directory.resolve("partial.yaml"), "# PARTIAL EXPORT\n" + Files.readString(policies));
         for (Path file : List.of(policies, partial)) {
             String declared = Files.readString(file);
+            Path beside = Files.writeString(file.resolveSibling(file.getFileName() + ".partial"), declared);
             Examples.Ended refused = Examples.call("export-topics", "--bootstrap-servers=" + servers, "--out=" + file);
             assertThat(refused.exitCode()).as(refused.out()).isEqualTo(1);
             assertThat(file).hasContent(declared);
+            assertThat(beside).hasContent(declared);
         }
 
         for (int export = 0; export < 2; export++) {

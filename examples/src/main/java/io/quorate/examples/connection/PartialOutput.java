@@ -22,12 +22,21 @@ public final class PartialOutput {
      * @throws IOException if the file cannot be created
      */
     public static Path prepareBeside(Path complete) throws IOException {
-        Path partial = complete.resolveSibling(complete.getFileName() + ".partial");
+        Path partial = pathBeside(complete);
         if (Files.notExists(partial) && Files.getFileAttributeView(complete, PosixFileAttributeView.class) != null) {
             Set<PosixFilePermission> mode = new HashSet<>(Files.getPosixFilePermissions(complete));
             mode.add(PosixFilePermission.OWNER_WRITE);
             Files.createFile(partial, PosixFilePermissions.asFileAttribute(mode));
         }
         return partial;
+    }
+
+    /**
+     * {@return the file that {@link #prepareBeside} would return, without creating it}
+     *
+     * @param complete the file that {@code --out} names
+     */
+    public static Path pathBeside(Path complete) {
+        return complete.resolveSibling(complete.getFileName() + ".partial");
     }
 }

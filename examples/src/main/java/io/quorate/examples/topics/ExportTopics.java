@@ -20,7 +20,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,7 +64,7 @@ public final class ExportTopics implements Callable<Integer> {
             names = "--out",
             paramLabel = "FILE.yaml",
             description =
-                    "the output file; a partial export goes to FILE.yaml.partial if this file is complete, as does one without topics if this file has some (default: standard output)")
+                    "the output file; a partial export goes to FILE.yaml.partial if this file is complete, and one without topics replaces no file that has some (default: standard output)")
     private @Nullable Path out;
 
     @Option(
@@ -98,29 +100,45 @@ public final class ExportTopics implements Callable<Integer> {
         ClusterPolicy policy = new ClusterPolicy(topics.policies(), access.policy());
         boolean isComplete = topics.leftOut().isEmpty() && access.leftOut().isEmpty();
         String text = (isComplete ? "" : PARTIAL) + ClusterPolicyFile.format(policy);
-        // After a loss of the cluster's metadata, the old file is what the topics can be created from.
-        boolean wouldDropAllTopics = out != null && topics.policies().policies().isEmpty() && mayDeclareTopics(out);
+        boolean isWritten = true;
         if (out == null) {
             System.out.print(text);
         } else {
-            Path file = out;
-            try {
-                if (wouldDropAllTopics || (!isComplete && mayBeComplete(out))) {
-                    file = PartialOutput.prepareBeside(out);
-                    System.err.println("Left " + out + " unchanged, because the new export "
-                            + (isComplete ? "has no topics. If that is right, delete the old file." : "is partial."));
-                }
-                Files.writeString(file, text);
-            } catch (IOException e) {
-                throw new UncheckedIOException("Could not write " + file, e);
-            }
-            System.out.println("Wrote " + file + " (topics: "
-                    + topics.policies().policies().size() + ", principals: "
-                    + access.policy().grants().size() + ")");
+            isWritten = writeFile(out, policy, text, isComplete);
         }
         topics.leftOut().forEach(System.err::println);
         access.leftOut().forEach(System.err::println);
-        return isComplete && !wouldDropAllTopics ? 0 : 1;
+        return isComplete && isWritten ? 0 : 1;
+    }
+
+    /** Returns whether the export was written, to the requested file or beside it. */
+    private static boolean writeFile(Path requested, ClusterPolicy policy, String text, boolean isComplete) {
+        boolean goesBeside = !isComplete && mayBeComplete(requested);
+        Path file = goesBeside ? PartialOutput.pathBeside(requested) : requested;
+        // After a loss of the cluster's metadata, the old files are what the topics can be created from.
+        Optional<Path> withTopics = policy.topics().policies().isEmpty()
+                ? Stream.of(requested, file)
+                        .filter(ExportTopics::mayDeclareTopics)
+                        .findFirst()
+                : Optional.empty();
+        if (withTopics.isPresent()) {
+            System.err.println("Wrote nothing, because " + withTopics.get()
+                    + " has topics, and the new export has none. If that is right, delete the old file.");
+            return false;
+        }
+        try {
+            if (goesBeside) {
+                PartialOutput.prepareBeside(requested);
+                System.err.println("Left " + requested + " unchanged, because the new export is partial.");
+            }
+            Files.writeString(file, text);
+        } catch (IOException e) {
+            throw new UncheckedIOException("Could not write " + file, e);
+        }
+        System.out.println(
+                "Wrote " + file + " (topics: " + policy.topics().policies().size() + ", principals: "
+                        + policy.access().grants().size() + ")");
+        return true;
     }
 
     /** A file that is no valid policy may be one with a typo, so it counts unless it is empty. */
