@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  *
  * <p>Offsets differ between the clusters, so the check matches {@linkplain SeenCluster#samples sampled records} by checksum and timestamp,
  * and compares counts. If that decides nothing, the rule is unknown. Between the samples, the check relies on MirrorMaker copying every
- * record in order. This class is immutable and thread-safe.
+ * record in order, and the report {@linkplain CutoverReport#sampledPartitions names those partitions}. This class is immutable and thread-safe.
  */
 public final class CutoverCheck {
     /** The topic configs ignored by default, because MirrorMaker 2 does not replicate them or a migration changes them on purpose. */
@@ -108,7 +108,8 @@ public final class CutoverCheck {
                         new CommitRule(cutover).judge(),
                         groups.noActiveMembers(),
                         topics.minIsrMet(),
-                        groups.rollbackSaved(rollback)));
+                        groups.rollbackSaved(rollback)),
+                logs.sampledPartitions());
     }
 
     /** Builds a {@link CutoverCheck}. Not thread-safe. */
@@ -131,8 +132,8 @@ public final class CutoverCheck {
 
         /**
          * Selects the source topics to migrate. The default is all topics except MirrorMaker's own and those whose names begin with
-         * {@code __}. With the default, {@link CutoverRule#PARTITIONS_EQUAL} is unknown if a topic such as {@code device.heartbeats} may
-         * be an application's. A green report also names the {@code __} topics that were left out, except Kafka's own.
+         * {@code __}. With the default, {@link CutoverRule#PARTITIONS_EQUAL} is unknown if a topic such as {@code device.heartbeats} or
+         * {@code __outbox} may be an application's. Only the {@code __} topics of Kafka and of known vendors are left out without that.
          *
          * @param which selects topics by their name at the source
          * @return this builder

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.backup.cutover;
 
+import io.quorate.internal.text.Text;
 import java.time.Instant;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * The result of a cutover check: whether clients can switch to the target cluster. The report has one result for each rule. A rule is a
@@ -14,12 +16,19 @@ import java.util.stream.Collectors;
  * @param targetClusterId the id of the target cluster
  * @param observedAt the time at which the source or the target cluster was observed, whichever is earlier
  * @param items the result of each rule, in rule order
+ * @param sampledPartitions the source's partitions that were not read whole in both clusters, in order. Even a green report does not rule
+ *     out a gap between their samples. To compare every record, raise the observers' {@code sampleSize}, or check fewer topics at a time
  */
 public record CutoverReport(
-        String sourceClusterId, String targetClusterId, Instant observedAt, List<CutoverItem> items) {
-    /** Copies the items. */
+        String sourceClusterId,
+        String targetClusterId,
+        Instant observedAt,
+        List<CutoverItem> items,
+        List<TopicPartition> sampledPartitions) {
+    /** Copies the lists. */
     public CutoverReport {
         items = List.copyOf(items);
+        sampledPartitions = List.copyOf(sampledPartitions);
     }
 
     /**
@@ -48,10 +57,14 @@ public record CutoverReport(
         return items.stream().filter(item -> !item.isGreen()).toList();
     }
 
-    /** {@return a human-readable report: a heading, followed by each item} */
+    /** {@return a human-readable report: a heading, followed by each item, and by the partitions that were only sampled} */
     public String describe() {
         return "Cut-over from " + sourceClusterId + " to " + targetClusterId + ", observed at " + observedAt + ": "
                 + (isGreen() ? "clients can switch to the target" : "do not switch clients yet") + "\n"
-                + items.stream().map(CutoverItem::describe).collect(Collectors.joining("\n"));
+                + items.stream().map(CutoverItem::describe).collect(Collectors.joining("\n"))
+                + (sampledPartitions.isEmpty()
+                        ? ""
+                        : "\nNot every record was compared in " + Text.list(sampledPartitions)
+                                + ", so a gap between the samples can go unnoticed. To compare more, raise sampleSize.");
     }
 }

@@ -79,7 +79,7 @@ final class DrainedPartition {
                 .toList();
         if (!lost.isEmpty()) {
             reportLost(lost);
-        } else if (bothLogsFullyRead()) {
+        } else if (log.areBothFullyRead()) {
             return true;
         } else if (log.countable
                 && target.start() == 0
@@ -148,7 +148,7 @@ final class DrainedPartition {
      */
     private void checkDeletedKeys() {
         // With any other policy, retention may have removed the key from the source, and the copy may keep it longer.
-        if (!cutover.sourceConfigs(partition.topic()).onlyCompacts() || !bothLogsFullyRead()) {
+        if (!cutover.sourceConfigs(partition.topic()).onlyCompacts() || !log.areBothFullyRead()) {
             return;
         }
         boolean sourceHasRemovedRecords = log.source.all().size() < source.end();
@@ -161,10 +161,6 @@ final class DrainedPartition {
                     "If the source has deleted such a key, write its tombstone to this partition of the source again"
                             + " while the mirror runs; if the keys belong at the target, use acceptUnknown");
         }
-    }
-
-    private boolean bothLogsFullyRead() {
-        return log.source.isCompleteFrom(0) && log.target.isCompleteFrom(0);
     }
 
     /**
@@ -207,7 +203,7 @@ final class DrainedPartition {
                     "Let MirrorMaker catch up, and do not produce to the target until the check passes");
             return false;
         }
-        boolean counted = bothLogsFullyRead()
+        boolean counted = log.areBothFullyRead()
                 ? !log.restamped || log.source.all().size() >= log.target.all().size()
                 : log.countable && !log.restamped;
         // An equal last record proves nothing if it recurs in the log, unless counts or end offsets confirm it.
@@ -248,8 +244,9 @@ final class DrainedPartition {
     }
 
     private void reportLost(List<RecordStamp> lost) {
-        String seen = "the copy lacks " + (bothLogsFullyRead() ? "" : "at least ") + Text.count(lost.size(), "record")
-                + ", from " + lost.getFirst().describe() + " at the source; " + describeStarts();
+        String seen =
+                "the copy lacks " + (log.areBothFullyRead() ? "" : "at least ") + Text.count(lost.size(), "record")
+                        + ", from " + lost.getFirst().describe() + " at the source; " + describeStarts();
         String topic = partition.topic();
         long copiedFrom = log.target
                 .next(0)

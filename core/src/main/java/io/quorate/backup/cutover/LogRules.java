@@ -2,6 +2,7 @@
 package io.quorate.backup.cutover;
 
 import io.quorate.internal.text.Text;
+import io.quorate.internal.topic.ByPartition;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
@@ -78,5 +79,15 @@ final class LogRules {
                         + ", and no copy was cut too short; record counts were also compared in " + counted
                         + (shortened.isEmpty() ? "" : "; required history: " + Text.list(shortened)),
                 cutover.settings().accepted());
+    }
+
+    /** Returns the partitions whose records were not all compared. An empty source has none to lose. */
+    List<TopicPartition> sampledPartitions() {
+        return cutover.partitions().stream()
+                .filter(partition -> cutover.mirrored(partition)
+                        .filter(log -> log.source.log().isEmpty() || log.areBothFullyRead())
+                        .isEmpty())
+                .sorted(ByPartition.ORDER)
+                .toList();
     }
 }

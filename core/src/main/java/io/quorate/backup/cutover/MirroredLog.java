@@ -280,4 +280,8 @@ final class MirroredLog {
     boolean followsOnlyExpiredRecords(RecordStamp copy) {
         return precedes(copy, requiredSince);
     }
+
+    boolean areBothFullyRead() {
+        return source.isCompleteFrom(0) && target.isCompleteFrom(0);
+    }
 }

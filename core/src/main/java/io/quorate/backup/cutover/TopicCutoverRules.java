@@ -35,6 +35,10 @@ final class TopicCutoverRules {
     private static final Pattern NOT_SYNCED = Pattern.compile(
             ".*throttled.replicas|message.timestamp.(type|difference.max.ms)|unclean.leader.election.enable|min.insync.replicas");
 
+    /** The topics that Quorate, hosted services and operators keep for the cluster that they are in, so that a new cluster gets its own. */
+    private static final Pattern OF_VENDORS = Pattern.compile(
+            "__(quorate_|amazon_msk_|confluent[._-]|redpanda[._]|strimzi[._-]|CruiseControl|KafkaCruiseControl).*");
+
     private final Cutover cutover;
 
     TopicCutoverRules(Cutover cutover) {
@@ -77,26 +81,21 @@ final class TopicCutoverRules {
                         "was not checked, because it is named like MirrorMaker's heartbeats, but it may be an application's",
                         "Select the other topics with topics(...), or use acceptUnknown. " + HEARTBEATS));
         List<String> underscored = underscoredTopicsLeftOut();
-        String names = Text.list(underscored, underscored.size());
-        CutoverItem item = findings.toItem(
+        underscored.stream()
+                .filter(OF_VENDORS.asMatchPredicate().negate())
+                .forEach(name -> findings.addUnverified(
+                        "topic " + name,
+                        "was not checked, and MirrorMaker does not copy it, because its name begins with __, but it may be an application's",
+                        "Copy its records and move its groups yourself. Then, or if it is not needed, say which topics to check"
+                                + " with topics(...), or use acceptUnknown"));
+        return findings.toItem(
                 Text.count(cutover.topics().size(), "topic") + " with "
                         + Text.count(cutover.partitions().size(), "partition")
                         + (leftOut.isEmpty() ? "" : "; left out as MirrorMaker's own: " + Text.list(leftOut))
-                        + (underscored.isEmpty() ? "" : "; not checked, because their names begin with __: " + names),
+                        + (underscored.isEmpty()
+                                ? ""
+                                : "; left out as a vendor's own: " + Text.list(underscored, underscored.size())),
                 cutover.settings().accepted());
-        // An accepted rule has no summary, but a green report must name these topics too.
-        if (item instanceof CutoverItem.Accepted accepted && !underscored.isEmpty()) {
-            CutoverFinding notChecked = new CutoverFinding(
-                    "topics whose names begin with __",
-                    "not checked: " + names,
-                    "Select an application's with topics(...).");
-            return new CutoverItem.Accepted(
-                    accepted.rule(),
-                    accepted.reason(),
-                    Stream.concat(accepted.findings().stream(), Stream.of(notChecked.accepted()))
-                            .toList());
-        }
-        return item;
     }
 
     /** Returns the topics that the default selection leaves out for their leading underscores, although they are not Kafka's own. */

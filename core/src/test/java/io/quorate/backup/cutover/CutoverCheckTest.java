@@ -130,7 +130,8 @@ class CutoverCheckTest {
         assertThatIllegalArgumentException().isThrownBy(() -> check.acceptUnknown(CutoverRule.ACLS_EQUAL, " "));
         assertThatIllegalArgumentException().isThrownBy(() -> TopicMapping.prefixedWith(""));
         Assertions.assertThatExceptionOfType(NoSuchElementException.class)
-                .isThrownBy(() -> new CutoverReport("a", "b", Clusters.NOW, List.of()).item(CutoverRule.DRAINED));
+                .isThrownBy(() ->
+                        new CutoverReport("a", "b", Clusters.NOW, List.of(), List.of()).item(CutoverRule.DRAINED));
     }
 
     @Test

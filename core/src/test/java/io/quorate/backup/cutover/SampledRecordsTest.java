@@ -204,21 +204,52 @@ class SampledRecordsTest {
     }
 
     @Test
-    void aGreenRuleNamesTheTopicsWithTwoUnderscoresThatAreNotKafkas() {
+    void aTopicWithTwoUnderscoresThatMayBeAnApplicationsMustBeSelectedOrAccepted() {
         CutoverRule rule = CutoverRule.PARTITIONS_EQUAL;
         Move move = withTopics("orders", "__outbox", "__consumer_offsets", "__remote_log_metadata");
 
-        assertThat(move.item(rule).describe()).startsWith("PASS").endsWith("their names begin with __: __outbox");
+        assertThat(move.item(rule)).isInstanceOf(CutoverItem.Unknown.class);
+        assertThat(move.item(rule).findings())
+                .extracting(CutoverFinding::subject)
+                .containsExactly("topic __outbox");
         assertThat(move.check(Move.builder().topics("orders"::equals))
                         .item(rule)
                         .describe())
+                .startsWith("PASS")
                 .doesNotContain("__");
-        assertThat(withTopics("orders", "__outbox", "device.heartbeats")
-                        .check(Move.builder().acceptUnknown(rule, "checked separately"))
+        assertThat(move.check(Move.builder().topics(name -> name.equals("__outbox")))
+                        .item(rule))
+                .isInstanceOf(CutoverItem.Failed.class);
+        assertThat(move.check(Move.builder().acceptUnknown(rule, "checked separately"))
                         .item(rule)
                         .describe())
                 .startsWith("ACCEPTED")
-                .contains("not checked: __outbox. Optional: ");
+                .contains("topic __outbox");
+    }
+
+    @Test
+    void theTopicsOfKafkaAndOfVendorsNeedNoAcceptance() {
+        Move move = withTopics("orders", "__consumer_offsets", "__amazon_msk_canary", "__quorate_claims");
+
+        assertThat(move.item(CutoverRule.PARTITIONS_EQUAL).describe())
+                .startsWith("PASS")
+                .endsWith("a vendor's own: __amazon_msk_canary, __quorate_claims");
+    }
+
+    @Test
+    void aReportSaysWhichLogsWereOnlySampled() {
+        assertThat(readInRuns(20, 20).item(CutoverRule.DRAINED)).isInstanceOf(CutoverItem.Passed.class);
+        assertThat(readInRuns(20, 20).sampledPartitions()).containsExactly(Move.ORDERS);
+        assertThat(readInRuns(600, 20).sampledPartitions()).containsExactly(Move.ORDERS);
+        assertThat(readInRuns(20, 600).sampledPartitions()).containsExactly(Move.ORDERS);
+        assertThat(readInRuns(600, 600).sampledPartitions()).isEmpty();
+    }
+
+    private static CutoverReport readInRuns(int atSource, int atTarget) {
+        return move(Map.of())
+                .source(side -> read(side, SIXTY_DAYS, 600, atSource))
+                .target(side -> read(side, SIXTY_DAYS, 600, atTarget))
+                .check();
     }
 
     @Test
