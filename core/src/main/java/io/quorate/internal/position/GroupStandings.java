@@ -46,14 +46,17 @@ public final class GroupStandings {
         return Observed.of(of(calls, topics, groups.orElse(Map.of()).values()), gapsThatMayHideReaders(groups));
     }
 
-    /** Kafka cannot look up groups by topic, so the members and commits of all groups are read. Only readers get their lag. */
     public static Observed<Map<String, ConsumerGroup>> observeGroups(AdminCalls calls, Collection<String> topics) {
+        return observerOfReaders(calls, topics).observe();
+    }
+
+    /** Kafka cannot look up groups by topic, so the members and commits of all groups are read. Only readers get their lag. */
+    public static ConsumerGroups observerOfReaders(AdminCalls calls, Collection<String> topics) {
         return ConsumerGroups.builder(calls.admin())
                 .callTimeout(calls.callTimeout())
                 .everyType()
                 .lagOfReaders(Set.copyOf(topics))
-                .build()
-                .observe();
+                .build();
     }
 
     /** Drops the gaps about hidden or unreadable topics: the caller has described its own topics, so these gaps concern others. */

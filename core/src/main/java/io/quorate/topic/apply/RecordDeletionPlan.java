@@ -149,6 +149,7 @@ public final class RecordDeletionPlan extends AbstractPlan {
     }
 
     /** {@return human-readable descriptions of the problems that block the plan; empty if it can be applied} */
+    @Override
     public List<Reason> problems() {
         return problems;
     }

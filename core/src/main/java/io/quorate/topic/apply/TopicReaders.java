@@ -5,6 +5,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.group.ConsumerGroups;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.position.GroupStandings;
 import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.StreamsApplications;
 import io.quorate.topic.GrowthWarning;
@@ -34,13 +35,8 @@ final class TopicReaders {
         return calls.topics().listNames().observed("topics");
     }
 
-    /** Kafka cannot look up groups by topic, so the members and commits of all groups are read. */
     static ConsumerGroups groups(AdminCalls calls, Collection<String> names) {
-        return ConsumerGroups.builder(calls.admin())
-                .callTimeout(calls.callTimeout())
-                .everyType()
-                .lagOfReaders(Set.copyOf(names))
-                .build();
+        return GroupStandings.observerOfReaders(calls, names);
     }
 
     /** Reads the groups only if an internal topic of Kafka Streams is visible. For callers that need the groups for nothing else. */
@@ -77,8 +73,7 @@ final class TopicReaders {
     }
 
     static boolean reads(ConsumerGroup group, String topic) {
-        return group.lagByTopic().containsKey(topic)
-                || group.assignedTopics().orElse(Set.of()).contains(topic);
+        return GroupStandings.reads(group, topic);
     }
 
     List<String> groupsReading(String topic) {

@@ -120,7 +120,7 @@ class DeletionMovesIT {
         String subscriber = "subscriber-" + protocol;
         String assigner = "assigner-" + protocol;
         try (var consumer = consumerOf(subscriber, protocol)) {
-            join(consumer, partition);
+            var _ = join(consumer, partition);
             consumer.commitSync(Map.of(partition, new OffsetAndMetadata(2)));
             assertRefused(
                     deletion.apply(deletion.plan(Map.of(partition, 3L)), loss(partition)), Problem.Kind.NEEDS_CONSENT);
@@ -158,7 +158,7 @@ class DeletionMovesIT {
     void aPurgeNeedsConsentForLaterRecordsUntilTheRunningGroupHasPassedTheCut() {
         TopicPartition partition = createWithTenRecords("busy");
         try (var consumer = consumerOf("busy", "classic")) {
-            join(consumer, partition);
+            var _ = join(consumer, partition);
             consumer.commitSync(Map.of(partition, new OffsetAndMetadata(9)));
             RecordDeletionPlan purge = deletion.planPurge("busy");
             assertThat(purge.requiredConsents()).containsExactly(loss(partition));
