@@ -17,6 +17,7 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.WriteMode;
 import io.quorate.internal.context.FeatureContext;
+import io.quorate.internal.position.LogStartCommits;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
 import io.quorate.problem.Problem;
@@ -26,6 +27,7 @@ import io.quorate.records.Records;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,7 +63,8 @@ import org.apache.kafka.common.KafkaException;
  * principal, the other topics are still restored, but broker config changes that could harm a hidden topic are refused.
  *
  * <p>The plan warns of each saved offset that cannot be used in the target cluster, for example because its partition does not exist there.
- * The plan also lists the partitions in which a group had no committed offset, and warns of those that were added since the backup.
+ * The plan also lists the partitions in which a group had no committed offset. On the backup's own cluster, a stopped group gets
+ * the log start of new partitions, and of those in which its offset has expired; see {@link RestoreStep.CommitLogStarts}.
  * For a share group, the backup contains only the start offset
  * of each share-partition, not the acknowledgements of individual records. Records that the group had acknowledged beyond that offset may
  * therefore be delivered again.
@@ -133,9 +136,12 @@ public final class ClusterRestore {
                 : plan.options();
         Supplier<Function<RestoreStep, Recheck>> recheck = () -> recheck(plan, recheckOptions);
         Map<RestoreItem, RestoreStep> open = writesByItem(now);
-        Map<RestoreItem, StepResult> results = new HashMap<>();
+        Map<RestoreItem, StepResult> results = new LinkedHashMap<>();
         List<RestoreStep> todo = new ArrayList<>();
         for (RestoreStep step : plan.writes()) {
+            if (step instanceof RestoreStep.CommitLogStarts) {
+                continue;
+            }
             // The current step leaves out the partitions in which a group has read on.
             RestoreStep rest = open.get(step.item());
             if (rest != null) {
@@ -160,6 +166,9 @@ public final class ClusterRestore {
                             step.item(), gap == null ? new StepResult.Done(step) : new StepResult.Failed(step, gap));
                 }
             }
+            new LogStartWrites(plan, now)
+                    .write(new LogStartCommits(calls, context.time()), results.values())
+                    .forEach(result -> results.put(result.step().item(), result));
         }
         return new RestoreResult(plan, results(plan, results), List.of());
     }
@@ -222,9 +231,11 @@ public final class ClusterRestore {
         return new Gap(gap.category(), gap.reason().withKind(kind), gap.diagnosis(), gap.needsNewerClient());
     }
 
+    /** Returns the results in the order of the plan, followed by those of log starts that groups have come to need since it was made. */
     private static List<StepResult> results(RestorePlan plan, Map<RestoreItem, StepResult> known) {
-        return plan.writes().stream()
-                .map(step -> known.getOrDefault(step.item(), new StepResult.NotTried(step)))
-                .toList();
+        Map<RestoreItem, StepResult> results = new LinkedHashMap<>();
+        plan.writes().forEach(step -> results.put(step.item(), new StepResult.NotTried(step)));
+        results.putAll(known);
+        return List.copyOf(results.values());
     }
 }

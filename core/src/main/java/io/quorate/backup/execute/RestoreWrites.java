@@ -54,6 +54,8 @@ final class RestoreWrites {
                 case SetQuota quota -> quotas.add(quota);
                 case CreateAcl acl -> acls.add(acl);
                 case CommitOffsets commit -> commits.add(commit);
+                // LogStartWrites sends these, after all other steps.
+                case RestoreStep.CommitLogStarts _ -> {}
                 case RestoreStep.Same _, RestoreStep.Refused _, RestoreStep.NotPossible _ -> {}
             }
         }

@@ -77,9 +77,13 @@ public sealed interface StepResult extends OperationResult {
         /** {@return what the step has changed} A coordinator that rejects one partition of a commit still accepts the others. */
         @Override
         public Changed changed() {
-            boolean mayBePartial = step instanceof RestoreStep.CommitOffsets commit
-                    && commit.commits().size() > 1
-                    && gap.errorType().filter(Failed::isOfOnePartition).isPresent();
+            boolean mayBePartial = (step instanceof RestoreStep.CommitOffsets commit
+                            && commit.commits().size() > 1
+                            && gap.errorType().filter(Failed::isOfOnePartition).isPresent())
+                    // Log starts are written in several attempts, of which an earlier one may have succeeded.
+                    || (step instanceof RestoreStep.CommitLogStarts starts
+                            && starts.partitions().size() > 1
+                            && gap.kind() != Problem.Kind.CONFLICT);
             return mayBePartial ? Changed.UNKNOWN : StepResult.super.changed();
         }
 

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +77,10 @@ public final class RestoreObserver {
                 : Map.of();
         LogOffsets logs = new LogOffsets(
                 calls.leaders(seen.state().topics().orElse(Map.of()).values()));
-        var ranges = logs.ranges(offsets.keySet());
+        var ranges = logs.ranges(
+                options.sections().contains(RestoreSection.OFFSETS)
+                        ? partitionsOfReadTopics(backup, seen.state())
+                        : Set.of());
         var times = new TimeMatches(backup, seen.state(), new RecordWindows(calls, records, time));
         boolean restoresAcls = options.sections().contains(RestoreSection.ACLS)
                 && !backup.access().acls().orElse(List.of()).isEmpty();
@@ -88,7 +92,10 @@ public final class RestoreObserver {
                 withDescribedDefaults(state, backup, options),
                 seen.backup(),
                 ranges,
-                options.offsets() == OffsetRestore.BY_TIMESTAMP ? times.find(logs, offsets, ranges) : Map.of());
+                options.offsets() == OffsetRestore.BY_TIMESTAMP ? times.find(logs, offsets, ranges) : Map.of(),
+                options.sections().contains(RestoreSection.TOPICS)
+                        ? UnmovableGroups.read(calls, backup, seen)
+                        : Map.of());
     }
 
     /**
@@ -114,6 +121,17 @@ public final class RestoreObserver {
                             .ifPresent(atRisk::add));
         }
         return new TopicDefaultsReader(calls).readInto(state, atRisk);
+    }
+
+    /** Includes the partitions that the backup lacks, because a group may need their log start. */
+    private static Set<TopicPartition> partitionsOfReadTopics(ClusterBackup backup, ClusterState state) {
+        return backup.groups().orElse(Map.of()).values().stream()
+                .flatMap(group -> group.offsets().orElse(Map.of()).keySet().stream())
+                .map(TopicPartition::topic)
+                .distinct()
+                .flatMap(name -> state.topic(name).stream())
+                .flatMap(topic -> IntStream.range(0, topic.partitionCount()).mapToObj(topic::topicPartition))
+                .collect(Collectors.toSet());
     }
 
     /** Returns the saved offsets of all groups, for the partitions that exist at the target. */

@@ -26,4 +26,17 @@ record AppendTimeBound(ClusterBackup backup, RestoreTarget target) {
                 .getOrDefault(new PartitionTime(partition, backup.observedAt()), Observed.present(-1L))
                 .map(firstLater -> Math.max(range.start(), (firstLater < 0 ? range.end() : firstLater) - lag));
     }
+
+    /**
+     * Whether the copy has more records before the offset than the group had read in the saved log. The bound relies on two clocks, and this
+     * shows that they have probably failed it.
+     */
+    boolean isBeyondSavedPosition(TopicPartition partition, OffsetBackup saved, LogRange range, long offset) {
+        long position = saved.commit().offset();
+        return EffectiveConfigs.of(target.state(), partition.topic()).usesLogAppendTime()
+                && offset > range.start()
+                && saved.log()
+                        .map(log -> offset > position || offset - range.start() > position - log.start())
+                        .orElse(true);
+    }
 }

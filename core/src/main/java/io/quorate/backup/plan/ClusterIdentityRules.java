@@ -29,6 +29,18 @@ final class ClusterIdentityRules {
                 && !topic.id().equals(Uuid.ZERO_UUID);
     }
 
+    /** Whether the ids prove that the topic was deleted and created again in the backup's own cluster. */
+    static boolean isRecreated(ClusterBackup backup, RestoreTarget target, Topic topic) {
+        return isSameCluster(backup, target) && hasIds(backup, topic) && !isSameTopic(backup, target, topic);
+    }
+
+    static boolean hasIds(ClusterBackup backup, Topic topic) {
+        TopicBackup saved = backup.topics().orElse(Map.of()).get(topic.name());
+        return saved != null
+                && !saved.id().equals(Uuid.ZERO_UUID)
+                && !topic.id().equals(Uuid.ZERO_UUID);
+    }
+
     static void decide(ClusterBackup backup, RestoreTarget target, Steps steps) {
         if (isSameCluster(backup, target)) {
             steps.addSame(ID);

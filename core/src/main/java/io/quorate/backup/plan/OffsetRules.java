@@ -5,7 +5,6 @@ import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.GroupBackup;
 import io.quorate.backup.LogRange;
 import io.quorate.backup.OffsetBackup;
-import io.quorate.backup.TopicBackup;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
@@ -47,6 +46,7 @@ final class OffsetRules {
     private final boolean sameCluster;
     private final TopicRestoreRules topics;
     private final UncheckedTimes uncheckedTimes;
+    private final GroupMoveConsents moves;
     private final Map<String, Integer> plannedPartitionCounts = new HashMap<>();
 
     /** See {@link Steps#askForConsent}. */
@@ -64,6 +64,7 @@ final class OffsetRules {
         this.sameCluster = ClusterIdentityRules.isSameCluster(backup, target);
         this.topics = new TopicRestoreRules(backup, target, options);
         this.uncheckedTimes = new UncheckedTimes(backup, target);
+        this.moves = new GroupMoveConsents(backup, target, options);
     }
 
     void decide(Steps steps) {
@@ -156,6 +157,8 @@ final class OffsetRules {
                 case Refusal not ->
                     steps.refuse(
                             item, new Reason(not.kind(), item.subject(), not.reason(), not.errorType()), not.remedy());
+                // LogStartRules gives a stopped group the log start, and says what has expired.
+                case Inapplicable _ when !share && !isActive(there) && hasExpired(partition, entry.getValue()) -> {}
                 case Inapplicable not ->
                     steps.addNotPossible(
                             item, not.reason() + "; " + not.remedy() + stalePositionWarning(partition, there));
@@ -190,21 +193,30 @@ final class OffsetRules {
         addGroupStep(step, there, anySame, steps);
     }
 
+    private boolean hasExpired(TopicPartition partition, OffsetBackup saved) {
+        return target.state()
+                .topic(partition.topic())
+                .filter(topic -> ClusterIdentityRules.isSameTopic(backup, target, topic))
+                .flatMap(_ -> Optional.ofNullable(target.logs().get(partition)))
+                .flatMap(Observed::value)
+                .filter(log -> saved.commit().offset() < log.start())
+                .isPresent();
+    }
+
     /**
      * Returns a warning to append if the topic was deleted and the consumer group has members; otherwise an empty string.
      * {@link RunningConsumers} explains the harm.
      */
     private String stalePositionWarning(TopicPartition partition, Optional<GroupBackup> there) {
         Topic topic = target.state().topics().orElse(Map.of()).get(partition.topic());
-        boolean wasDeleted = sameCluster
-                && (topic == null || (hasIds(topic) && !ClusterIdentityRules.isSameTopic(backup, target, topic)));
+        boolean wasDeleted = topic == null ? sameCluster : ClusterIdentityRules.isRecreated(backup, target, topic);
         return wasDeleted && isActive(there) && !isShare(there.orElseThrow())
                 ? ". Members that have run since the topic was deleted may keep their old position and skip that many"
                         + " new records: first stop them, and reset the group to earliest in this topic (GroupChanges)"
                 : "";
     }
 
-    private static void addGroupStep(
+    private void addGroupStep(
             RestoreStep.CommitOffsets commit, Optional<GroupBackup> there, boolean anySame, Steps steps) {
         if (commit.commits().isEmpty()) {
             if (anySame) {
@@ -222,7 +234,7 @@ final class OffsetRules {
                                     + commit.detail()),
                     "stop its members, and plan again");
         } else {
-            steps.add(commit);
+            moves.commitOrRefuse(commit, steps);
         }
     }
 
@@ -290,7 +302,7 @@ final class OffsetRules {
                     : Refusal.unread("its topic", gaps, Steps.READ_ACCESS_REMEDY);
         }
         boolean sameTopic = ClusterIdentityRules.isSameTopic(backup, target, topic);
-        boolean unidentified = sameCluster && !sameTopic && !hasIds(topic);
+        boolean unidentified = sameCluster && !sameTopic && !ClusterIdentityRules.hasIds(backup, topic);
         boolean byTime = !sameTopic && options.offsets() == OffsetRestore.BY_TIMESTAMP;
         if (!sameTopic && !unidentified && !byTime) {
             return new Inapplicable(
@@ -344,13 +356,6 @@ final class OffsetRules {
                         + range.start()
                         + ", and receives every record from there, even if it has acknowledged it before",
                 List.of());
-    }
-
-    private boolean hasIds(Topic topic) {
-        TopicBackup saved = backup.topics().orElse(Map.of()).get(topic.name());
-        return saved != null
-                && !saved.id().equals(Uuid.ZERO_UUID)
-                && !topic.id().equals(Uuid.ZERO_UUID);
     }
 
     /**

@@ -82,6 +82,8 @@ record RestoreFacts(
             case RestoreStep.CommitOffsets group ->
                 addCommitFacts(
                         group, partition -> Optional.ofNullable(group.before().get(partition)), facts);
+            // A log start skips nothing and moves with retention, so a ticket does not depend on it.
+            case RestoreStep.CommitLogStarts _ -> {}
             case RestoreStep.Same _, RestoreStep.Refused _, RestoreStep.NotPossible _ -> {}
         }
     }

@@ -138,6 +138,24 @@ public sealed interface RestoreItem {
     }
 
     /**
+     * The partitions in which a group gets the log start. It is an item of its own, because it is written even if the group's saved offsets
+     * are refused, and no ticket depends on it.
+     *
+     * @param groupId the group
+     */
+    record OfLogStarts(String groupId) implements RestoreItem {
+        @Override
+        public RestoreSection section() {
+            return RestoreSection.OFFSETS;
+        }
+
+        @Override
+        public Subject subject() {
+            return new Subject.Group(groupId);
+        }
+    }
+
+    /**
      * Any other item, identified only by a label: a whole section, or something missing from the backup.
      *
      * @param section the restore section

@@ -125,7 +125,7 @@ public final class RestorePlan extends AbstractPlan {
         ClusterMismatch.find(targetId, now.targetId).map(Reason::message).ifPresent(differences::add);
         Map<RestoreItem, RestoreStep> fresh = new HashMap<>();
         now.steps.forEach(step -> fresh.put(step.item(), step));
-        for (RestoreStep step : writes()) {
+        for (RestoreStep step : withoutLogStarts(writes())) {
             RestoreStep again = fresh.get(step.item());
             if (again == null) {
                 differences.add("planned to " + step.describe() + "; it is no longer in the plan");
@@ -136,8 +136,17 @@ public final class RestorePlan extends AbstractPlan {
         Map<RestoreItem, RestoreStep> planned = new HashMap<>();
         steps.forEach(step -> planned.put(step.item(), step));
         boolean writesNothing = writes().isEmpty();
-        for (RestoreStep step : now.steps) {
+        for (RestoreStep step : withoutLogStarts(now.steps)) {
             RestoreStep earlier = planned.get(step.item());
+            if (earlier == null
+                    && step instanceof RestoreStep.Refused refused
+                    && refused.kind() == Problem.Kind.NEEDS_CONSENT
+                    && step.item() instanceof RestoreItem.OfGroup one) {
+                // A group that was rewound since the plan is refused by partition, but has matched as a whole.
+                earlier = Optional.ofNullable(planned.get(new RestoreItem.OfGroup(one.groupId(), Optional.empty())))
+                        .filter(RestoreStep.Same.class::isInstance)
+                        .orElse(null);
+            }
             if (earlier != null && earlier.outcome() == Outcome.SAME && contradictsPlannedMatch(step, writesNothing)) {
                 differences.add(step.subject() + " matched the backup when the plan was made; now it would be "
                         + step.describe());
@@ -194,6 +203,13 @@ public final class RestorePlan extends AbstractPlan {
                 Set::of);
     }
 
+    /** Log starts never make a plan stale, because a run decides on them again just before it commits them. */
+    private static List<RestoreStep> withoutLogStarts(List<RestoreStep> steps) {
+        return steps.stream()
+                .filter(step -> !(step instanceof RestoreStep.CommitLogStarts))
+                .toList();
+    }
+
     private List<String> describeTopicsRecreatedIn(RestorePlan now) {
         if (!now.targetId.equals(targetId)) {
             return List.of();
@@ -218,8 +234,11 @@ public final class RestorePlan extends AbstractPlan {
                 step.isWrite() || step.outcome() == Outcome.SAME
                         ? selectedTopicsOfGroup(group.groupId())
                         : Stream.empty();
-            case RestoreItem.OfQuota _, RestoreItem.OfAcl _, RestoreItem.OfScramUser _, RestoreItem.Other _ ->
-                Stream.empty();
+            case RestoreItem.OfQuota _,
+                    RestoreItem.OfAcl _,
+                    RestoreItem.OfScramUser _,
+                    RestoreItem.OfLogStarts _,
+                    RestoreItem.Other _ -> Stream.empty();
         };
     }
 
@@ -360,8 +379,11 @@ public final class RestorePlan extends AbstractPlan {
             }
             case RestoreItem.OfConfigs configs -> configs.name();
             case RestoreItem.OfTopic topic -> topic.name();
-            case RestoreItem.OfQuota _, RestoreItem.OfScramUser _, RestoreItem.OfGroup _, RestoreItem.Other _ ->
-                step.subject().text();
+            case RestoreItem.OfQuota _,
+                    RestoreItem.OfScramUser _,
+                    RestoreItem.OfGroup _,
+                    RestoreItem.OfLogStarts _,
+                    RestoreItem.Other _ -> step.subject().text();
         };
     }
 

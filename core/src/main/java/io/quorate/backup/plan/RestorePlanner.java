@@ -3,14 +3,14 @@ package io.quorate.backup.plan;
 
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.ConfigScope;
+import io.quorate.cluster.Gap;
 import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.Tiering;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.MissingConsents;
-import io.quorate.internal.text.Text;
-import io.quorate.internal.topic.StreamsApplications;
 import io.quorate.result.Consent;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -30,10 +30,14 @@ import java.util.function.Supplier;
  *       ALLOW ACL is refused while a DENY ACL that restricts it is refused or skipped.
  *   <li>Committed offsets are restored for groups without members. If the cluster id and topic id match the backup, the restore uses the
  *       offset values in the backup. If an id differs, the offsets are skipped with a warning by default. With
- *       {@link OffsetRestore#BY_TIMESTAMP}, they are looked up by timestamp instead.
+ *       {@link OffsetRestore#BY_TIMESTAMP}, they are looked up by timestamp instead. Moving a group forward from a valid commit in the same
+ *       topic needs consent, unless the options name the group, or only the section {@code OFFSETS}.
+ *   <li>On the backup's own cluster, a stopped group gets the log start where it has no valid commit: in a new or recreated topic, in a
+ *       partition that the backup lacks, and where its offset has expired. Adding partitions under a group that cannot be moved needs
+ *       consent to {@code SKIPPED_RECORDS}.
  * </ol>
  *
- * <p>Nothing is ever deleted. No partition or replica is removed, and no committed offset is removed or moved backwards. If the state of an
+ * <p>Nothing is ever deleted. No partition or replica is removed, and no valid commit is removed or moved backwards. If the state of an
  * item (such as a topic or an ACL) cannot be read from the target, the item is left unchanged. Planning has no side effects.
  */
 public final class RestorePlanner {
@@ -91,36 +95,13 @@ public final class RestorePlanner {
                         .decide(steps);
             }
         }
+        new LogStartRules(backup, target, options).decide(steps);
+
         if (options.offsets() == OffsetRestore.BY_TIMESTAMP) {
-            warnOfStreamsState(backup, target, steps);
             warnOfNewTimestamps(backup, target, steps);
         }
         selection.ifPresent(_ -> steps.keep("ACLs, quotas, and all that the restore does not name"));
         return steps;
-    }
-
-    /**
-     * Warns of Kafka Streams applications with changelogs whose offsets are found by timestamp. Even a group without lag then repeats a
-     * record, because its saved timestamp is that of the last record.
-     */
-    private static void warnOfStreamsState(ClusterBackup backup, RestoreTarget target, Steps steps) {
-        var streams = new StreamsApplications(
-                backup.groups().orElse(Map.of()).keySet(),
-                target.state().topics().orElse(Map.of()).keySet());
-        for (RestoreStep step : steps.steps()) {
-            if (step instanceof RestoreStep.CommitOffsets commit
-                    && !streams.changelogs(commit.group()).isEmpty()
-                    && commit.commits().keySet().stream()
-                            .flatMap(partition -> target.state().topic(partition.topic()).stream())
-                            .anyMatch(topic -> !ClusterIdentityRules.isSameTopic(backup, target, topic))) {
-                steps.warn(
-                        commit.item(),
-                        "offsets found by timestamp may repeat records that its state ("
-                                + Text.list(streams.changelogs(commit.group()))
-                                + ") already includes, so Kafka Streams may count them twice. Before you start it,"
-                                + " reset the group to its exact offsets (docs/backup.md#offsets-in-a-copy)");
-            }
-        }
     }
 
     private static void warnOfNewTimestamps(ClusterBackup backup, RestoreTarget target, Steps steps) {
@@ -136,11 +117,15 @@ public final class RestorePlanner {
                             .topic(name)
                             .filter(topic -> !ClusterIdentityRules.isSameTopic(backup, target, topic))
                             .isPresent()) {
-                steps.warn(
-                        new RestoreItem.OfTopic(name),
+                RestoreItem item = new RestoreItem.OfTopic(name);
+                String doubt =
                         "the copy has LogAppendTime, so its groups may skip records if producers wrote after the backup and"
-                                + " the target's clock is behind that of the backup; run the cutover check, or reset them to an"
-                                + " earlier time");
+                                + " the target's clock is behind that of the backup; run the cutover check, or reset them to an earlier time";
+                steps.warn(new RestoreWarning(
+                        item,
+                        RestoreWarning.Kind.OTHER,
+                        doubt,
+                        Optional.of(new Gap(item.subject(), Gap.Category.UNSUPPORTED, doubt))));
             }
         }
     }

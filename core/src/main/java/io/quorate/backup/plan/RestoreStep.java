@@ -2,9 +2,9 @@
 package io.quorate.backup.plan;
 
 import io.quorate.backup.ConfigScope;
+import io.quorate.backup.LogRange;
 import io.quorate.backup.QuotaBackup;
 import io.quorate.group.CommittedOffset;
-import io.quorate.internal.planning.DriftText;
 import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.ByPartition;
 import io.quorate.problem.Finding;
@@ -135,8 +135,7 @@ public sealed interface RestoreStep {
 
         @Override
         public String detail() {
-            return "partitions " + from + " -> " + to + "; keys will map to different partitions; "
-                    + DriftText.CONSUMERS_SKIP_RECORDS;
+            return "partitions " + from + " -> " + to + "; keys will map to different partitions";
         }
     }
 
@@ -259,6 +258,47 @@ public sealed interface RestoreStep {
             return commits.entrySet().stream()
                     .map(entry -> Phrases.commit(entry.getKey(), before.get(entry.getKey()), entry.getValue()))
                     .collect(Collectors.joining(", "));
+        }
+    }
+
+    /**
+     * Gives a group without members the log start of partitions in which it has no valid commit, so that its consumers do not jump to the
+     * end. The start is read when the step is applied, and a commit that has become valid by then is kept. This step is no fact of a ticket.
+     *
+     * @param group the group
+     * @param partitions the partitions, in order
+     * @param expired for those of them in which the group's position has expired, the offsets that it can no longer read: from that position
+     *     to the log start at the time of planning
+     */
+    record CommitLogStarts(String group, List<TopicPartition> partitions, Map<TopicPartition, LogRange> expired)
+            implements RestoreStep {
+        /** Copies the partitions and the map, sorted. */
+        public CommitLogStarts {
+            partitions =
+                    partitions.stream().distinct().sorted(ByPartition.ORDER).toList();
+            expired = ByPartition.sorted(expired);
+        }
+
+        @Override
+        public RestoreItem item() {
+            return new RestoreItem.OfLogStarts(group);
+        }
+
+        @Override
+        public Outcome outcome() {
+            return Outcome.CHANGE;
+        }
+
+        @Override
+        public String detail() {
+            return "resumes at the log start of "
+                    + partitions.stream()
+                            .map(partition -> partition
+                                    + Optional.ofNullable(expired.get(partition))
+                                            .map(lost -> " (offsets " + lost.start() + " to " + (lost.end() - 1)
+                                                    + " have expired)")
+                                            .orElse(""))
+                            .collect(Collectors.joining(", "));
         }
     }
 

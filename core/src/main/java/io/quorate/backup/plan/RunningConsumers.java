@@ -31,9 +31,11 @@ final class RunningConsumers {
     private final Map<String, GroupBackup> saved;
     private final Observed<Map<String, GroupBackup>> current;
     private final RestoreOptions options;
+    private final LogStartRules logStarts;
     private final Map<String, Set<String>> groupsByTopic = new HashMap<>();
 
-    RunningConsumers(ClusterBackup backup, RestoreTarget target, RestoreOptions options) {
+    RunningConsumers(ClusterBackup backup, RestoreTarget target, RestoreOptions options, LogStartRules logStarts) {
+        this.logStarts = logStarts;
         this.saved = backup.groups().orElse(Map.of());
         this.current = target.cluster().groups();
         this.options = options;
@@ -80,7 +82,7 @@ final class RunningConsumers {
             }
         }
         if (victims.isEmpty()) {
-            steps.add(creation);
+            logStarts.createOrRefuse(creation, steps);
             return;
         }
         String reason = Text.list(victims) + "; " + HARM;

@@ -56,13 +56,16 @@ final class Steps {
 
     void refuse(RestoreItem item, Reason reason, String remedy) {
         if (options.skips(item)) {
-            steps.add(
-                    new RestoreStep.NotPossible(item, reason.withMessage("skipped as requested: " + reason.message())));
+            addSkipped(item, reason);
         } else {
             String skip =
                     "; to restore the rest without it, use RestoreOptions.Builder.skipIfRefused(" + literal(item) + ")";
             steps.add(new RestoreStep.Refused(item, reason, remedy + skip));
         }
+    }
+
+    void addSkipped(RestoreItem item, Reason refusal) {
+        steps.add(new RestoreStep.NotPossible(item, refusal.withMessage("skipped as requested: " + refusal.message())));
     }
 
     /** Records the consents that a step lacks, unless the options skip that step, and returns its remedy. */

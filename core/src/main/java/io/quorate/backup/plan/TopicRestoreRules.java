@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Plans the topics for {@link RestorePlanner}: creates missing topics, and compares the partition count and replication factor of existing
@@ -53,11 +54,12 @@ final class TopicRestoreRules {
         if (seen.isEmpty()) {
             return;
         }
-        RunningConsumers consumers = new RunningConsumers(backup, target, options);
+        LogStartRules logStarts = new LogStartRules(backup, target, options);
+        RunningConsumers consumers = new RunningConsumers(backup, target, options, logStarts);
         saved.get().forEach((name, topic) -> {
             Topic there = target.state().topics().orElse(Map.of()).get(name);
             if (there != null) {
-                planExistingTopic(topic, there, steps);
+                planExistingTopic(topic, there, logStarts, steps);
                 if (topic.replicas().size() > there.partitionCount()) {
                     warnOfStreamsApplications(name, seen.get().keySet(), steps);
                 }
@@ -131,7 +133,7 @@ final class TopicRestoreRules {
         }
     }
 
-    private void planExistingTopic(TopicBackup topic, Topic there, Steps steps) {
+    private void planExistingTopic(TopicBackup topic, Topic there, LogStartRules logStarts, Steps steps) {
         RestoreItem item = new RestoreItem.OfTopic(there.name());
         int wanted = topic.replicas().size();
         int now = there.partitionCount();
@@ -140,13 +142,18 @@ final class TopicRestoreRules {
                 wanted > now && configs != null && new InheritedConfigs(target.state()).isCompactedOnAnyBroker(configs);
         List<Risk> risks = compacted ? List.of(Risk.ORDERING, Risk.DATA_LOSS) : List.of(Risk.ORDERING);
         boolean accepted = options.acceptedRisks(item).containsAll(risks);
+        Optional<String> skipping = wanted > now ? logStarts.describeSkippingByGrowth(there.name()) : Optional.empty();
+        List<Risk> allRisks = Stream.concat(risks.stream(), skipping.map(_ -> Risk.SKIPPED_RECORDS).stream())
+                .toList();
+        String furtherReason = skipping.map("; "::concat).orElse("");
         if (compacted && !accepted) {
-            String reason = "it is compacted and has fewer partitions; more would leave old values of keys behind";
+            String reason = "it is compacted and has fewer partitions; more would leave old values of keys behind"
+                    + furtherReason;
             steps.refuse(
                     item,
                     Problem.Kind.NEEDS_CONSENT,
                     reason,
-                    steps.askForConsent(item, risks) + "; for a topic of Kafka Streams, reset the"
+                    steps.askForConsent(item, allRisks) + "; for a topic of Kafka Streams, reset the"
                             + " application instead, which recreates it");
         } else if (wanted > now && accepted) {
             steps.addAcceptedRisks(item, risks);
@@ -154,21 +161,15 @@ final class TopicRestoreRules {
                             there, target.state().reassignments())
                     .ifPresentOrElse(
                             reason -> steps.refuse(item, reason.kind(), reason.message(), "then plan again"),
-                            () -> steps.add(new RestoreStep.AddPartitions(there.name(), now, wanted)));
-            target.cluster().groups().orElse(Map.of()).forEach((groupId, group) -> {
-                if (group.offsets().orElse(Map.of()).keySet().stream()
-                        .anyMatch(one -> one.topic().equals(there.name()))) {
-                    steps.keep("auto.offset.reset of group " + Text.printable(groupId) + ", which reads "
-                            + item.subject());
-                }
-            });
+                            () -> logStarts.growOrRefuse(
+                                    new RestoreStep.AddPartitions(there.name(), now, wanted), steps));
         } else if (wanted > now) {
             steps.refuse(
                     item,
                     Problem.Kind.NEEDS_CONSENT,
                     "expected " + Text.count(wanted, "partition") + ", found " + now
-                            + "; adding partitions maps keys to different partitions",
-                    steps.askForConsent(item, risks));
+                            + "; adding partitions maps keys to different partitions" + furtherReason,
+                    steps.askForConsent(item, allRisks));
         } else if (wanted < now && ClusterIdentityRules.isSameTopic(backup, target, there)) {
             steps.addNotPossible(
                     item, "it has grown from " + wanted + " to " + now + " partitions, and Kafka cannot remove any");

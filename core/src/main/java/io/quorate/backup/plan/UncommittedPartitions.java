@@ -3,6 +3,7 @@ package io.quorate.backup.plan;
 
 import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.GroupBackup;
+import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.text.Text;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ record UncommittedPartitions(ClusterBackup backup, RestoreTarget target) {
     void report(String id, GroupBackup saved, Optional<GroupBackup> there, Steps steps) {
         keepPartitionsWithoutCommit(id, saved, there, steps);
         // If the group's commits could not be read, it is refused, and may well have them.
+
         if (there.map(seen -> seen.offsets().isComplete()).orElse(true)) {
             warnOfAddedPartitions(id, saved, there, steps);
         }
@@ -27,6 +29,11 @@ record UncommittedPartitions(ClusterBackup backup, RestoreTarget target) {
     private void keepPartitionsWithoutCommit(String id, GroupBackup saved, Optional<GroupBackup> there, Steps steps) {
         List<TopicPartition> none =
                 new ArrayList<>(saved.withoutCommit(backup.topics().orElse(Map.of())));
+        none.removeIf(partition -> getsLogStarts(saved, there)
+                && target.state()
+                        .topic(partition.topic())
+                        .map(topic -> ClusterIdentityRules.isRecreated(backup, target, topic))
+                        .orElse(true));
         there.ifPresent(seen -> none.removeAll(seen.offsets().orElse(Map.of()).keySet()));
         if (!none.isEmpty()) {
             steps.keep(Phrases.group(id) + " without a committed offset in "
@@ -44,6 +51,7 @@ record UncommittedPartitions(ClusterBackup backup, RestoreTarget target) {
                 .sorted()
                 .flatMap(name -> target.state().topic(name).stream())
                 .flatMap(this::partitionsAddedSinceBackup)
+                .filter(partition -> !getsLogStart(saved, there, partition))
                 .filter(partition -> !savedOffsets.containsKey(partition) && !currentOffsets.containsKey(partition))
                 .toList();
         if (!added.isEmpty()) {
@@ -55,6 +63,20 @@ record UncommittedPartitions(ClusterBackup backup, RestoreTarget target) {
                             + " there. Before you start them, reset the group to earliest in those partitions (GroupChanges)",
                     Optional.empty()));
         }
+    }
+
+    /** Whether {@link LogStartRules} takes care of the group. */
+    private boolean getsLogStarts(GroupBackup saved, Optional<GroupBackup> there) {
+        return ClusterIdentityRules.isSameCluster(backup, target)
+                && !OffsetRules.isShare(saved)
+                && !OffsetRules.isActive(there);
+    }
+
+    private boolean getsLogStart(GroupBackup saved, Optional<GroupBackup> there, TopicPartition partition) {
+        return getsLogStarts(saved, there)
+                && Optional.ofNullable(target.logs().get(partition))
+                        .flatMap(Observed::value)
+                        .isPresent();
     }
 
     private Stream<TopicPartition> partitionsAddedSinceBackup(Topic topic) {

@@ -160,7 +160,7 @@ public final class GroupStandings {
         return standings;
     }
 
-    private static Set<String> namesWithoutRead(Replies<String, Set<AclOperation>> replies) {
+    public static Set<String> namesWithoutRead(Replies<String, Set<AclOperation>> replies) {
         Set<String> denied = new HashSet<>();
         replies.observed(Subject.Other::new).orElse(Map.of()).forEach((name, allowed) -> {
             // A principal that could ask has DESCRIBE, so an empty set means that the cluster does not report it.

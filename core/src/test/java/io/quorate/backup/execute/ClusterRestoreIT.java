@@ -22,6 +22,7 @@ import io.quorate.backup.plan.RestoreStep;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.observe.Live;
+import io.quorate.result.OperationResult;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.security.Security;
 import io.quorate.time.Time;
@@ -42,7 +43,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -59,6 +63,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -252,6 +257,64 @@ class ClusterRestoreIT {
                         .startsWith("failed: create topic bad")
                         .contains("long"));
         assertThat(Live.get(live.admin().listTopics().names())).doesNotContain("good", "bad");
+    }
+
+    @Test
+    void aStoppedGroupReadsAllOfItsRestoredTopicAndWhatHasNotExpiredInAnother() {
+        Admin admin = live.admin();
+        var deleted = new TopicPartition("deleted", 0);
+        var purged = new TopicPartition("purged", 0);
+        var added = new TopicPartition("purged", 1);
+        live.topic("deleted", List.of(List.of(1)), Map.of());
+        live.topic("purged", List.of(List.of(2)), Map.of());
+        send(deleted, 2);
+        send(purged, 6);
+        var two = new OffsetAndMetadata(2);
+        Live.get(admin.alterConsumerGroupOffsets("resuming", Map.of(deleted, two, purged, two))
+                .all());
+        ClusterBackup backup = exported(
+                seen -> seen.isComplete() && seen.groups().orElse(Map.of()).containsKey("resuming"));
+        Live.get(admin.deleteTopics(List.of("deleted")).all());
+        Live.get(admin.deleteRecords(Map.of(purged, RecordsToDelete.beforeOffset(4)))
+                .all());
+        Live.get(admin.createPartitions(Map.of("purged", NewPartitions.increaseTo(2)))
+                .all());
+        exported(seen -> seen.isComplete()
+                && !seen.topics().orElseThrow().containsKey("deleted")
+                && topic(seen, "purged").replicas().size() == 2);
+        send(added, 1);
+        ClusterRestore restore = Quorate.using(admin).restore();
+
+        RestorePlan plan = restore.plan(
+                backup,
+                RestoreOptions.builder()
+                        .only(Set.of("deleted", "purged"), Set.of())
+                        .build());
+        RestoreResult result = restore.apply(plan);
+
+        result.requireSuccess();
+        assertThat(result.describe()).contains("purged-0 (offsets 2 to 3 have expired)");
+        assertThat(restore.apply(plan).changed()).isEqualTo(OperationResult.Changed.NOTHING);
+        send(deleted, 3);
+        Map<String, Object> config = new HashMap<>(cluster.clientConfig());
+        config.put("group.id", "resuming");
+        try (var consumer = new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+            consumer.assign(List.of(deleted, purged, added));
+            assertThat(Stream.of(deleted, purged, added).map(consumer::position))
+                    .containsExactly(0L, 4L, 0L);
+        } finally {
+            Live.get(admin.deleteConsumerGroups(List.of("resuming")).all());
+        }
+    }
+
+    private static void send(TopicPartition partition, int records) {
+        try (var producer =
+                new KafkaProducer<>(cluster.clientConfig(), new ByteArraySerializer(), new ByteArraySerializer())) {
+            for (int sent = 0; sent < records; sent++) {
+                Live.get(producer.send(
+                        new ProducerRecord<>(partition.topic(), partition.partition(), new byte[0], new byte[1])));
+            }
+        }
     }
 
     private static RestoreOptions topicsOnly() {

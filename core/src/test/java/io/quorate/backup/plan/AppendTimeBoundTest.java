@@ -10,6 +10,9 @@ import io.quorate.backup.plan.SimulatedCluster.SimulatedTopic;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.gap.StoredSubjects;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
+import io.quorate.result.Consent;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Set;
@@ -59,7 +62,27 @@ class AppendTimeBoundTest {
         assertThat(plan.describe()).contains("the time of the backup could not be read", "plan again");
     }
 
+    /** Five records came after the backup, but a clock that is behind has stamped them as older. */
+    @Test
+    void anOffsetBeyondWhatTheGroupHadReadNeedsConsent() {
+        RestorePlan refused = plan("LogAppendTime", 90, 15, Observed.present(-1L));
+
+        assertThat(refused.writes()).isEmpty();
+        assertThat(refused.requiredConsents()).map(Consent::text).containsExactly("group billing=SKIPPED_RECORDS");
+        RestorePlan accepted = plan("LogAppendTime", 90, 15, Observed.present(-1L), refused.requiredConsents());
+        assertThat(accepted.facts()).containsKey("offset of group billing in orders-0");
+        assertThat(accepted.unverified())
+                .singleElement()
+                .extracting(Problem::subject)
+                .isEqualTo(new Subject.Topic("orders"));
+    }
+
     private static RestorePlan plan(String type, long firstTime, int records, Observed<Long> firstLater) {
+        return plan(type, firstTime, records, firstLater, Set.of());
+    }
+
+    private static RestorePlan plan(
+            String type, long firstTime, int records, Observed<Long> firstLater, Set<Consent> consents) {
         SimulatedCluster source = new SimulatedCluster("source", 1);
         source.billed(6);
         ClusterBackup backup = source.backup();
@@ -77,6 +100,7 @@ class AppendTimeBoundTest {
                 RestoreOptions.builder()
                         .only(Set.of(), Set.of("billing"))
                         .offsets(OffsetRestore.BY_TIMESTAMP)
+                        .consent(consents)
                         .build());
     }
 }

@@ -13,8 +13,8 @@ import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.GroupPhase;
-import io.quorate.internal.gap.UnknownGroups;
 import io.quorate.internal.gap.StoredSubjects;
+import io.quorate.internal.gap.UnknownGroups;
 import io.quorate.topic.Risk;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +30,10 @@ import org.junit.jupiter.api.Test;
 class OffsetRulesTest {
     private static final TopicPartition ORDERS_0 = new TopicPartition("orders", 0);
     private static final Gap DENIED = new Gap("things", Gap.Category.DENIED, "not you");
+
+    private static final RestoreOptions FORWARD = RestoreOptions.builder()
+            .consent("group billing", Risk.SKIPPED_RECORDS)
+            .build();
 
     private final SimulatedCluster source = new SimulatedCluster("one", 3);
     private final SimulatedCluster target = new SimulatedCluster("one", 3);
@@ -85,7 +89,7 @@ class OffsetRulesTest {
 
         SimulatedTopic again = SimulatedTopic.of(List.of(List.of(1)));
         target.topics.put("orders", again);
-        assertThat(warnings(plan(RestoreOptions.defaults())))
+        assertThat(warningsBesideLogStart(plan(RestoreOptions.defaults())))
                 .singleElement()
                 .asString()
                 .contains("it is a different topic than in the backup, so offset 6 does not apply");
@@ -129,7 +133,10 @@ class OffsetRulesTest {
                         GroupType.CLASSIC.toString()));
 
         target.topics.put("orders", SimulatedTopic.of(List.of(List.of(1))));
-        assertThat(warnings(plan(byTime))).singleElement().asString().contains("no record has a timestamp at or after");
+        assertThat(warningsBesideLogStart(plan(byTime)))
+                .singleElement()
+                .asString()
+                .contains("no record has a timestamp at or after");
         target.topics.put(
                 "orders",
                 new SimulatedTopic(copy.id(), copy.replicas(), List.of(new SimulatedCluster.Log(0, List.of(95L)))));
@@ -228,7 +235,13 @@ class OffsetRulesTest {
         accepted.requireSameAs(refused.toJson());
 
         target.topics.putAll(source.topics);
-        assertThat(target.plan(backup, plain).writes()).hasSize(1);
+        assertThat(target.plan(
+                                backup,
+                                plain.toBuilder()
+                                        .consent("group billing", Risk.SKIPPED_RECORDS)
+                                        .build())
+                        .writes())
+                .hasSize(1);
     }
 
     @Test
@@ -281,10 +294,15 @@ class OffsetRulesTest {
         target.topics.put(
                 "orders",
                 new SimulatedTopic(orders.id(), orders.replicas(), List.of(new SimulatedCluster.Log(7, List.of(1L)))));
+        assertThat(warningsBesideLogStart(target.plan(backup, RestoreOptions.defaults())))
+                .isEmpty();
+        target.topics.put(
+                "orders",
+                new SimulatedTopic(orders.id(), orders.replicas(), List.of(new SimulatedCluster.Log(0, List.of(1L)))));
         assertThat(warnings(target.plan(backup, RestoreOptions.defaults())))
                 .singleElement()
                 .asString()
-                .contains("offset 6 is outside the log range 7 to 8");
+                .contains("offset 6 is outside the log range 0 to 1");
 
         RestoreTarget seen = target.target(backup);
         RestoreTarget unread = new RestoreTarget(
@@ -325,7 +343,7 @@ class OffsetRulesTest {
                         "the group is Stable, and its active members would ignore or overwrite the offsets: orders-0 5 -> 6");
 
         target.standing(GroupPhase.EMPTY, 5);
-        assertThat(plan(RestoreOptions.defaults()).steps(Outcome.CHANGE)).hasSize(1);
+        assertThat(plan(FORWARD).steps(Outcome.CHANGE)).hasSize(1);
 
         for (GroupPhase phase : List.of(GroupPhase.EMPTY, GroupPhase.STABLE)) {
             target.standing(phase, 7);
@@ -346,7 +364,8 @@ class OffsetRulesTest {
         target.standing(GroupPhase.STABLE, 7);
         assertThat(plan.outdatedBy(plan(RestoreOptions.defaults()))).isEmpty();
         target.standing(GroupPhase.EMPTY, 5);
-        assertThat(plan.outdatedBy(plan(RestoreOptions.defaults()))).hasSize(1);
+        assertThat(plan.outdatedBy(plan(FORWARD))).hasSize(1);
+        assertThat(plan.outdatedBy(plan(RestoreOptions.defaults()))).isNotEmpty();
     }
 
     @Test
@@ -357,9 +376,9 @@ class OffsetRulesTest {
         String ticket = plan(RestoreOptions.defaults()).toJson();
         target.standing(GroupPhase.EMPTY, 5);
 
-        plan(RestoreOptions.defaults()).requireSameAs(ticket);
+        plan(FORWARD).requireSameAs(ticket);
         source.standing(GroupPhase.EMPTY, 7);
-        assertThatThrownBy(() -> plan(RestoreOptions.defaults()).requireSameAs(ticket))
+        assertThatThrownBy(() -> plan(FORWARD).requireSameAs(ticket))
                 .hasMessageContaining("approved any -> 6, now 5 -> 7");
     }
 
@@ -453,6 +472,14 @@ class OffsetRulesTest {
     private static List<String> warnings(RestorePlan plan) {
         assertThat(refusals(plan)).isEmpty();
         assertThat(plan.writes()).isEmpty();
+        return plan.steps(Outcome.NOT_POSSIBLE).stream()
+                .map(RestoreStep::describe)
+                .toList();
+    }
+
+    private static List<String> warningsBesideLogStart(RestorePlan plan) {
+        assertThat(refusals(plan)).isEmpty();
+        assertThat(plan.writes()).singleElement().isInstanceOf(RestoreStep.CommitLogStarts.class);
         return plan.steps(Outcome.NOT_POSSIBLE).stream()
                 .map(RestoreStep::describe)
                 .toList();

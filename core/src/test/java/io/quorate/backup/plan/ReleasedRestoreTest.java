@@ -46,6 +46,7 @@ class ReleasedRestoreTest {
     private static final RestoreOptions CONSENTING = RestoreOptions.builder()
             .placement(Placement.AS_IN_BACKUP)
             .consent("topic events", Risk.ORDERING)
+            .consent("group billing", Risk.SKIPPED_RECORDS)
             .acceptAccessRisks()
             .consent("configs of topic orders retention.ms", Risk.DATA_LOSS)
             .build();
@@ -57,6 +58,8 @@ class ReleasedRestoreTest {
     void aTicketWithEveryTypeOfStepCoversOnlyItsPlan() throws IOException {
         ReleasedTicket ticket = ReleasedTicket.named("restore");
         differInEverySection();
+        // This group gets the log start of the added partitions, which the released ticket does not know of.
+        target.groups.put("reader", stoppedAt(new TopicPartition("events", 0), 3));
         RestorePlan plan = plan(CONSENTING);
 
         assertThat(plan.steps().stream().<Class<?>>map(RestoreStep::getClass))

@@ -409,7 +409,10 @@ class RestorePlannerTest {
         RestorePlan plan = plan(
                 RestoreOptions.builder().sections(Set.of(RestoreSection.TOPICS)).build());
 
-        assertThat(plan.steps()).allSatisfy(step -> assertThat(step.section()).isEqualTo(RestoreSection.TOPICS));
+        assertThat(plan.steps())
+                // A created topic gives its groups the log start, whichever sections are restored.
+                .filteredOn(step -> !(step instanceof RestoreStep.CommitLogStarts))
+                .allSatisfy(step -> assertThat(step.section()).isEqualTo(RestoreSection.TOPICS));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> RestoreOptions.builder().sections(Set.of()))
                 .withMessageContaining("at least one");

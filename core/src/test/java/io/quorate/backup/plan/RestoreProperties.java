@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.statistics.Statistics;
@@ -35,7 +36,8 @@ class RestoreProperties {
     private static final RestoreOptions BY_TIME = RestoreOptions.builder()
             .offsets(OffsetRestore.BY_TIMESTAMP)
             .consent(RandomClusters.TOPICS.stream()
-                    .map(topic -> new TopicConsent(topic, Risk.ORDERING))
+                    .flatMap(topic -> Stream.of(
+                            new TopicConsent(topic, Risk.ORDERING), new TopicConsent(topic, Risk.SKIPPED_RECORDS)))
                     .toList())
             .build();
 
@@ -94,7 +96,16 @@ class RestoreProperties {
             assertThat(plan.outdatedBy(second)).isEmpty();
         }
         // The first may have ended the compaction that kept a topic from getting partitions.
-        assertThat(second.writes()).allSatisfy(step -> {
+        assertThat(second.writes()).allSatisfy(write -> {
+            // Added partitions bring their log starts with them.
+            RestoreStep step = write instanceof RestoreStep.CommitLogStarts starts
+                    ? second.writes().stream()
+                            .filter(other -> other.item()
+                                    .equals(new RestoreItem.OfTopic(
+                                            starts.partitions().getFirst().topic())))
+                            .findFirst()
+                            .orElse(write)
+                    : write;
             assertThat(step).isInstanceOf(RestoreStep.AddPartitions.class);
             assertThat(plan.steps(RestoreStep.Outcome.REFUSED))
                     .anyMatch(first ->

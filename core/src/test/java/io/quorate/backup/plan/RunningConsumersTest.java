@@ -60,8 +60,10 @@ class RunningConsumersTest {
         cluster.groups.put("billing", new Group(GroupPhase.EMPTY, Map.of()));
         RestorePlan stopped = cluster.plan(backup, RestoreOptions.defaults());
 
+        assertThat(accepted.writes()).hasExactlyElementsOfTypes(RestoreStep.CreateTopic.class);
+        assertThat(stopped.writes())
+                .hasExactlyElementsOfTypes(RestoreStep.CreateTopic.class, RestoreStep.CommitLogStarts.class);
         for (RestorePlan plan : List.of(accepted, stopped)) {
-            assertThat(plan.writes()).singleElement().isInstanceOf(RestoreStep.CreateTopic.class);
             assertThat(plan.describe()).contains("creates the partition").doesNotContain("does not exist");
             plan.requireSameAs(ticket);
         }

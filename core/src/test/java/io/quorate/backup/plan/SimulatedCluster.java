@@ -245,6 +245,14 @@ final class SimulatedCluster {
                                 _ -> new Group(GroupType.parse(commit.typeName()), GroupPhase.EMPTY, new HashMap<>()))
                         .commits()
                         .putAll(commit.commits());
+            case RestoreStep.CommitLogStarts starts -> {
+                Group group = groups.getOrDefault(starts.group(), new Group(GroupPhase.EMPTY, Map.of()));
+                Map<TopicPartition, CommittedOffset> commits = new HashMap<>(group.commits());
+                starts.partitions()
+                        .forEach(partition -> commits.put(
+                                partition, new CommittedOffset(log(partition).start(), Optional.empty(), "")));
+                groups.put(starts.group(), new Group(group.type(), group.phase(), commits));
+            }
             default -> throw new IllegalStateException("no step that writes: " + step);
         }
     }

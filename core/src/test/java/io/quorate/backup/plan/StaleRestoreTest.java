@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,12 +113,23 @@ class StaleRestoreTest {
         assertThat(plan(backup).describe()).doesNotContain("orders-1");
 
         cluster.groups.remove("billing");
+        assertThat(plan(backup).describe())
+                .contains("resumes at the log start of orders-1")
+                .doesNotContain("warning");
+
+        cluster.standing(GroupPhase.STABLE, 6);
         assertThat(plan(backup).describe()).contains("warning: group billing: it has no committed offset in orders-1");
     }
 
     @Test
-    void aRestoreOfOffsetsIsStaleOnceTheTopicHasMorePartitions() {
+    void aRestoreOfOffsetsIsStaleOnceTheTopicHasMorePartitionsWhoseStartTheGroupDoesNotGet() {
         cluster.billed(6);
+        cluster.groups.put(
+                "billing",
+                new SimulatedCluster.Group(
+                        GroupType.SHARE,
+                        GroupPhase.EMPTY,
+                        Map.of(new TopicPartition("orders", 0), new CommittedOffset(6, Optional.empty(), ""))));
         ClusterBackup backup = cluster.backup();
         cluster.groups.remove("billing");
         RestorePlan before = plan(backup);
