@@ -22,6 +22,7 @@ import io.quorate.backup.plan.RestoreStep;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.observe.Live;
+import io.quorate.result.Consent;
 import io.quorate.result.OperationResult;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.security.Security;
@@ -304,6 +305,50 @@ class ClusterRestoreIT {
                     .containsExactly(0L, 4L, 0L);
         } finally {
             Live.get(admin.deleteConsumerGroups(List.of("resuming")).all());
+        }
+    }
+
+    @Test
+    void aPrincipalThatMayNotMoveAStoppedReaderCreatesItsTopicOnlyWithConsent() {
+        Admin admin = live.admin();
+        live.topic("unmoved", List.of(List.of(1)), Map.of());
+        live.topic("other", List.of(List.of(1)), Map.of());
+        var zero = new OffsetAndMetadata(0);
+        Live.get(admin.alterConsumerGroupOffsets(
+                        "unmoved", Map.of(new TopicPartition("unmoved", 0), zero, new TopicPartition("other", 0), zero))
+                .all());
+        List<AclBinding> acls = List.of(
+                new AclBinding(
+                        new ResourcePattern(ResourceType.TOPIC, "*", PatternType.LITERAL),
+                        new AccessControlEntry("User:creator", "*", AclOperation.ALL, AclPermissionType.ALLOW)),
+                new AclBinding(
+                        new ResourcePattern(ResourceType.GROUP, "*", PatternType.LITERAL),
+                        new AccessControlEntry("User:creator", "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW)));
+        Live.get(admin.createAcls(acls).all());
+        try (Admin creator = Admin.create(cluster.principal("creator"))) {
+            ClusterBackup backup = exported(seen -> seen.isComplete()
+                    && seen.groups().orElse(Map.of()).containsKey("unmoved")
+                    && seen.access().acls().orElse(List.of()).containsAll(acls));
+            Live.get(admin.deleteTopics(List.of("unmoved")).all());
+            exported(seen -> seen.isComplete() && !seen.topics().orElseThrow().containsKey("unmoved"));
+            ClusterRestore restore = Quorate.using(creator).restore();
+            RestoreOptions.Builder options = topicsOnly().toBuilder().only(Set.of("unmoved"), Set.of());
+
+            RestorePlan refused = restore.plan(backup, options.build());
+
+            assertThat(refused.requiredConsents()).map(Consent::text).containsExactly("topic unmoved=SKIPPED_RECORDS");
+            restore.apply(restore.plan(
+                            backup, options.consent(refused.requiredConsents()).build()))
+                    .requireSuccess();
+            Live.until(
+                    () -> Live.get(admin.listTopics().names()),
+                    names -> names.contains("unmoved"),
+                    Live.LONG_ENOUGH,
+                    Object::toString);
+        } finally {
+            Live.get(admin.deleteAcls(acls.stream().map(AclBinding::toFilter).toList())
+                    .all());
+            Live.get(admin.deleteConsumerGroups(List.of("unmoved")).all());
         }
     }
 
