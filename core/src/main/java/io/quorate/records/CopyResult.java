@@ -87,6 +87,14 @@ public final class CopyResult implements OperationResult {
     }
 
     /**
+     * {@return the {@link #nextOffsets()} with the source's id, to store and to pass to {@link RecordQuery#fromPosition}} Store it also
+     * after a failure.
+     */
+    public ReadPosition position() {
+        return read.position();
+    }
+
+    /**
      * {@return how much is left for a later copy, by source partition} This counts the offsets that an open transaction blocked, and the
      * selected records behind one that is too new for {@link RecordQuery#until}. They are also reported in {@link #gaps()}, unless the query
      * has {@link RecordQuery#allowHeldBack()}, or the copy ended earlier, at its limit or at a failure. With that option, the query's filters
@@ -119,6 +127,11 @@ public final class CopyResult implements OperationResult {
     @Override
     public List<Gap> problems() {
         return gaps();
+    }
+
+    @Override
+    public List<Gap> unverified() {
+        return read.unverified();
     }
 
     @Override

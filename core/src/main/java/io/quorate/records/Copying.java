@@ -299,7 +299,7 @@ final class Copying<K, V> {
     private ReadResult<K, V> readResult() {
         SortedMap<Integer, Long> next = reading.nextOffsets();
         progress.forEach((partition, one) -> one.firstFailed().ifPresent(offset -> next.put(partition, offset)));
-        reading.firstOffsetPastEndTime.forEach((partition, offset) -> next.merge(partition, offset, Math::min));
+
         firstLost.forEach((partition, offset) -> next.merge(partition, offset, Math::min));
         return new ReadResult<>(reading, List.of(), next);
     }

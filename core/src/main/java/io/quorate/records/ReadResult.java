@@ -28,23 +28,28 @@ public final class ReadResult<K, V> implements OperationResult {
     private final SortedMap<Integer, Long> heldBack;
     private final List<Gap> gaps;
     private final List<String> notes;
-    private final List<Integer> unlocated;
-    private final List<String> passedOver;
+    private final List<Gap> unverified;
+    private final ReadPosition position;
+    private final long countBehindNewerRecord;
+    private final String continuation;
 
-    ReadResult(Reading<K, V> reading, List<ConsumerRecord<K, V>> records, SortedMap<Integer, Long> nextOffsets) {
+    ReadResult(Reading<K, V> reading, List<ConsumerRecord<K, V>> records, SortedMap<Integer, Long> reached) {
+        SortedMap<Integer, Long> next = new TreeMap<>(reached);
+        // A later run may select the records that were too new for this one, so neither a read nor a copy resumes past
+        // them.
+        reading.firstOffsetPastEndTime.forEach((partition, offset) -> next.merge(partition, offset, Math::min));
         this.topic = reading.selection.topic;
         this.records = List.copyOf(records);
         this.count = reading.count;
         this.unreadable = reading.unreadable;
-        this.nextOffsets = Collections.unmodifiableSortedMap(new TreeMap<>(nextOffsets));
+        this.nextOffsets = Collections.unmodifiableSortedMap(next);
         this.heldBack = Collections.unmodifiableSortedMap(new TreeMap<>(reading.heldBack));
         this.gaps = List.copyOf(reading.gaps);
         this.notes = List.copyOf(reading.notes);
-        this.unlocated = reading.unlocated();
-        this.passedOver = reading.firstOffsetPastEndTime.entrySet().stream()
-                .filter(first -> first.getValue() < nextOffsets.getOrDefault(first.getKey(), 0L))
-                .map(first -> "offset " + first.getValue() + " of " + topic + "-" + first.getKey())
-                .toList();
+        this.unverified = List.copyOf(reading.unverified);
+        this.position = reading.positionAt(next);
+        this.countBehindNewerRecord = reading.countBehindNewerRecord;
+        this.continuation = continuationOf(reading, next, position);
     }
 
     /** {@return the records read by {@link Records#first} or {@link Records#last}, oldest first; empty for other kinds of read} */
@@ -65,10 +70,15 @@ public final class ReadResult<K, V> implements OperationResult {
     /**
      * {@return the next offset to read in each partition} To resume, pass the map to {@link RecordQuery#fromOffsets}. If a partition's
      * offsets could not be looked up, the map includes the partition only if the query has a start offset for that partition. The
-     * offsets are past the records that {@link RecordQuery#until} left out.
+     * offsets stop at the first record that is too new for {@link RecordQuery#until}.
      */
     public SortedMap<Integer, Long> nextOffsets() {
         return nextOffsets;
+    }
+
+    /** {@return the {@link #nextOffsets()} with the topic's id, to store and to pass to {@link RecordQuery#fromPosition}} */
+    public ReadPosition position() {
+        return position;
     }
 
     /**
@@ -95,6 +105,11 @@ public final class ReadResult<K, V> implements OperationResult {
     }
 
     @Override
+    public List<Gap> unverified() {
+        return unverified;
+    }
+
+    @Override
     public Changed changed() {
         return Changed.NOTHING;
     }
@@ -109,11 +124,13 @@ public final class ReadResult<K, V> implements OperationResult {
     String details() {
         return lines(gaps.stream().map(gap -> "Not read: " + gap.describe()).toList())
                 + lines(notes)
-                + (passedOver.isEmpty()
+                + lines(unverified.stream()
+                        .map(gap -> "Not verified: " + gap.describe())
+                        .toList())
+                + (countBehindNewerRecord == 0
                         ? ""
-                        : "\nNote: nextOffsets() is past newer records that until(time) left out, starting at "
-                                + Text.list(passedOver)
-                                + ". To get them, repeat the query with from(time) in place of until(time), and with untilOffsets(nextOffsets()).")
+                        : "\nNote: resuming starts at the first record that is too new for until(time), and so repeats "
+                                + Text.count(countBehindNewerRecord, "older record") + ".")
                 + (unreadable == 0 ? "" : "\n" + Text.count(unreadable, "record") + " could not be deserialized.")
                 + lines(heldBack.entrySet().stream()
                         .map(held -> "An open transaction holds back " + Text.count(held.getValue(), "offset") + " of "
@@ -123,6 +140,18 @@ public final class ReadResult<K, V> implements OperationResult {
 
     /** How to continue an incomplete copy; some of its partitions may not have answered. */
     String continuation() {
+        return continuation;
+    }
+
+    private static String continuationOf(
+            Reading<?, ?> reading, SortedMap<Integer, Long> nextOffsets, ReadPosition position) {
+        if (reading.topicWasRecreated) {
+            return "To continue, copy the new topic from its beginning.";
+        }
+        if (reading.selection.position != null) {
+            return "To continue, copy with fromPosition " + position + ".";
+        }
+        List<Integer> unlocated = reading.unlocated();
         if (nextOffsets.isEmpty()) {
             return "To continue, repeat the copy.";
         }

@@ -23,6 +23,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -34,6 +35,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.OffsetNotAvailableException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
@@ -56,6 +58,7 @@ final class Reading<K, V> {
     final Selection selection;
     final List<Span> spans = new ArrayList<>();
     final List<Gap> gaps = new ArrayList<>();
+    final List<Gap> unverified = new ArrayList<>();
     final SortedMap<Integer, Long> heldBack = new TreeMap<>();
     /** What limits the result without being a gap. */
     final Set<String> notes = new LinkedHashSet<>();
@@ -69,6 +72,12 @@ final class Reading<K, V> {
 
     long count;
     long unreadable;
+
+    /** How many of the counted records follow one that the end time left out, so that a resumed read returns them again. */
+    long countBehindNewerRecord;
+
+    /** Whether the topic is not the one that the query's position, or the start of this read, belongs to. */
+    boolean topicWasRecreated;
 
     private final Decoding<K, V> decoding;
     private final Set<Integer> undated = new HashSet<>();
@@ -105,12 +114,42 @@ final class Reading<K, V> {
             stop();
             return;
         }
+        if (!confirmPosition(described)) {
+            return;
+        }
         topic = described;
         List<TopicPartition> remaining = new ArrayList<>(selection.partitionsOf(described.partitionCount()));
         // Read the commits before the log ends, because a running group could otherwise commit beyond them.
         commits = readCommits(remaining);
         locate(cluster.calls().leaders(List.of(described)), remaining);
         stopped |= selection.limit == 0;
+    }
+
+    /** Returns whether the query's position, if it has one, may be used in this topic. If not, adds a gap and stops the read. */
+    private boolean confirmPosition(Topic described) {
+        ReadPosition position = selection.position;
+        if (position == null || position.offsets().isEmpty()) {
+            return true;
+        }
+        if (position.topicId().equals(Uuid.ZERO_UUID) || described.id().equals(Uuid.ZERO_UUID)) {
+            unverified.add(
+                    new Gap(
+                            new Subject.Part("id", Gap.topicSubject(selection.topic)),
+                            Gap.Category.UNSUPPORTED,
+                            "the position or the brokers have none, so the offsets may be those of an earlier topic of that name"));
+        } else if (!position.topicId().equals(described.id())) {
+            stopAtRecreatedTopic(
+                    "the position is for the id " + position.topicId() + ", but the topic has the id " + described.id()
+                            + ", so it was created again or is on another cluster. To take all of its records, start at ReadPosition.beginningOf(\""
+                            + selection.topic + "\")");
+        }
+        return !topicWasRecreated;
+    }
+
+    private void stopAtRecreatedTopic(String cause) {
+        topicWasRecreated = true;
+        addGap(new Gap(Gap.topicSubject(selection.topic), Gap.Category.VANISHED, cause));
+        stop();
     }
 
     private void locate(LeaderCalls leaders, List<TopicPartition> remaining) {
@@ -418,6 +457,10 @@ final class Reading<K, V> {
             addGap(problem);
         } else {
             count++;
+            if (found.raw().offset()
+                    > firstOffsetPastEndTime.getOrDefault(found.raw().partition(), Long.MAX_VALUE)) {
+                countBehindNewerRecord++;
+            }
         }
         return found.decoded();
     }
@@ -431,11 +474,7 @@ final class Reading<K, V> {
         if (topic == null || topic.id().equals(now.id())) {
             return true;
         }
-        addGap(new Gap(
-                Gap.topicSubject(selection.topic),
-                Gap.Category.VANISHED,
-                "it was deleted and created again during the read"));
-        stop();
+        stopAtRecreatedTopic("it was deleted and created again during the read");
         return false;
     }
 
@@ -459,9 +498,22 @@ final class Reading<K, V> {
 
     /** A partition that did not answer keeps the start that the query states, so that a stored position is not lost. */
     SortedMap<Integer, Long> nextOffsets() {
+        if (topicWasRecreated && topic == null) {
+            return new TreeMap<>(); // the stated offsets would skip records of the new topic
+        }
         SortedMap<Integer, Long> offsets = selection.statedStarts(partitionCount());
         spans.forEach(span -> offsets.put(span.partition.partition(), span.next));
         return offsets;
+    }
+
+    /** Returns the query's position, if any, advanced to the given offsets. The partitions that were not read keep their offsets. */
+    ReadPosition positionAt(Map<Integer, Long> nextOffsets) {
+        ReadPosition start =
+                Objects.requireNonNullElseGet(selection.position, () -> ReadPosition.beginningOf(selection.topic));
+        SortedMap<Integer, Long> offsets = new TreeMap<>(start.offsets());
+        offsets.putAll(nextOffsets);
+        Uuid id = topic == null || topic.id().equals(Uuid.ZERO_UUID) ? start.topicId() : topic.id();
+        return new ReadPosition(selection.topic, id, offsets);
     }
 
     /** The selected partitions that have no next offset. */

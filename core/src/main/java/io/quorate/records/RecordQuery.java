@@ -90,9 +90,7 @@ public final class RecordQuery<K, V> {
     public RecordQuery<K, V> fromBeginning() {
         return with(next -> {
             next.fromBeginning = true;
-            next.fromOffset = null;
-            next.group = null;
-            next.startPartitions = Set.of();
+            next.clearStartOffsets();
             next.fromTime = null;
         });
     }
@@ -106,26 +104,43 @@ public final class RecordQuery<K, V> {
     public RecordQuery<K, V> fromOffset(long offset) {
         requireAtLeast(0, "offset", offset);
         return with(next -> {
+            next.clearStartOffsets();
             next.fromOffset = new Selection.Offsets(Map.of(), offset);
-            next.group = null;
-            next.startPartitions = Set.of();
         });
     }
 
     /**
      * Starts each partition at its own offset, for example at {@link ReadResult#nextOffsets()}. Every partition that the query reads must
      * have a start offset. If you select partitions with {@link #partitions}, offsets for all other partitions are ignored. Otherwise, an
-     * offset for a partition that does not exist is an error.
+     * offset for a partition that does not exist is an error. Offsets do not say which topic they belong to, so resume a later run with
+     * {@link #fromPosition}.
      *
      * @param offsets the first offset, by partition
      * @return the new query
      */
     public RecordQuery<K, V> fromOffsets(Map<Integer, Long> offsets) {
         return with(next -> {
+            next.clearStartOffsets();
             next.fromOffset = offsetsByPartition(offsets);
-            next.group = null;
             next.startPartitions = Set.copyOf(offsets.keySet());
         });
+    }
+
+    /**
+     * Resumes at the {@code position()} of an earlier read or copy. A partition that the position lacks, such as one that was added since,
+     * starts at its oldest record. If the topic now has another id, nothing is read, and the result has a gap and the same position. If
+     * an id is unknown, as before Kafka 2.8, the result lists that in {@code unverified()}.
+     *
+     * @param position the position; for a first run, {@link ReadPosition#beginningOf}
+     * @return the new query
+     * @throws IllegalArgumentException if the position is for a topic of another name
+     */
+    public RecordQuery<K, V> fromPosition(ReadPosition position) {
+        if (!position.topic().equals(selection.topic)) {
+            throw new IllegalArgumentException(
+                    "Cannot read topic " + selection.topic + " from a position in topic " + position.topic() + ".");
+        }
+        return fromOffsets(position.offsets()).with(next -> next.position = position);
     }
 
     /**
@@ -141,9 +156,8 @@ public final class RecordQuery<K, V> {
             throw new IllegalArgumentException("The group id is empty");
         }
         return with(next -> {
+            next.clearStartOffsets();
             next.group = groupId;
-            next.fromOffset = null;
-            next.startPartitions = Set.of();
         });
     }
 
@@ -184,13 +198,16 @@ public final class RecordQuery<K, V> {
      * add {@link #untilOffsets} to read less. {@link Records#follow} refuses an end time without end offsets. A record without a timestamp
      * is reported as a gap.
      *
-     * <p>A copy stops each partition at its first newer record, so a copy that resumes at {@link CopyResult#nextOffsets()} neither skips nor
-     * repeats a record. If older records wait behind that one, the copy is a success only with {@link #allowHeldBack()}. To copy all older
+     * <p>The result's {@code nextOffsets()} and {@code position()} never pass a newer record, so resuming there skips none.
+     *
+     * <p>A copy stops each partition at its first newer record, so resuming does not
+     * repeat a record either. If older records wait behind that one, the copy is a success only with {@link #allowHeldBack()}. To copy all older
      * records and pass over the newer ones, use a {@link #filter} on the timestamp instead. Without {@code allowHeldBack()}, the query's
      * filters also test the waiting records, to tell whether the copy is complete.
      *
-     * <p>For a read, this is a filter: a read that resumes at {@link ReadResult#nextOffsets()} never sees the newer records that were left
-     * out. For a recurring read, pass the result of {@code TopicOperations.offsetsAt} to {@link #untilOffsets} instead.
+     * <p>A read also returns the older records behind a newer one, and returns them again when it resumes. To get each record once in a
+     * recurring read, pass the result of {@code TopicOperations.offsetsAt} to {@link #untilOffsets} instead. To page through the older
+     * records, use a {@code filter}.
      *
      * @param time the first timestamp that is not selected
      * @return the new query

@@ -34,6 +34,10 @@ final class Selection {
     /** The partitions that {@link #fromOffset} was given for by number. */
     Set<Integer> startPartitions = Set.of();
 
+    /** The position that {@link #fromOffset} was taken from. It need not have an offset for each partition. */
+    @Nullable
+    ReadPosition position;
+
     /** The group whose committed offsets take the place of {@link #fromOffset}. */
     @Nullable
     String group;
@@ -69,6 +73,7 @@ final class Selection {
         copy.fromBeginning = fromBeginning;
         copy.fromOffset = fromOffset;
         copy.startPartitions = startPartitions;
+        copy.position = position;
         copy.group = group;
         copy.untilOffset = untilOffset;
         copy.fromTime = fromTime;
@@ -79,6 +84,14 @@ final class Selection {
         copy.allowPartial = allowPartial;
         copy.allowHeldBack = allowHeldBack;
         return copy;
+    }
+
+    /** Forgets the start by offsets, by position or by group, because each of them replaces the others. */
+    void clearStartOffsets() {
+        fromOffset = null;
+        startPartitions = Set.of();
+        position = null;
+        group = null;
     }
 
     /** Rejects an end time without end offsets: the follow would continue forever after that time, and drop every record. */
@@ -111,7 +124,9 @@ final class Selection {
             problems.add("the start time is after the end time");
         }
         for (int number : numbers) {
-            Optional<Long> from = fromOffset == null ? Optional.of(0L) : fromOffset.of(number);
+            Optional<Long> from = fromOffset == null || position != null
+                    ? firstOffset(number).or(() -> Optional.of(0L))
+                    : firstOffset(number);
             Optional<Long> until = untilOffset == null ? Optional.of(Long.MAX_VALUE) : untilOffset.of(number);
             if (number >= count) {
                 problems.add("partition " + number + " does not exist (the partition count is " + count + ")");
@@ -159,7 +174,8 @@ final class Selection {
 
     List<?> values() {
         return List.of(
-                Arrays.asList(fromBeginning, fromOffset, startPartitions, group, untilOffset, fromTime, untilTime),
+                Arrays.asList(
+                        fromBeginning, fromOffset, startPartitions, position, group, untilOffset, fromTime, untilTime),
                 Arrays.asList(topic, partitions, limit, scanLimit, isolation, allowPartial, allowHeldBack));
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.Quorate;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.observe.Live;
+import io.quorate.problem.Problem;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
 import io.quorate.time.Time;
@@ -28,6 +29,7 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -372,7 +374,12 @@ class CopyIT {
 
         ReadResult<String, String> read = records.first(old, 12);
         assertThat(read.count()).isEqualTo(8);
-        assertThat(read.describe()).contains("until(time) left out", "offset 2 of ship.DLT-0");
+        assertThat(read.describe()).contains("too new for until(time)", "repeats 4 older records");
+        assertThat(List.of(read, records.last(old, 12), records.forEach(old, _ -> {})))
+                .allSatisfy(one -> assertThat(one.nextOffsets()).isEqualTo(Map.of(0, 2L, 1, 2L)));
+        assertThat(records.first(dead.fromPosition(read.position()), 12).records())
+                .extracting(ConsumerRecord::key)
+                .contains("k2", "k5", "k8", "k11");
         assertThat(records.first(old, 1).describe()).doesNotContain("until");
     }
 
@@ -393,6 +400,49 @@ class CopyIT {
                 .requireSuccess();
 
         assertThat(stored("bill")).extracting(ConsumerRecord::key).containsExactly("k0", "k1", "k2");
+    }
+
+    @Test
+    void aPositionFollowsAddedPartitionsButIsRefusedInARecreatedTopic() {
+        List.of("mail.DLT", "mail").forEach(topic -> create(topic, 1, Map.of()));
+        var dead = RecordQuery.text("mail.DLT");
+        Admin admin = KAFKA.cluster().admin();
+        send(List.of(new ProducerRecord<>("mail.DLT", 0, "first", "v")));
+        ReadPosition first = records.copy(dead, "mail").position();
+        assertThat(first.topicId())
+                .isEqualTo(Live.get(admin.describeTopics(List.of("mail.DLT")).allTopicNames())
+                        .get("mail.DLT")
+                        .topicId());
+
+        Live.get(admin.createPartitions(Map.of("mail.DLT", NewPartitions.increaseTo(2)))
+                .all());
+        send(List.of(new ProducerRecord<>("mail.DLT", 1, "added", "v")));
+        CopyResult second = records.copy(dead.fromPosition(first).partitions(Set.of(1)), "mail");
+        assertThat(second.gaps()).isEmpty();
+        assertThat(second.unverified()).isEmpty();
+        assertThat(second.position().offsets()).isEqualTo(Map.of(0, 1L, 1, 1L));
+
+        ReadResult<String, String> withoutId =
+                records.first(dead.fromPosition(ReadPosition.parse("mail.DLT::0=1,1=1")), 1);
+        assertThat(withoutId.unverified()).extracting(Problem::kind).containsExactly(Problem.Kind.UNSUPPORTED);
+        assertThat(withoutId.position()).isEqualTo(second.position());
+
+        Live.get(admin.deleteTopics(List.of("mail.DLT")).all());
+        Live.until(() -> size("mail.DLT"), size -> size < 0);
+        create("mail.DLT", 1, Map.of());
+        send(List.of(new ProducerRecord<>("mail.DLT", "new", "v"), new ProducerRecord<>("mail.DLT", "newer", "v")));
+        var resumed = dead.fromPosition(second.position());
+
+        CopyResult refused = records.copy(resumed.allowPartial(), "mail");
+        assertThat(refused.problems()).extracting(Problem::kind).containsExactly(Problem.Kind.NOT_FOUND);
+        assertThat(refused.position()).isEqualTo(second.position());
+        assertThat(refused.nextOffsets()).isEmpty();
+        assertThat(refused.describe()).contains("beginningOf").doesNotContain("fromOffsets");
+        assertThatThrownBy(() -> records.first(resumed, 1)).hasMessageContaining("created again");
+
+        records.copy(dead.fromPosition(ReadPosition.beginningOf("mail.DLT")), "mail")
+                .requireSuccess();
+        assertThat(stored("mail")).extracting(ConsumerRecord::key).containsExactly("first", "added", "new", "newer");
     }
 
     @Test

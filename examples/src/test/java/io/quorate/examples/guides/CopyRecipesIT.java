@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -99,16 +100,11 @@ class CopyRecipesIT {
         Guide guide = Guide.of("records");
         String recipe = guide.block("java", "allowHeldBack").replace("orders", "ship");
         try (Quorate quorate = Quorate.connect(KAFKA.cluster().clientConfig())) {
-            Map<String, Object> variables = Map.of(
-                    "Quorate quorate",
-                    quorate,
-                    "Records records",
-                    quorate.records(),
-                    "Map<Integer, Long> saved",
-                    new HashMap<Integer, Long>());
+            Properties saved = new Properties();
+            Map<String, Object> variables = Map.of("Records records", quorate.records(), "Properties saved", saved);
 
             sendAged(50, 60, 20, 70, 1);
-            assertThat(guide.run(recipe, variables, directory)).startsWith("From {0=0, 1=0}: Copied 2 records");
+            assertThat(guide.run(recipe, variables, directory)).startsWith("From ship.DLT::: Copied 2 records");
             assertThat(keys("ship")).containsExactly("50", "60");
 
             sendAged(90);
@@ -116,6 +112,20 @@ class CopyRecipesIT {
                     .contains("Copied 4 records");
             assertThat(guide.run(recipe, variables, directory)).contains("Copied 0 records"); // the clock is set back
             assertThat(keys("ship")).containsExactly("50", "60", "20", "70", "1", "90");
+
+            var admin = KAFKA.cluster().admin();
+            admin.deleteTopics(List.of("ship.DLT")).all().get();
+            Await.until(() -> assertThat(admin.listTopics().names().get()).doesNotContain("ship.DLT"));
+            create("ship.DLT", 1);
+            sendAged(41, 42, 43, 44, 45, 46, 47);
+            for (int run = 0; run < 2; run++) {
+                assertThatThrownBy(() -> guide.run(recipe, variables, directory))
+                        .rootCause()
+                        .hasMessageContaining("created again");
+            }
+            saved.clear();
+            assertThat(guide.run(recipe, variables, directory)).contains("Copied 7 records");
+            assertThat(keys("ship")).hasSize(13).doesNotHaveDuplicates();
         }
     }
 
