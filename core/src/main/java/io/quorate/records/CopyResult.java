@@ -20,6 +20,7 @@ public final class CopyResult implements OperationResult {
     private final List<Gap> failures;
     private final String notes;
     private final List<Gap> doubts;
+    private final List<Gap> unverified;
     private final long afterFailure;
     private final boolean mayExceedRetention;
 
@@ -32,6 +33,7 @@ public final class CopyResult implements OperationResult {
             List<Gap> failures,
             String notes,
             List<Gap> doubts,
+            List<Gap> unverified,
             long afterFailure,
             boolean mayExceedRetention) {
         this.topic = topic;
@@ -42,6 +44,7 @@ public final class CopyResult implements OperationResult {
         this.failures = List.copyOf(failures);
         this.notes = notes;
         this.doubts = List.copyOf(doubts);
+        this.unverified = List.copyOf(unverified);
         this.afterFailure = afterFailure;
         this.mayExceedRetention = mayExceedRetention;
     }
@@ -66,7 +69,7 @@ public final class CopyResult implements OperationResult {
 
     /**
      * {@return whether the copies alone may exceed a target's {@code retention.bytes}, so that Kafka deletes some} Check this before you
-     * delete the source, because only a likely loss makes the copy fail. It is also true if the limit cannot be read and a partition
+     * delete the source, because only an observed or likely loss makes the copy fail. It is also true if the limit cannot be read and a partition
      * received more than 1 MiB. With {@code DESCRIBE} on the cluster, the sizes of the logs rule out more cases.
      */
     public boolean mayExceedRetention() {
@@ -110,9 +113,9 @@ public final class CopyResult implements OperationResult {
      *
      * <p>A compacted target topic keeps only the last record that is written for each key. If the copy cannot tell which source record of a
      * key is the newest, the target may therefore keep an older value. This happens, for example, if a key occurs in several source
-     * partitions with the same timestamp. If the target is known to be compacted, the list also reports this risk.
+     * partitions with the same timestamp. The list reports this risk unless the target is known not to be compacted.
      *
-     * <p>The list also names a target whose {@code retention.bytes} is likely to delete some of the copies, and one that was
+     * <p>The list also names a target whose {@code retention.bytes} is likely to delete some of the copies, one that has already lost some, and one that was
      * deleted or recreated during the copy. In the latter case, {@link #nextOffsets()} go back to the first records that were sent to it.
      */
     public List<Gap> gaps() {
@@ -131,7 +134,7 @@ public final class CopyResult implements OperationResult {
 
     @Override
     public List<Gap> unverified() {
-        return read.unverified();
+        return Stream.concat(read.unverified().stream(), unverified.stream()).toList();
     }
 
     @Override
@@ -150,6 +153,9 @@ public final class CopyResult implements OperationResult {
                 + notes
                 + ReadResult.lines(doubts.stream()
                         .map(gap -> "Not confirmed: " + gap.describe())
+                        .toList())
+                + ReadResult.lines(unverified.stream()
+                        .map(gap -> "Not verified: " + gap.describe())
                         .toList())
                 + read.details()
                 + ReadResult.lines(failures.stream()

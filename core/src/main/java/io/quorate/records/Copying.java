@@ -7,6 +7,7 @@ import io.quorate.cluster.Gap;
 import io.quorate.error.OperationInterruptedException;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
 import io.quorate.records.NewestValues.Use;
 import io.quorate.records.SendResult.Delivery;
@@ -43,6 +44,11 @@ final class Copying<K, V> {
 
     private static final Subject NEWEST_VALUES = new Subject.Other("the newest value of each key");
 
+    private static final String KEYS_MAY_SPLIT =
+            "keys of the source are not where Java's default partitioner puts them. If their producers"
+                    + " use another one, as librdkafka does, new values and tombstones may go to other partitions than the"
+                    + " copies. To choose the partition, use copy(query, mapping)";
+
     /** About an eighth of the heap. */
     private static final long MAX_KEYS = Runtime.getRuntime().maxMemory() / 1024;
 
@@ -55,7 +61,9 @@ final class Copying<K, V> {
     private final Set<String> unknownPolicy = new TreeSet<>();
     private final Map<Integer, CopyProgress> progress = new HashMap<>();
     private final Map<String, SizeRetention> retention = new TreeMap<>();
-    private final List<String> retentionNotes = new ArrayList<>();
+    private final List<Gap> possibleOverflows = new ArrayList<>();
+    private final List<Gap> unverified = new ArrayList<>();
+    private final Set<String> targetsWithMovedKeys = new TreeSet<>();
     private final List<Gap> overflows = new ArrayList<>();
 
     /** By partition, the offset before which an earlier copy may have taken records. Empty once they are compared. */
@@ -69,7 +77,6 @@ final class Copying<K, V> {
 
     private @Nullable NewestValues newest;
     private long superseded;
-    private boolean maySplitKeys;
 
     // The producer's thread writes these.
     private final AtomicLong copied = new AtomicLong();
@@ -142,8 +149,8 @@ final class Copying<K, V> {
             if (copied.get() > 0) {
                 firstSent.forEach(this::confirmTarget);
             }
-            retention.forEach((topic, target) -> target.reportOverflow(
-                    writing.traffic(topic), overflows::add, note -> retentionNotes.add("Note: " + note)));
+            retention.forEach((topic, target) ->
+                    target.reportOverflow(writing.traffic(topic), overflows::add, possibleOverflows::add));
         } catch (OperationInterruptedException e) {
             // The producer is closed, so each record that is not acknowledged has been noted.
             OperationInterruptedException withProgress = new OperationInterruptedException("the copy of topic "
@@ -156,7 +163,7 @@ final class Copying<K, V> {
         }
     }
 
-    /** A producer goes on writing to a recreated topic without an error, so only the topic id shows that earlier copies are gone. */
+    /** A producer goes on writing to a recreated topic without an error, so only the topic id shows that earlier copies are gone. In the same topic, the log starts show it. */
     private void confirmTarget(String topic, Map<Integer, Long> firstOffsets) {
         try {
             if (targets.wasDeletedSinceCheck(topic)) {
@@ -166,6 +173,8 @@ final class Copying<K, V> {
                         "it was deleted or recreated during the copy, so the records that were written before are gone."
                                 + " Continuing copies them again, and repeats the others"));
                 firstOffsets.forEach((partition, offset) -> firstLost.merge(partition, offset, Math::min));
+            } else {
+                requireNonNull(retention.get(topic)).reportDeletedCopies(overflows::add, unverified::add);
             }
         } catch (KafkaException e) {
             doubts.add(AdminErrors.gap(new Subject.Other("id of topic " + topic + " after the copy"), e));
@@ -178,8 +187,14 @@ final class Copying<K, V> {
                 .sorted(Map.Entry.comparingByValue())
                 .forEach(one ->
                         failures.add(one.getKey().toGap(reading.selection.topic, one.getValue(), read.nextOffsets())));
-        doubt().ifPresent(cause -> doubts.add(new Gap(NEWEST_VALUES, Gap.Category.FAILED, cause)));
+        doubt().ifPresent(cause -> doubts.add(
+                new Gap(NEWEST_VALUES, unknownPolicy.isEmpty() ? Gap.Category.FAILED : Gap.Category.DENIED, cause)));
         doubts.addAll(overflows);
+        unverified.addAll(possibleOverflows);
+        targetsWithMovedKeys.forEach(topic -> unverified.add(new Gap(
+                new Subject.Part("partitions of the keys", Gap.topicSubject(topic)),
+                Gap.Category.NOT_ASKED,
+                "some " + KEYS_MAY_SPLIT)));
         return new CopyResult(
                 reading.selection.topic,
                 read,
@@ -189,8 +204,9 @@ final class Copying<K, V> {
                 failures,
                 notes(),
                 doubts,
+                unverified,
                 countCopiedAfterFailure(),
-                !overflows.isEmpty() || !retentionNotes.isEmpty());
+                !overflows.isEmpty() || !possibleOverflows.isEmpty());
     }
 
     private long countCopiedAfterFailure() {
@@ -202,18 +218,7 @@ final class Copying<K, V> {
                         ? ""
                         : "\nLeft out " + Text.count(superseded, "record")
                                 + " with a newer value in another partition.")
-                + ReadResult.lines(heldBack.notes())
-                + ReadResult.lines(retentionNotes)
-                + (maySplitKeys
-                        ? "\nNote: some keys of the source are not where Java's default partitioner puts them. If their producers"
-                                + " use another one, as librdkafka does, new values and tombstones may go to other partitions than the"
-                                + " copies. To choose the partition, use copy(query, mapping)."
-                        : "")
-                + (unknownPolicy.isEmpty()
-                        ? ""
-                        : "\nNote: could not read the cleanup.policy of " + Text.named("topic", unknownPolicy)
-                                + ". If it is compact, a key that is in several partitions of the source may have ended with an"
-                                + " old value; then repeat the copy with DESCRIBE_CONFIGS on the target.");
+                + ReadResult.lines(heldBack.notes());
     }
 
     /** Prepares to find the newest value of each key, and notes the parts of the source that an earlier copy may have taken. */
@@ -234,7 +239,7 @@ final class Copying<K, V> {
 
     /**
      * Whether the record must be left out because its target is compacted and its key has a newer value in another partition. Records the
-     * key for later comparisons. The first keyed record for a compacted target also triggers the read of what earlier copies may have
+     * key for later comparisons. The first keyed record for a target that may be compacted also triggers the read of what earlier copies may have
      * taken.
      */
     private boolean trackKeyAndCheckSuperseded(
@@ -244,12 +249,20 @@ final class Copying<K, V> {
             return false;
         }
         Optional<Boolean> compacted = targets.isCompacted(record.topic());
-        if (compacted.isEmpty()) {
-            unknownPolicy.add(record.topic());
-        } else if (compacted.get() && !earlierCopyEnds.isEmpty()) {
+        if (!compacted.orElse(!reading.selection.allowReorderedKeys)) {
+            return false;
+        }
+        if (!earlierCopyEnds.isEmpty()) {
             readKeysOfEarlierCopies(newest);
         }
-        return compacted.orElse(false) && !newest.offer(raw, record, Use.IF_NEWEST);
+        if (compacted.isEmpty()) {
+            // Leaving a record out would lose it if the target is not compacted, so the comparison only judges the
+            // result.
+            unknownPolicy.add(record.topic());
+            newest.offer(raw, record, Use.ALWAYS);
+            return false;
+        }
+        return !newest.offer(raw, record, Use.IF_NEWEST);
     }
 
     /** Reads the unselected partitions and the records before the start offsets, and adds their keys to the comparison. Copies nothing. */
@@ -293,7 +306,15 @@ final class Copying<K, V> {
     }
 
     private Optional<String> doubt() {
-        return newest == null ? Optional.empty() : newest.doubt(reading.selection.topic);
+        String ifPolicyIsUnknown = unknownPolicy.isEmpty()
+                ? ""
+                : ". This matters if the target is compacted, and the cleanup.policy of "
+                        + Text.named("topic", unknownPolicy)
+                        + " could not be read. If it is compact, repeating the copy with DESCRIBE_CONFIGS on the target writes the newest values."
+                        + " If not, no record is missing, and allowReorderedKeys() accepts this in later copies";
+        return newest == null
+                ? Optional.empty()
+                : newest.doubt(reading.selection.topic).map(cause -> cause + ifPolicyIsUnknown);
     }
 
     private ReadResult<K, V> readResult() {
@@ -310,7 +331,7 @@ final class Copying<K, V> {
             return false;
         }
         ProducerRecord<byte[], byte[]> record = requireNonNull(mapping.apply(raw), "the mapping returned null");
-        Optional<Gap> objection = targets.reasonToRefuse(record);
+        Optional<Gap> objection = targets.reasonToRefuse(record).or(() -> reasonNotToMoveKey(writing, raw, record));
         if (objection.isPresent()) {
             trackDelivery(raw).accept(Delivery.notWritten(objection.get()));
             return false;
@@ -318,7 +339,9 @@ final class Copying<K, V> {
         if (trackKeyAndCheckSuperseded(raw, record)) {
             superseded++;
         } else {
-            maySplitKeys = maySplitKeys || maySplitKey(raw, record);
+            if (maySplitKey(writing, raw, record)) {
+                targetsWithMovedKeys.add(record.topic());
+            }
             writing.fitBatchSizeTo(targets, record.topic());
             long bytes = Writing.size(record);
             SizeRetention target = retention.computeIfAbsent(
@@ -334,9 +357,33 @@ final class Copying<K, V> {
         return true;
     }
 
+    /** Compaction works within a partition, so the key's own producer could never replace or delete a copy in another one. */
+    private Optional<Gap> reasonNotToMoveKey(
+            Writing writing, ConsumerRecord<byte[], byte[]> raw, ProducerRecord<byte[], byte[]> record) {
+        Optional<Boolean> compacted = targets.isCompacted(record.topic());
+        if (reading.selection.allowReorderedKeys
+                || !compacted.orElse(true)
+                || !maySplitKey(writing, raw, record)
+                || NewestValues.mayBePlacedByJava(raw.key(), raw.partition(), reading.partitionCount())) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Gap(
+                        Gap.Category.FAILED,
+                        Reason.needsConsent(
+                                Gap.topicSubject(record.topic()),
+                                (compacted.isPresent()
+                                                ? "it is compacted"
+                                                : "it may be compacted, as its cleanup.policy cannot be read")
+                                        + ", and " + KEYS_MAY_SPLIT
+                                        + ", also for the records that have been copied. If Java's partitioner is right for the target, continue with allowReorderedKeys()")));
+    }
+
     /** Whether the copy is placed by Java's default partitioner, although that partitioner did not place the same key in the source. */
-    private boolean maySplitKey(ConsumerRecord<byte[], byte[]> raw, ProducerRecord<byte[], byte[]> record) {
+    private boolean maySplitKey(
+            Writing writing, ConsumerRecord<byte[], byte[]> raw, ProducerRecord<byte[], byte[]> record) {
         return raw.key() != null
+                && writing.usesDefaultPartitioner()
                 && targets.needsPartitioner(record)
                 && Arrays.equals(raw.key(), record.key())
                 && NewestValues.javaHash(raw.key()) % reading.partitionCount() != raw.partition();

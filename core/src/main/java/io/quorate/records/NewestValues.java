@@ -26,7 +26,9 @@ final class NewestValues {
         /** It is not part of this copy, but an earlier one may have written it. */
         EARLIER,
         /** It is part of this copy, and is written unless its key already has a newer value. */
-        IF_NEWEST
+        IF_NEWEST,
+        /** It is part of this copy, and is written even after a newer value, because its target may not be compacted. */
+        ALWAYS
     }
 
     /**
@@ -45,7 +47,7 @@ final class NewestValues {
         this.maxKeys = maxKeys;
     }
 
-    /** Notes a record and its copy, which has a key. Returns false if the copy would replace a newer value. */
+    /** Notes a record and its copy, which has a key. Returns false if the key keeps a newer record, so that a compacted target does not need this one. */
     @CanIgnoreReturnValue
     boolean offer(ConsumerRecord<?, ?> raw, ProducerRecord<byte[], byte[]> copy, Use use) {
         byte[] place = (copy.topic() + "/" + copy.partition() + "/").getBytes(UTF_8);
@@ -68,7 +70,7 @@ final class NewestValues {
         if (last != null && last.partition() != raw.partition()) {
             if (time < 0 || last.timestamp() < 0) {
                 rival = Long.MAX_VALUE;
-            } else if (time < last.timestamp()) {
+            } else if (time < last.timestamp() && (use != Use.ALWAYS || value == last.valueHash())) {
                 rival = Math.max(rival, time);
                 keys.put(
                         key, new Last(last.partition(), last.offset(), last.timestamp(), last.valueHash(), rival, use));
@@ -108,6 +110,20 @@ final class NewestValues {
                                 10,
                                 ""))
                 + ". Send the right values, or repeat the copy with a filter that leaves out the old ones");
+    }
+
+    /**
+     * Whether Java's default partitioner puts the key into this partition, or did before the topic gained partitions. If not, another
+     * partitioner has placed it.
+     */
+    static boolean mayBePlacedByJava(byte[] key, int partition, int partitionCount) {
+        int hash = javaHash(key);
+        for (int count = partitionCount; count > partition; count--) {
+            if (hash % count == partition) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Java's default partitioner takes this modulo the partition count. */

@@ -289,6 +289,18 @@ public final class RecordQuery<K, V> {
         return with(next -> next.allowHeldBack = true);
     }
 
+    /**
+     * Lets a copy succeed although the records of a key may be out of order in the target. The copy then gives keys to Java's default
+     * partitioner although another one placed them in the source, and takes a target whose {@code cleanup.policy} it cannot read as not
+     * compacted. Use it if the target is not compacted, or if its producers use Java's default partitioner. A target that is known to be
+     * compacted still gets the newest value of each key. Reads are not affected.
+     *
+     * @return the new query
+     */
+    public RecordQuery<K, V> allowReorderedKeys() {
+        return with(next -> next.allowReorderedKeys = true);
+    }
+
     Selection selection() {
         return selection;
     }

@@ -223,7 +223,8 @@ public final class Records {
      * still be written; see {@link CopyResult#copiedAfterFailure()}.
      *
      * <p>The result is not a success if the copies alone are likely to exceed the target's {@code retention.bytes} so far that Kafka
-     * deletes some. This is checked after writing, from their compressed size. For smaller doubts, see {@link CopyResult#mayExceedRetention()}.
+     * deletes some. This is checked after writing, from their compressed size. Nor is it a success if the target has already lost some.
+     * For smaller doubts, see {@link CopyResult#mayExceedRetention()}.
      *
      * <p>The copy uses gzip, unless the cluster is Azure Event Hubs or the client settings have a {@code compression.type}. For a faster
      * copy, set that config to zstd or lz4. Unless the client settings have a {@code batch.size}, batches are as large as the target topic
@@ -248,8 +249,11 @@ public final class Records {
      *       heap, at about 130 bytes per key.
      * </ul>
      *
-     * <p>Without {@code DESCRIBE_CONFIGS} on the target, the copy cannot tell whether the target is compacted, and does not compare
-     * records. This does not make the copy fail, but {@link CopyResult#describe()} notes that some keys may now have an outdated value.
+     * <p>Without {@code DESCRIBE_CONFIGS} on the target, the copy cannot tell whether the target is compacted. It then leaves out no record,
+     * and is no success if a key may have ended with an old value.
+     *
+     * <p>If the target has several partitions and may be compacted, the copy stops at the first key that Java's default partitioner cannot
+     * have placed in the source. Name the partitions with a mapping. {@link RecordQuery#allowReorderedKeys()} accepts both risks.
      *
      * @param query selects the records
      * @param topic the target, which must exist and not be internal

@@ -59,6 +59,7 @@ final class Selection {
     IsolationLevel isolation = IsolationLevel.READ_COMMITTED;
     boolean allowPartial;
     boolean allowHeldBack;
+    boolean allowReorderedKeys;
 
     Selection(String topic) {
         if (requireNonNull(topic, "topic").isBlank()) {
@@ -83,6 +84,7 @@ final class Selection {
         copy.isolation = isolation;
         copy.allowPartial = allowPartial;
         copy.allowHeldBack = allowHeldBack;
+        copy.allowReorderedKeys = allowReorderedKeys;
         return copy;
     }
 
@@ -176,7 +178,15 @@ final class Selection {
         return List.of(
                 Arrays.asList(
                         fromBeginning, fromOffset, startPartitions, position, group, untilOffset, fromTime, untilTime),
-                Arrays.asList(topic, partitions, limit, scanLimit, isolation, allowPartial, allowHeldBack));
+                Arrays.asList(
+                        topic,
+                        partitions,
+                        limit,
+                        scanLimit,
+                        isolation,
+                        allowPartial,
+                        allowHeldBack,
+                        allowReorderedKeys));
     }
 
     record Offsets(Map<Integer, Long> byPartition, @Nullable Long forAll) {

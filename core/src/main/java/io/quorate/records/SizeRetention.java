@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.records;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.cluster.Gap;
+import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.OffsetQuery;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Subject;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -55,12 +59,47 @@ final class SizeRetention {
                 Copies::and);
     }
 
+    /** Reports the partitions that have lost their first copies already. Unlike the estimates, this needs no further ACL. */
+    void reportDeletedCopies(Consumer<Gap> failure, Consumer<Gap> unverified) {
+        List<TopicPartition> shortened = new ArrayList<>();
+        cluster.calls()
+                .leaders(List.of())
+                .listOffsets(OffsetQuery.START, copies.keySet())
+                .forEach((partition, reply) -> {
+                    reply.error()
+                            .ifPresent(error -> unverified.accept(AdminErrors.gap(
+                                    new Subject.Part("log start after the copy", new Subject.Partition(partition)),
+                                    error)));
+                    if (reply.error().isEmpty()
+                            && reply.get()
+                                    > requireNonNull(copies.get(partition)).first()) {
+                        shortened.add(partition);
+                    }
+                });
+        if (!shortened.isEmpty()) {
+            failure.accept(
+                    new Gap(
+                            subject(),
+                            Gap.Category.FAILED,
+                            "the first of them in " + Text.list(shortened)
+                                    + " have already been deleted, probably by retention.bytes or retention.ms."
+                                    + " Keep the source. To retain all records, copy them to an empty topic with higher retention limits."));
+        }
+    }
+
+    private Subject subject() {
+        return new Subject.Other("the copies in topic " + topic);
+    }
+
     /** Reports a certain or likely loss as a failure, and any other doubt as a warning. Sends no request for copies below the limit. */
-    void reportOverflow(Writing.Traffic sent, Consumer<Gap> failure, Consumer<String> warning) {
+    void reportOverflow(Writing.Traffic sent, Consumer<Gap> failure, Consumer<Gap> warning) {
         if (targets.config(topic, "retention.bytes").isEmpty()
                 && !partitionsWithCopiesAbove(SMALL_COPY).isEmpty()) {
-            warning.accept("could not read the retention.bytes of topic " + topic
-                    + ", which needs DESCRIBE_CONFIGS. Check that the copies fit before you delete the source.");
+            warning.accept(
+                    new Gap(
+                            subject(),
+                            Gap.Category.DENIED,
+                            "could not read its retention.bytes, which needs DESCRIBE_CONFIGS. Check that the copies fit before you delete the source."));
         }
         if (!targets.configsOf(topic).expiresBySize()) {
             return;
@@ -90,21 +129,23 @@ final class SizeRetention {
         String remedy = " Keep the source. To retain all records, copy them to an empty topic with a higher limit.";
         Map<TopicPartition, Long> starts = offsets(OffsetQuery.START, sizes.keySet());
         boolean overflows = minStoredBytes > maxRetainedBytes || overflowsAlone(sizes, starts, limit, limitPlusSegment);
-        Subject subject = new Subject.Other("the copies in topic " + topic);
         // Compaction may make room in time.
         if (overflows && !targets.configsOf(topic).compacts()) {
             failure.accept(new Gap(
-                    subject,
+                    subject(),
                     Gap.Category.FAILED,
                     "they exceed " + excess + ", so Kafka deletes the first of them." + remedy));
         } else if (overflows || probablyOverflows(sent, sizes, starts, limit, limitPlusSegment)) {
             failure.accept(new Gap(
-                    subject,
+                    subject(),
                     Gap.Category.FAILED,
                     "they probably exceed " + excess + ", so Kafka may delete the first of them." + remedy));
         } else {
-            warning.accept("the copies in " + Text.list(large) + " may exceed " + excess
-                    + ", so Kafka may delete the first of them." + remedy);
+            warning.accept(new Gap(
+                    subject(),
+                    Gap.Category.FAILED,
+                    "those in " + Text.list(large) + " may exceed " + excess
+                            + ", so Kafka may delete the first of them." + remedy));
         }
     }
 

@@ -198,6 +198,11 @@ final class Writing implements AutoCloseable {
                 : error;
     }
 
+    /** Whether keys are placed by Java's default partitioner, and not by one that the client settings name. */
+    boolean usesDefaultPartitioner() {
+        return settings.get("partitioner.class") == null;
+    }
+
     private boolean isThrottled() {
         return producer.metrics().values().stream()
                 .anyMatch(metric -> metric.metricName().name().equals("produce-throttle-time-max")

@@ -32,11 +32,13 @@ import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -48,8 +50,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The size of a copy, and the values that a compacted target ends with. */
 class CopyIT {
     @RegisterExtension
-    static final TestClusterExtension KAFKA =
-            TestClusterExtension.of(TestCluster.builder().nodes(1));
+    static final TestClusterExtension KAFKA = TestClusterExtension.of(TestCluster.builder()
+            .nodes(1)
+            // The tests of the estimates need copies that retention has not deleted yet.
+            .property("log.initial.task.delay.ms", "3600000"));
 
     private static final Map<String, String> COMPACT = Map.of("cleanup.policy", "compact");
     private static final Map<String, Object> ZSTD = Map.of(
@@ -65,18 +69,23 @@ class CopyIT {
     private static Quorate quorate;
     private static Records records;
 
-    /** Each key is in two partitions, and any order of partitions has old values after new ones. */
+    /** Each key is in two partitions, as if the topic had grown from one, and any order of partitions has old values after new ones. */
     @BeforeAll
     static void fill() {
         quorate = connect(Map.of("partitioner.ignore.keys", "true"));
         records = quorate.records();
         create("accounts", 3, COMPACT);
         List<ProducerRecord<String, String>> sent = new ArrayList<>();
-        for (int key = 0; key < 60; key++) {
-            String value = key % 2 == 0 ? "new" : null;
-            sent.add(new ProducerRecord<>("accounts", key % 3, NOW - 1000, "k" + key, "old"));
-            sent.add(new ProducerRecord<>("accounts", (key + 1) % 3, NOW, "k" + key, value));
-            NEWEST.put("k" + key, String.valueOf(value));
+        for (int number = 0; NEWEST.size() < 60; number++) {
+            String key = "k" + number;
+            int home = BuiltInPartitioner.partitionForKey(key.getBytes(StandardCharsets.UTF_8), 3);
+            if (home > 0) {
+                String value = NEWEST.size() % 2 == 0 ? "new" : null;
+                boolean isNewestAtHome = NEWEST.size() % 4 < 2;
+                sent.add(new ProducerRecord<>("accounts", isNewestAtHome ? 0 : home, NOW - 1000, key, "old"));
+                sent.add(new ProducerRecord<>("accounts", isNewestAtHome ? home : 0, NOW, key, value));
+                NEWEST.put(key, String.valueOf(value));
+            }
         }
         send(sent);
     }
@@ -111,6 +120,19 @@ class CopyIT {
                                 one -> new ProducerRecord<>("crc-kept", one.partition(), one.key(), one.value()))))
                 .allSatisfy(copy ->
                         assertThat(copy.describe()).startsWith("Copied 60").doesNotContain("partitioner"));
+        assertThat(split.unverified()).hasSize(1);
+
+        List.of("crc-table", "crc-table-kept", "crc-table-moved").forEach(topic -> create(topic, 3, COMPACT));
+        assertThat(List.of(
+                        records.copy(source, "crc-table"),
+                        denying("describeConfigs").copy(source, "crc-table")))
+                .allSatisfy(refused -> assertThat(refused.problems())
+                        .extracting(Problem::kind)
+                        .containsExactly(Problem.Kind.NEEDS_CONSENT));
+        records.copy(source, one -> new ProducerRecord<>("crc-table-kept", one.partition(), one.key(), one.value()))
+                .requireSuccess();
+        records.copy(source.allowReorderedKeys(), "crc-table-moved").requireSuccess();
+        assertThat(List.of(table("crc-table-kept"), table("crc-table-moved"))).containsOnly(table("crc"));
     }
 
     @Test
@@ -219,14 +241,59 @@ class CopyIT {
     }
 
     @Test
-    void aTargetWhosePolicyMayNotBeReadGetsEveryRecordAndANote() {
-        create("unknown", 1, Map.of());
+    void aTargetWhosePolicyMayNotBeReadGetsEveryRecordButNoOldValueAsASuccess() {
+        create("unknown", 1, COMPACT);
+        create("unknown-log", 1, Map.of());
+        Records withoutConfigs = denying("describeConfigs");
 
-        CopyResult copy = denying("describeConfigs").copy(ACCOUNTS, "unknown");
+        CopyResult copy = withoutConfigs.copy(ACCOUNTS, "unknown");
 
-        assertThat(copy.isSuccess()).isTrue();
+        assertThat(copy.problems()).extracting(Problem::kind).containsExactly(Problem.Kind.DENIED);
         assertThat(copy.describe()).contains("cleanup.policy of topic unknown", "DESCRIBE_CONFIGS");
         assertThat(stored("unknown")).hasSize(120);
+        assertThat(table("unknown")).containsValue("old");
+        assertThat(withoutConfigs
+                        .copy(ACCOUNTS.partitions(Set.of(0)), "unknown")
+                        .isSuccess())
+                .isFalse();
+        records.copy(ACCOUNTS, "unknown").requireSuccess();
+        assertThat(table("unknown")).isEqualTo(NEWEST);
+
+        assertThat(withoutConfigs
+                        .copy(ACCOUNTS.allowReorderedKeys(), "unknown-log")
+                        .gaps())
+                .isEmpty();
+        assertThat(withoutConfigs
+                        .copy(ACCOUNTS.filter(one -> one.timestamp() == NOW), "unknown-log")
+                        .gaps())
+                .isEmpty();
+        assertThat(stored("unknown-log")).hasSize(180);
+    }
+
+    @Test
+    void aCopyWhoseFirstRecordsTheTargetHasAlreadyDeletedIsNoSuccess() {
+        List.of("lasting", "fleeting").forEach(topic -> create(topic, 1, Map.of()));
+        // The copy waits for a record that may be too large, so the first is written when the filter sees the second.
+        send(List.of(new ProducerRecord<>("lasting", "k", noise(1, 2000)), new ProducerRecord<>("lasting", "k", "v")));
+        Records withoutConfigs = denying("describeConfigs");
+        var lasting = RecordQuery.bytes("lasting");
+
+        CopyResult copy = withoutConfigs.copy(
+                lasting.filter(one -> {
+                    if (one.offset() == 1) {
+                        Live.get(KAFKA.cluster()
+                                .admin()
+                                .deleteRecords(
+                                        Map.of(new TopicPartition("fleeting", 0), RecordsToDelete.beforeOffset(1)))
+                                .all());
+                    }
+                    return true;
+                }),
+                "fleeting");
+
+        assertThat(stored("fleeting")).hasSize(1);
+        assertThat(verdict(copy)).isEqualTo("fails");
+        assertThat(verdict(withoutConfigs.copy(lasting, "fleeting"))).isEqualTo("fits");
     }
 
     @Test
@@ -574,6 +641,7 @@ class CopyIT {
     private static String verdict(CopyResult copy) {
         assertThat(copy.describe()).doesNotContain("To continue");
         assertThat(copy.describe().contains("retention.bytes")).isEqualTo(copy.mayExceedRetention());
+        assertThat(copy.unverified()).hasSize(copy.isSuccess() && copy.mayExceedRetention() ? 1 : 0);
         return !copy.isSuccess() ? "fails" : copy.mayExceedRetention() ? "warns" : "fits";
     }
 

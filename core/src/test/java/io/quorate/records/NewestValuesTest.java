@@ -58,6 +58,28 @@ class NewestValuesTest {
     }
 
     @Test
+    void anOldValueThatIsWrittenLastIsInDoubtUntilANewerOneFollows() {
+        offer(0, 10, "k", "new", Use.ALWAYS);
+        offer(1, 4, "k", "new", Use.ALWAYS);
+        assertThat(values.doubt("from")).isEmpty();
+        offer(1, 5, "k", "old", Use.ALWAYS);
+        assertThat(values.doubt("from")).get().asString().contains("offset 7 of from-1");
+        offer(2, 11, "k", "newer", Use.ALWAYS);
+        assertThat(values.doubt("from")).isEmpty();
+    }
+
+    @Test
+    void aKeyFromBeforeAddedPartitionsIsNoSignOfAnotherPartitioner() {
+        for (int count = 1; count <= 12; count++) {
+            byte[] key = ("k" + count).getBytes(UTF_8);
+            assertThat(NewestValues.mayBePlacedByJava(key, BuiltInPartitioner.partitionForKey(key, count), 12))
+                    .isTrue();
+            assertThat(NewestValues.mayBePlacedByJava(key, 11, 12))
+                    .isEqualTo(BuiltInPartitioner.partitionForKey(key, 12) == 11);
+        }
+    }
+
+    @Test
     void aTieMattersOnlyBetweenDifferentLastValues() {
         offer(0, 5, "a");
         offer(1, 5, "a");
