@@ -6,9 +6,13 @@ import io.quorate.internal.text.Text;
 import io.quorate.result.OperationResult;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.Uuid;
 
 /**
  * The result of reading the records that a {@link RecordQuery} selects. The result also lists anything that could not be read. Immutable,
@@ -47,9 +51,19 @@ public final class ReadResult<K, V> implements OperationResult {
         this.gaps = List.copyOf(reading.gaps);
         this.notes = List.copyOf(reading.notes);
         this.unverified = List.copyOf(reading.unverified);
-        this.position = reading.positionAt(next);
+        this.position = positionOf(reading, next);
         this.countBehindNewerRecord = reading.countBehindNewerRecord;
         this.continuation = continuationOf(reading, next, position);
+    }
+
+    /** Returns the query's position, if any, advanced to the given offsets. The partitions that were not read keep their offsets. */
+    private static ReadPosition positionOf(Reading<?, ?> reading, SortedMap<Integer, Long> nextOffsets) {
+        ReadPosition start = Objects.requireNonNullElseGet(
+                reading.selection.position, () -> ReadPosition.beginningOf(reading.selection.topic));
+        SortedMap<Integer, Long> offsets = new TreeMap<>(start.offsets());
+        offsets.putAll(nextOffsets);
+        Uuid id = reading.topicId().equals(Uuid.ZERO_UUID) ? start.topicId() : reading.topicId();
+        return new ReadPosition(start.topic(), id, offsets);
     }
 
     /** {@return the records read by {@link Records#first} or {@link Records#last}, oldest first; empty for other kinds of read} */
@@ -151,7 +165,11 @@ public final class ReadResult<K, V> implements OperationResult {
         if (reading.selection.position != null) {
             return "To continue, copy with fromPosition " + position + ".";
         }
-        List<Integer> unlocated = reading.unlocated();
+        Set<Integer> selected = reading.selection.partitions;
+        List<Integer> unlocated = IntStream.range(0, reading.partitionCount())
+                .boxed()
+                .filter(number -> (selected == null || selected.contains(number)) && !nextOffsets.containsKey(number))
+                .toList();
         if (nextOffsets.isEmpty()) {
             return "To continue, repeat the copy.";
         }

@@ -23,13 +23,11 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.IsolationLevel;
@@ -496,6 +494,11 @@ final class Reading<K, V> {
         return topic == null ? 0 : topic.partitionCount();
     }
 
+    /** The topic's id when the read started, or {@link Uuid#ZERO_UUID} if it is unknown. */
+    Uuid topicId() {
+        return topic == null ? Uuid.ZERO_UUID : topic.id();
+    }
+
     /** A partition that did not answer keeps the start that the query states, so that a stored position is not lost. */
     SortedMap<Integer, Long> nextOffsets() {
         if (topicWasRecreated && topic == null) {
@@ -504,26 +507,6 @@ final class Reading<K, V> {
         SortedMap<Integer, Long> offsets = selection.statedStarts(partitionCount());
         spans.forEach(span -> offsets.put(span.partition.partition(), span.next));
         return offsets;
-    }
-
-    /** Returns the query's position, if any, advanced to the given offsets. The partitions that were not read keep their offsets. */
-    ReadPosition positionAt(Map<Integer, Long> nextOffsets) {
-        ReadPosition start =
-                Objects.requireNonNullElseGet(selection.position, () -> ReadPosition.beginningOf(selection.topic));
-        SortedMap<Integer, Long> offsets = new TreeMap<>(start.offsets());
-        offsets.putAll(nextOffsets);
-        Uuid id = topic == null || topic.id().equals(Uuid.ZERO_UUID) ? start.topicId() : topic.id();
-        return new ReadPosition(selection.topic, id, offsets);
-    }
-
-    /** The selected partitions that have no next offset. */
-    List<Integer> unlocated() {
-        SortedMap<Integer, Long> known = nextOffsets();
-        return IntStream.range(0, partitionCount())
-                .boxed()
-                .filter(number -> selection.partitions == null || selection.partitions.contains(number))
-                .filter(number -> !known.containsKey(number))
-                .toList();
     }
 
     static Subject subject(TopicPartition partition) {

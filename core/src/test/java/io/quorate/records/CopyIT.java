@@ -476,10 +476,10 @@ class CopyIT {
         Admin admin = KAFKA.cluster().admin();
         send(List.of(new ProducerRecord<>("mail.DLT", 0, "first", "v")));
         ReadPosition first = records.copy(dead, "mail").position();
-        assertThat(first.topicId())
-                .isEqualTo(Live.get(admin.describeTopics(List.of("mail.DLT")).allTopicNames())
-                        .get("mail.DLT")
-                        .topicId());
+        assertThat(Live.get(admin.describeTopics(List.of("mail.DLT")).allTopicNames())
+                        .values())
+                .singleElement()
+                .satisfies(described -> assertThat(described.topicId()).isEqualTo(first.topicId()));
 
         Live.get(admin.createPartitions(Map.of("mail.DLT", NewPartitions.increaseTo(2)))
                 .all());
