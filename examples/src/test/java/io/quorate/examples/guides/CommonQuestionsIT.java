@@ -285,7 +285,12 @@ class CommonQuestionsIT {
     void aBusyTopicIsPurgedAndGetsMorePartitions() throws Exception {
         inUse.assertNothingLost();
         var before = read("orders").stream().map(CommonQuestionsIT::identity).toList();
-        assertThat(run("Purge a topic")).contains("orders-0");
+        // The abandoned group never had members, so it may be running, and records keep arriving behind the cut.
+        assertThat(run(
+                        "Purge a topic",
+                        "Risk.DATA_LOSS)",
+                        "Risk.DATA_LOSS), new TopicConsent(\"orders\", Risk.SKIPPED_RECORDS)"))
+                .contains("orders-0");
         assertThat(read("orders").stream().map(CommonQuestionsIT::identity)).doesNotContainAnyElementsOf(before);
 
         assertThat(run("Add partitions to a topic")).contains("12");
