@@ -184,17 +184,16 @@ class SameGuardIT {
                         report.describe(),
                         changes.describe(),
                         changes.explain(report).describe(),
-                        quorate.topics().plan(report, Mode.RECONCILE).describe(),
-                        quorate.restore()
-                                .plan(
-                                        larger,
-                                        RestoreOptions.builder()
-                                                .consent("topic " + topic, Risk.ORDERING)
-                                                .build())
-                                .describe()))
+                        quorate.topics().plan(report, Mode.RECONCILE).describe()))
                 .allSatisfy(text -> assertThat(text)
                         .contains("auto.offset.reset=latest", "group counter")
                         .doesNotContain("bystander"));
+        RestoreOptions growing = RestoreOptions.builder()
+                .consent("topic " + topic, Risk.ORDERING)
+                .build();
+        assertThat(quorate.restore().plan(larger, growing).describe())
+                .contains("group counter: resumes at the log start of " + topic + "-1")
+                .doesNotContain("bystander");
         assertThat(quorate.topics().applyPlan(changes).isSuccess()).isTrue();
     }
 
