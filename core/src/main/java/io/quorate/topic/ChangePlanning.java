@@ -133,9 +133,10 @@ final class ChangePlanning {
         return approval;
     }
 
+    /** Groups start and stop at any time, so their risk is no term of a ticket. Its consent is checked before the write. */
     private static List<String> riskTerms(List<Risk> found, String key, String topic) {
         return found.stream()
-                .filter(risk -> risk != Risk.SAFE)
+                .filter(risk -> risk != Risk.SAFE && risk != Risk.SKIPPED_RECORDS)
                 .map(risk -> "risk " + risk.name() + " of " + key + " of topic " + topic)
                 .toList();
     }

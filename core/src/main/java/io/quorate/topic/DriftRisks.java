@@ -67,6 +67,9 @@ final class DriftRisks {
                 && (hasUnreadableConfigs(drift.topic()) || isCompacted(drift.topic()))) {
             risks.add(Risk.DATA_LOSS);
         }
+        if (!growthWarning(drift).runningGroups().isEmpty()) {
+            risks.add(Risk.SKIPPED_RECORDS);
+        }
         return gravestFirst(risks);
     }
 
@@ -97,7 +100,8 @@ final class DriftRisks {
     /** What the fix does, as a phrase that follows "it". Not every fix that needs consent to DATA_LOSS deletes records. */
     String cost(TopicDrift drift, List<Risk> risks) {
         if (drift instanceof TopicDrift.TooFewPartitions && risks.contains(Risk.DATA_LOSS)) {
-            return Risk.ORDERING.cost() + ", which separates the new records of a key from its old ones";
+            return Risk.ORDERING.cost() + ", which separates the new records of a key from its old ones"
+                    + (risks.contains(Risk.SKIPPED_RECORDS) ? ", and " + Risk.SKIPPED_RECORDS.cost() : "");
         }
         if (risks.contains(Risk.DATA_LOSS)
                 && configRisks.getOrDefault(drift, List.of()).stream().anyMatch(ConfigRisk::isAssumed)) {
@@ -163,7 +167,12 @@ final class DriftRisks {
     GrowthWarning growthWarning(TopicDrift drift) {
         GrowthWarning groups = growthWarnings.getOrDefault(drift.topic(), GrowthWarning.NONE);
         return drift instanceof TopicDrift.TooFewPartitions && drift.isFixableOnline()
-                ? new GrowthWarning("; " + DriftText.CONSUMERS_SKIP_RECORDS + groups.text(), groups.streams())
+                ? new GrowthWarning(
+                        "; " + DriftText.CONSUMERS_SKIP_RECORDS + groups.text(),
+                        groups.streams(),
+                        groups.stoppedGroups(),
+                        groups.runningGroups(),
+                        groups.unverified())
                 : GrowthWarning.NONE;
     }
 

@@ -38,6 +38,10 @@ final class StepReview {
         this.editsByTopic = Map.copyOf(editsByTopic);
     }
 
+    boolean hasConsent(String topic, Risk risk) {
+        return consents.contains(new TopicConsent(topic, risk));
+    }
+
     /** Returns a function that says why a step is stale in this state, which must have the step's topic. */
     Function<TopicStep, Optional<String>> objectionsIn(ClusterState now) {
         ClusterState completed = withPlannedSettings(now);
@@ -105,7 +109,7 @@ final class StepReview {
         }
         // A partition that has a leader again, but not yet a full ISR, turns the graver risk into the lesser one.
         return risk == Risk.SAFE
-                || consents.contains(new TopicConsent(topic.name(), risk))
+                || hasConsent(topic.name(), risk)
                 || (risk == Risk.DURABILITY && known.contains(Risk.DATA_LOSS));
     }
 
@@ -127,7 +131,7 @@ final class StepReview {
                         step.to(),
                         dropsReplicas,
                         minIsr.isPresent() ? minIsr : planned.minInSyncReplicas(step.topic()),
-                        consents.contains(new TopicConsent(step.topic(), Risk.DURABILITY)))
+                        hasConsent(step.topic(), Risk.DURABILITY))
                 .map(reason -> "the topic has changed: " + reason.message() + "; plan again");
     }
 }

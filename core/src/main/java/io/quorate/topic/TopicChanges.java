@@ -323,10 +323,18 @@ public final class TopicChanges extends AbstractPlan {
                 .toList();
     }
 
-    /** {@return a problem for each step that brokers have not validated, for example because this principal may not make it} */
+    /**
+     * {@return a problem for each step that brokers have not validated, for example because this principal may not make it, and for the
+     * groups that could not be read if a step adds partitions}
+     */
     @Override
     public List<Problem> unverified() {
-        return steps.stream().flatMap(step -> basis.unvalidated(step).stream()).toList();
+        Stream<Problem> unreadGroups = steps.stream()
+                .filter(TopicStep.GrowPartitions.class::isInstance)
+                .flatMap(step -> basis.growthWarning(step.topic()).unverified().stream())
+                .distinct();
+        return Stream.concat(steps.stream().flatMap(step -> basis.unvalidated(step).stream()), unreadGroups)
+                .toList();
     }
 
     /**

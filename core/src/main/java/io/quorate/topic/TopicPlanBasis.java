@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.problem.Problem;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -53,6 +54,25 @@ public final class TopicPlanBasis {
      */
     public boolean assumesUncompacted(String topic) {
         return uncompactedTopics.contains(topic);
+    }
+
+    /**
+     * {@return whether the step may be made while groups that cannot be moved read its topic}
+     *
+     * @param step a step of the plan
+     */
+    public boolean acceptsSkippedRecords(TopicStep step) {
+        StepReview review = reviews.get(step);
+        return review != null && review.hasConsent(step.topic(), Risk.SKIPPED_RECORDS);
+    }
+
+    /**
+     * {@return the groups that were stopped at planning time, and are to be given offset 0 in the new partitions of the topic}
+     *
+     * @param topic the topic name
+     */
+    public List<String> stoppedGroups(String topic) {
+        return growthWarning(topic).stoppedGroups();
     }
 
     /**

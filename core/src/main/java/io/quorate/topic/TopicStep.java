@@ -64,7 +64,7 @@ public sealed interface TopicStep {
     }
 
     /**
-     * Adds partitions to a topic.
+     * Adds partitions to a topic, and gives the stopped groups that read the topic offset 0 in them.
      *
      * @param topic the topic name
      * @param id the topic id at planning time

@@ -4,6 +4,7 @@ package io.quorate.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
+import io.quorate.architecture.Await;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.group.transaction.OpenTransaction;
@@ -14,6 +15,9 @@ import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
 import io.quorate.testkit.security.Security;
 import io.quorate.time.Time;
+import io.quorate.topic.Risk;
+import io.quorate.topic.TopicChanges;
+import io.quorate.topic.TopicConsent;
 import io.quorate.topic.apply.RecordDeletionPlan;
 import java.time.Instant;
 import java.util.HashMap;
@@ -89,6 +93,26 @@ class DeniedGroupIT {
                 .doesNotContain(ResetProblem.Category.GROUP_MISSING);
         assertThat(plan.describe()).contains("DENIED");
         assertThat(ops.groups().list().gaps()).extracting(Gap::category).containsExactly(Gap.Category.DENIED);
+    }
+
+    @Test
+    void aStoppedGroupThatMayNotBeMovedNeedsTheConsentBeforePartitionsAreAdded() throws Exception {
+        Live.get(KAFKA.cluster()
+                .admin()
+                .createAcls(List.of(
+                        allow("planner", ResourceType.TOPIC, "orders", AclOperation.READ),
+                        allow("planner", ResourceType.TOPIC, "orders", AclOperation.DESCRIBE_CONFIGS),
+                        allow("planner", ResourceType.GROUP, "billing", AclOperation.READ),
+                        allow("planner", ResourceType.GROUP, "payroll", AclOperation.DESCRIBE)))
+                .all());
+        try (Quorate planner = Quorate.connect(KAFKA.cluster().principal("planner"))) {
+            Await.until(() -> {
+                TopicChanges plan = planner.topicOperations().planPartitions("orders", 2, Risk.ORDERING);
+                assertThat(plan.requiredConsents()).containsExactly(new TopicConsent("orders", Risk.SKIPPED_RECORDS));
+                assertThat(plan.describe())
+                        .contains("group billing will be given", "group payroll cannot", "lacks READ on the group");
+            });
+        }
     }
 
     @Test
@@ -243,8 +267,12 @@ class DeniedGroupIT {
     }
 
     private static AclBinding mayRead(ResourceType type, String name) {
+        return allow("ops", type, name, AclOperation.READ);
+    }
+
+    private static AclBinding allow(String user, ResourceType type, String name, AclOperation operation) {
         return new AclBinding(
                 new ResourcePattern(type, name, PatternType.LITERAL),
-                new AccessControlEntry("User:ops", "*", AclOperation.READ, AclPermissionType.ALLOW));
+                new AccessControlEntry("User:" + user, "*", operation, AclPermissionType.ALLOW));
     }
 }

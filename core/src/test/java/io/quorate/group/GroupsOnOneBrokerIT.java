@@ -12,4 +12,7 @@ class GroupsOnOneBrokerIT {
 
     @Nested
     class Types extends GroupTypesCases {}
+
+    @Nested
+    class Growth extends AddedPartitionsCases {}
 }

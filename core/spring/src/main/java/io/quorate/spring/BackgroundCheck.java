@@ -71,6 +71,7 @@ final class BackgroundCheck implements AutoCloseable {
                 initialize(admin.admin());
             }
             if (unfinished) {
+                check.moveStoppedGroups(connections);
                 check.verify(connections);
             }
             admin.release();

@@ -2,11 +2,14 @@
 package io.quorate.spring;
 
 import io.quorate.cluster.Gap;
+import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.ClientSettings;
 import io.quorate.internal.admin.KafkaClients;
 import io.quorate.internal.connection.Diagnoses;
 import io.quorate.internal.poll.Poller;
+import io.quorate.internal.position.AddedPartitions;
+import io.quorate.internal.position.GrowthMoves;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.ConnectionDiagnosis;
 import io.quorate.time.Time;
@@ -64,6 +67,15 @@ final class Connections implements AutoCloseable {
         } finally {
             spend(Time.system().nanos() - start);
         }
+    }
+
+    /**
+     * Gives stopped groups the start of partitions that {@code KafkaAdmin} has added, and logs the other groups. It has a timeout of its own, so
+     * that a slow group coordinator cannot make a later check fail.
+     */
+    void moveStoppedGroups(Map<String, Object> configs, List<AddedPartitions> growths) {
+        AdminCalls calls = new AdminCalls(client(configs), Collections.max(List.of(timeout.dividedBy(3), SHORTEST)));
+        GrowthMoves.makeAtStartUp(calls.within(timeout), Time.system(), growths);
     }
 
     /**

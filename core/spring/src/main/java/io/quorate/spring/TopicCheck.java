@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.gap.GapSubjects;
+import io.quorate.internal.position.AddedPartitions;
 import io.quorate.internal.text.NearestName;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.spring.QuorateProperties.OnDrift;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -52,6 +54,7 @@ final class TopicCheck {
     private final ClientSource connection;
     private final Set<String> declared;
     private final TopicPolicies all;
+    private final List<AddedPartitions> growthsByKafkaAdmin = new ArrayList<>();
 
     TopicCheck(ClusterTopics cluster, QuorateProperties.StartUp settings) {
         this.cluster = cluster;
@@ -127,7 +130,16 @@ final class TopicCheck {
         }
         OverruledBeans overruled = new OverruledBeans(cluster, result);
         admin.overrule(overruled::contains);
-        Set<String> replaced = applyReplacements(overruled, result);
+        Map<String, NewTopic> replacements = applyReplacements(overruled, result);
+        Set<String> replaced = replacements.keySet();
+        for (String topic : leftToSpring) {
+            Optional.ofNullable(replacements.get(topic))
+                    .or(() -> cluster.bean(topic).filter(bean -> !overruled.contains(bean)))
+                    .ifPresent(bean -> state.topic(topic)
+                            .filter(existing -> existing.partitionCount() < bean.numPartitions())
+                            .ifPresent(existing -> growthsByKafkaAdmin.add(
+                                    new AddedPartitions(topic, existing.partitionCount(), bean.numPartitions()))));
+        }
         admin.withhold(topic ->
                 cluster.bean(topic).isPresent() && (!leftToSpring.contains(topic) || replaced.contains(topic)));
         if (admin.admin().getClusterId() == null) {
@@ -137,10 +149,10 @@ final class TopicCheck {
     }
 
     /**
-     * Makes the changes that were left to {@code KafkaAdmin} but for which it must not get the bean, and returns their topics. They go
+     * Makes the changes that were left to {@code KafkaAdmin} but for which it must not get the bean, and returns them by topic. They go
      * through {@code KafkaAdmin}, so they need the same ACLs as the beans would. {@link #verify} judges what a failure leaves.
      */
-    private Set<String> applyReplacements(OverruledBeans overruled, StartUpResult result) {
+    private Map<String, NewTopic> applyReplacements(OverruledBeans overruled, StartUpResult result) {
         List<NewTopic> replacements = new ArrayList<>();
         result.warnings().stream()
                 .filter(this::isLeftToSpring)
@@ -148,15 +160,15 @@ final class TopicCheck {
                 .forEach((topic, drifts) -> cluster.bean(topic)
                         .flatMap(bean -> overruled.replacement(bean, drifts))
                         .ifPresent(replacements::add));
-        Set<String> topics = replacements.stream().map(NewTopic::name).collect(Collectors.toSet());
+        Map<String, NewTopic> byTopic = replacements.stream().collect(Collectors.toMap(NewTopic::name, topic -> topic));
         if (!replacements.isEmpty()) {
             try {
                 admin.admin().createOrModifyTopics(replacements.toArray(NewTopic[]::new));
             } catch (org.springframework.kafka.KafkaException | KafkaException | IllegalStateException e) {
-                LOGGER.error("KafkaAdmin could not configure the topics {}.", topics, e);
+                LOGGER.error("KafkaAdmin could not configure the topics {}.", byTopic.keySet(), e);
             }
         }
-        return topics;
+        return byTopic;
     }
 
     private void warnOfGrowthByKafkaAdmin(Connections connections, List<TopicDrift> growing) {
@@ -192,6 +204,14 @@ final class TopicCheck {
                         .streamsWarning(growth.topic())
                         .ifPresent(LOGGER::warn);
             }
+        }
+    }
+
+    /** Moves the stopped groups of the topics whose partitions {@link #prepare} has left to {@code KafkaAdmin}, once it has added them. */
+    void moveStoppedGroups(Connections connections) {
+        if (!growthsByKafkaAdmin.isEmpty()) {
+            connections.moveStoppedGroups(connection.settings(), List.copyOf(growthsByKafkaAdmin));
+            growthsByKafkaAdmin.clear();
         }
     }
 

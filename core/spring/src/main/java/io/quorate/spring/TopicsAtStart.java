@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.spring;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,7 +24,8 @@ import org.springframework.context.SmartLifecycle;
  *   <li>When this bean is created: after the application's own beans, or earlier if one of them needs a client ({@link
  *       TopicsBeforeClients}). In that case once more after them, if they declared further topics.
  *   <li>{@code KafkaAdmin} then does what was left to it.
- *   <li>Before listeners start, that work is verified, and the topics that nobody declared are inspected.
+ *   <li>Before listeners start, stopped groups get offset 0 in the partitions that it has added, its work is verified,
+ *       and the topics that nobody declared are inspected.
  * </ol>
  */
 final class TopicsAtStart implements InitializingBean, SmartLifecycle, DisposableBean {
@@ -34,7 +36,7 @@ final class TopicsAtStart implements InitializingBean, SmartLifecycle, Disposabl
     private final Connections connections;
     private final UsedTopics used;
     private final Map<String, Set<String>> checkedBeans = new HashMap<>();
-    private final Set<String> unfinished = new HashSet<>();
+    private final List<TopicCheck> unfinished = new ArrayList<>();
     private final Set<String> unreachable = new HashSet<>();
     private final Set<String> logged = new HashSet<>();
     private final List<BackgroundCheck> background = new CopyOnWriteArrayList<>();
@@ -73,7 +75,7 @@ final class TopicsAtStart implements InitializingBean, SmartLifecycle, Disposabl
             if (recordBeanTopicsIfChanged(check)) {
                 run(check, () -> {
                     if (check.prepare(connections)) {
-                        unfinished.add(check.cluster().admin().name());
+                        unfinished.add(check);
                     }
                 });
             }
@@ -136,12 +138,16 @@ final class TopicsAtStart implements InitializingBean, SmartLifecycle, Disposabl
             return;
         }
         started = true;
+        unfinished.forEach(check -> check.moveStoppedGroups(connections));
         Set<String> declared = new HashSet<>();
         for (TopicCheck check : checks()) {
             SpringAdmin admin = check.cluster().admin();
             declared.addAll(check.cluster().declaredTopics());
             // Verify if the NewTopic beans were not checked in their present form, or if work was left to KafkaAdmin.
-            if (recordBeanTopicsIfChanged(check) || unfinished.contains(admin.name())) {
+            if (recordBeanTopicsIfChanged(check)
+                    || unfinished.stream()
+                            .anyMatch(
+                                    earlier -> earlier.cluster().admin().name().equals(admin.name()))) {
                 run(check, () -> check.verify(connections));
             }
             if (unreachable.contains(admin.name())) {

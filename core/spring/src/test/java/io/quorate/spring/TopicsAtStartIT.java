@@ -110,6 +110,15 @@ class TopicsAtStartIT {
                 .containsOnlyOnce("topic views: Kafka Streams application stats")
                 .containsOnlyOnce("topic taps: Kafka Streams application stats")
                 .doesNotContain("topic unread: Kafka Streams");
+        assertThat(KAFKA.cluster()
+                        .admin()
+                        .listConsumerGroupOffsets("stats")
+                        .partitionsToOffsetAndMetadata()
+                        .get())
+                .as("the stopped group, in the partitions that KafkaAdmin and the check have added")
+                .containsEntry(new TopicPartition("views", 1), start)
+                .containsEntry(new TopicPartition("taps", 1), start)
+                .doesNotContainKey(new TopicPartition("unread", 1));
     }
 
     @Test

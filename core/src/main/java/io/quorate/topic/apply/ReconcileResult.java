@@ -47,22 +47,30 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
         results = List.copyOf(results);
     }
 
-    /** {@return whether every topic now matches its declaration and can accept writes; {@code false} while replicas are being copied} */
+    /**
+     * {@return whether every topic now matches its declaration and can accept writes} It is {@code false} while replicas are being copied, and
+     * if a stopped group got no offset in new partitions.
+     */
     public boolean isAsDeclared() {
         return after.isAsDeclared()
+                && !hasUnmovedGroups()
                 && results.stream()
                         .map(StepResult::outcome)
                         .noneMatch(outcome -> outcome == StepResult.Outcome.NOT_USABLE_YET
                                 || outcome == StepResult.Outcome.REASSIGNING);
     }
 
+    private boolean hasUnmovedGroups() {
+        return results.stream().anyMatch(result -> result.outcome() == StepResult.Outcome.GROUPS_NOT_MOVED);
+    }
+
     /**
-     * Throws if a topic is not as declared now.
+     * Throws if a topic is not as declared now, or a stopped group got no offset in its new partitions.
      *
      * @throws io.quorate.topic.TopicsViolatedException if a topic still violates its declaration; the message lists every violation
      */
     public void throwIfViolated() {
-        if (!after.isAsDeclared()) {
+        if (!after.isAsDeclared() || hasUnmovedGroups()) {
             throw new TopicsViolatedException(
                     after,
                     results.stream().allMatch(StepResult::isSuccess) ? after.describe() : describe(),
@@ -143,7 +151,9 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
     Stream<String> streamsWarnings() {
         return results.stream()
                 .filter(result -> result.step() instanceof TopicStep.GrowPartitions
-                        && (result.isSuccess() || result.outcome() == StepResult.Outcome.NOT_USABLE_YET))
+                        && (result.isSuccess()
+                                || result.outcome() == StepResult.Outcome.NOT_USABLE_YET
+                                || result.outcome() == StepResult.Outcome.GROUPS_NOT_MOVED))
                 .flatMap(result -> changes.basis().streamsWarning(result.step().topic()).stream())
                 .map(warning -> "warning: " + warning);
     }
@@ -241,7 +251,9 @@ public record ReconcileResult(TopicReport before, TopicChanges changes, List<Ste
                 .gap(topic -> after.of(topic).isEmpty())
                 .stream()
                 .filter(gap -> gap.category() != Gap.Category.NOT_ASKED);
-        return Stream.<Problem>concat(unreadDefaultsWarnings(), hiddenTopics).toList();
+        Stream<Problem> ofSteps = results.stream().flatMap(result -> result.unverified().stream());
+        return Stream.<Problem>concat(Stream.concat(unreadDefaultsWarnings(), hiddenTopics), ofSteps)
+                .toList();
     }
 
     /** Returns why these topics are not as declared. A violation counts only if no failed step or left-out change of its topic explains it. */

@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Runs one pass of {@link TopicReconciler}: reads, plans, writes, waits until the changed topics are usable, and reads again. */
+/** Runs one pass of {@link TopicReconciler}: reads, plans, writes, waits until the changed topics are usable, moves stopped groups, and reads again. */
 record ReconcileRun(TopicReads reads, ReplicaSteps replicas, Time time, Duration usableWithin) {
     ReconcileResult apply(TopicPolicies policies, Mode mode, Set<Consent> consents, Occasion occasion) {
         ReconcileResult first = applyOnce(policies, mode, consents, occasion);
@@ -39,8 +39,11 @@ record ReconcileRun(TopicReads reads, ReplicaSteps replicas, Time time, Duration
         if (changes.steps().isEmpty()) {
             return new ReconcileResult(before, changes, List.of(), before);
         }
-        TopicChangeRun run =
-                new TopicChangeRun(reads, changes, Optional.of(before.state().describedTopicDefaults()));
+        TopicChangeRun run = new TopicChangeRun(
+                reads,
+                changes,
+                new GrowthGroups(reads, changes, occasion, time),
+                Optional.of(before.state().describedTopicDefaults()));
         ClusterState after =
                 applyAndAwaitUsable(run, () -> reads.state(policies), reads.configsOf(policies)).toBuilder()
                         .brokerConfigs(before.state().brokerConfigs())
@@ -50,7 +53,8 @@ record ReconcileRun(TopicReads reads, ReplicaSteps replicas, Time time, Duration
     }
 
     List<? extends OperationResult> apply(TopicChanges changes) {
-        TopicChangeRun run = new TopicChangeRun(reads, changes, Optional.empty());
+        TopicChangeRun run = new TopicChangeRun(
+                reads, changes, new GrowthGroups(reads, changes, Occasion.ANY_TIME, time), Optional.empty());
         Optional<Reason> mismatch = run.findClusterMismatch();
         if (mismatch.isPresent()) {
             return List.of(ChangeResult.notMade(
@@ -66,6 +70,7 @@ record ReconcileRun(TopicReads reads, ReplicaSteps replicas, Time time, Duration
         run.checkAndWriteSteps();
         ClusterState after = run.awaitUsable(observer, withConfigs, time, usableWithin);
         run.compareTopicsOfOthers(after);
+        run.moveStoppedGroups();
         return run.reassign(replicas) ? run.awaitUsable(observer, withConfigs, time, usableWithin) : after;
     }
 }

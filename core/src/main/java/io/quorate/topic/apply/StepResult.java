@@ -13,10 +13,17 @@ import java.util.List;
  * @param step the step
  * @param outcome the outcome
  * @param detail the broker's error message, or the observed state
- * @param changed whether this run has changed the topic
+ * @param changed whether this run has changed the topic, or the offsets of its groups
  * @param problems why the step is not a success; empty if it is one
+ * @param unverified the groups that may skip records of new partitions without failing the step, and why groups could not be read
  */
-public record StepResult(TopicStep step, Outcome outcome, String detail, Changed changed, List<Problem> problems)
+public record StepResult(
+        TopicStep step,
+        Outcome outcome,
+        String detail,
+        Changed changed,
+        List<Problem> problems,
+        List<Problem> unverified)
         implements OperationResult {
     /** The outcome of a step. */
     public enum Outcome {
@@ -29,6 +36,8 @@ public record StepResult(TopicStep step, Outcome outcome, String detail, Changed
         DONE_BY_ANOTHER,
         /** Applied, but the topic has no leader yet, or too few in-sync replicas to accept writes. */
         NOT_USABLE_YET,
+        /** The partitions were added, but a group that was stopped got no offset in them. The problems name the group and the remedy. */
+        GROUPS_NOT_MOVED,
         /** Not applied: the topic has changed since planning, or the step is unsafe in the topic's current state. */
         REFUSED_STALE,
         /** Not applied: the brokers rejected the change. */
@@ -46,14 +55,15 @@ public record StepResult(TopicStep step, Outcome outcome, String detail, Changed
     /** Copies the problems. */
     public StepResult {
         problems = List.copyOf(problems);
+        unverified = List.copyOf(unverified);
     }
 
     static StepResult done(TopicStep step, String detail) {
-        return new StepResult(step, Outcome.DONE, detail, Changed.ALL, List.of());
+        return new StepResult(step, Outcome.DONE, detail, Changed.ALL, List.of(), List.of());
     }
 
     static StepResult doneByAnother(TopicStep step) {
-        return new StepResult(step, Outcome.DONE_BY_ANOTHER, "", Changed.NOTHING, List.of());
+        return new StepResult(step, Outcome.DONE_BY_ANOTHER, "", Changed.NOTHING, List.of(), List.of());
     }
 
     /** The result of a step that was not written, or whose write has failed or got no response. */
@@ -64,7 +74,7 @@ public record StepResult(TopicStep step, Outcome outcome, String detail, Changed
     static StepResult unfinished(TopicStep step, Outcome outcome, Changed changed, Problem problem) {
         Problem ofStep =
                 problem.withMessage(describe(step, outcome, problem.message())).about(new Subject.Topic(step.topic()));
-        return new StepResult(step, outcome, problem.message(), changed, List.of(ofStep));
+        return new StepResult(step, outcome, problem.message(), changed, List.of(ofStep), List.of());
     }
 
     /** {@return a human-readable description of the result} */

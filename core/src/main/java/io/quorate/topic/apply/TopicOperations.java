@@ -197,7 +197,8 @@ public final class TopicOperations {
      * @param topic the topic name
      * @param total the partition count afterwards; the plan is empty if the topic has that many
      * @param accepted the risks that you accept. Pass {@link Risk#ORDERING}, because keys will map to other partitions. For a compacted
-     *     topic, also pass {@link Risk#DATA_LOSS}
+     *     topic, also pass {@link Risk#DATA_LOSS}. If a group that reads the topic is running, also pass {@link Risk#SKIPPED_RECORDS};
+     *     stopped groups are given offset 0 in the new partitions
      * @return a plan that adds the partitions, or that explains why they cannot be added. The plan never creates a topic
      * @throws KafkaOperationException if the topic does not exist or could not be read
      * @throws IllegalArgumentException if the name or the count is invalid

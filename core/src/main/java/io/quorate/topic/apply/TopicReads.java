@@ -2,16 +2,19 @@
 package io.quorate.topic.apply;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
+import io.quorate.group.ConsumerGroup;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.TopicDefaultsReader;
 import io.quorate.internal.config.ControllerElections;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.poll.Poller;
+import io.quorate.internal.position.GroupStandings;
 import io.quorate.internal.text.NearestName;
 import io.quorate.internal.topic.ReplicationFactorEvidence;
 import io.quorate.observe.ClusterObserver;
@@ -193,8 +196,8 @@ final class TopicReads {
     }
 
     /**
-     * Adds to the report the groups that read each topic with too few partitions. Only a warning depends on the groups, so they need not be
-     * readable. Reading them involves every broker, so a start-up check does it only if its mode may add partitions.
+     * Adds to the report the groups that read each topic with too few partitions. They need not be readable. At start-up no
+     * consent depends on them, and reading them involves every broker, so that check looks only for Kafka Streams, if it may add partitions.
      */
     private TopicReport withReaders(TopicReport report, Mode mode) {
         List<TopicDrift> growing = report.drifts().stream()
@@ -204,13 +207,19 @@ final class TopicReads {
             return report;
         }
         List<String> names = growing.stream().map(TopicDrift::topic).toList();
-        Optional<TopicReaders> found = scope == Scope.START_UP
-                ? streamsReaders(names)
-                : Optional.of(new TopicReaders(
-                        TopicReaders.groups(calls, names).observe(report.state()), TopicReaders.topics(calls)));
-        Map<String, GrowthWarning> readers = new HashMap<>();
-        found.ifPresent(all -> growing.forEach(drift -> readers.put(drift.topic(), all.describeGrowth(drift.topic()))));
-        return new TopicReport(report.state(), report.drifts(), report.comparedTopics(), readers);
+        Map<String, GrowthWarning> warnings = new HashMap<>();
+        if (scope == Scope.START_UP) {
+            streamsReaders(names)
+                    .ifPresent(readers -> names.forEach(topic -> warnings.put(topic, readers.describeGrowth(topic))));
+        } else {
+            Observed<Map<String, ConsumerGroup>> groups = GroupStandings.observeGroups(calls, names);
+            TopicReaders readers = new TopicReaders(groups, TopicReaders.topics(calls));
+            List<Gap> gaps = GroupStandings.gapsThatMayHideReaders(groups);
+            GroupStandings.of(calls, names, groups.orElse(Map.of()).values())
+                    .forEach((topic, standings) -> warnings.put(
+                            topic, GrowthGroups.addStandings(readers.describeGrowth(topic), topic, standings, gaps)));
+        }
+        return new TopicReport(report.state(), report.drifts(), report.comparedTopics(), warnings);
     }
 
     /**

@@ -47,6 +47,9 @@ import org.slf4j.LoggerFactory;
  *       recreated.
  *   <li>It refuses a step if its topic has changed since planning. Brokers accept or reject each topic separately.
  *   <li>It waits until each changed partition has a leader and at least {@code min.insync.replicas} in-sync replicas.
+ *   <li>It gives the stopped groups that read a topic offset 0 in the partitions that it has added. If a group runs, or the principal may
+ *       not commit for it, adding partitions needs consent to {@link io.quorate.topic.Risk#SKIPPED_RECORDS}. A start-up check needs no such
+ *       consent: it logs those groups, and never fails because of a group.
  *   <li>In mode {@link Mode#REASSIGN}, it reassigns replicas.
  *   <li>It reads the topics again, and reports the remaining differences, which are called drifts. A drift that requires action is a
  *       violation.
@@ -236,7 +239,8 @@ public final class TopicReconciler {
      *
      * <p>The risk of a step can depend on other configs and on broker defaults. If one of those configs or defaults has changed, the step
      * is also refused. Adding partitions to a compacted topic requires consent to {@code DATA_LOSS}. If a topic has become compacted since
-     * planning and you did not give that consent, the step that adds partitions is refused.
+     * planning and you did not give that consent, the step that adds partitions is refused. Without consent to {@code SKIPPED_RECORDS}, it is
+     * also refused if a group that reads the topic has started since planning.
      *
      * <p>A plan for another cluster is refused, with an {@link io.quorate.error.OutdatedPlanException} as the cause of the failure.
      *

@@ -57,7 +57,10 @@ class StreamsDependentsIT {
             TopicConsent consent = new TopicConsent(CLICKS, Risk.ORDERING);
 
             assertThat(topics.plan(wider(CLICKS), Mode.RECONCILE).describe()).contains("will not change", NAMED);
-            TopicChanges growth = topics.plan(wider(CLICKS), Mode.RECONCILE, consent);
+            TopicConsent skipping = new TopicConsent(CLICKS, Risk.SKIPPED_RECORDS);
+            assertThat(topics.plan(wider(CLICKS), Mode.RECONCILE, consent).requiredConsents())
+                    .containsExactly(skipping);
+            TopicChanges growth = topics.plan(wider(CLICKS), Mode.RECONCILE, consent, skipping);
             assertThat(growth.describe()).contains(NAMED, "-changelog", "kafka-streams-application-reset.sh");
             assertThat(growth.facts().toString()).doesNotContain("Streams");
             assertThat(topics.plan(wider(ORDERS), Mode.RECONCILE).describe())
@@ -70,14 +73,16 @@ class StreamsDependentsIT {
                     .contains(NAMED);
             assertThat(operations.planPartitions(CLICKS, 6, Risk.ORDERING).toJson())
                     .contains(NAMED);
-            assertThat(operations.planPartitions(ORDERS, 6, Risk.ORDERING).findings())
+            assertThat(operations
+                            .planPartitions(ORDERS, 6, Risk.ORDERING, Risk.SKIPPED_RECORDS)
+                            .findings())
                     .isEmpty();
             var policy = quorate.policy()
                     .plan(
                             new ClusterPolicy(
                                     wider(CLICKS), AccessPolicy.builder().build()),
                             Mode.RECONCILE,
-                            Set.of(consent));
+                            Set.of(consent, skipping));
             assertThat(policy.describe()).contains(NAMED);
             assertThat(policy.findings().toString()).contains(NAMED);
             assertRestoreNamesIt(quorate);
