@@ -293,7 +293,11 @@ class CommonQuestionsIT {
                 .contains("orders-0");
         assertThat(read("orders").stream().map(CommonQuestionsIT::identity)).doesNotContainAnyElementsOf(before);
 
-        assertThat(run("Add partitions to a topic")).contains("12");
+        assertThatThrownBy(() -> run("Add partitions to a topic"))
+                .hasMessageContainingAll("SKIPPED_RECORDS", ClusterInUse.WORKING_GROUP);
+        assertThat(partitions("orders")).hasSizeLessThan(12);
+        assertThat(run("Add partitions to a topic", "Risk.ORDERING", "Risk.ORDERING, Risk.SKIPPED_RECORDS"))
+                .contains("12");
         Await.until(() -> assertThat(partitions("orders")).hasSize(12));
         inUse.assertWorking();
     }
