@@ -15,4 +15,7 @@ class GroupsOnOneBrokerIT {
 
     @Nested
     class Growth extends AddedPartitionsCases {}
+
+    @Nested
+    class Sequences extends CallSequenceCases {}
 }
