@@ -16,6 +16,7 @@ import io.quorate.internal.gap.UnknownGroups;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import io.quorate.topic.Risk;
 import java.util.HashMap;
 import java.util.List;
@@ -86,9 +87,14 @@ final class OffsetRules {
                 GroupBackup there = seen.get(id);
                 RestoreItem item = item(id, Optional.empty());
                 // Ignore the gaps that cannot hide a group of this type. For example, the groups that only a newer
-                // kafka-clients can list are not consumer groups.
+                // kafka-clients can list are not consumer groups. Nor can another group that was deleted during the
+                // read.
                 Observed<?> ofItsType = Observations.withoutGaps(
-                        all, isShare(group) ? UnknownGroups::isUnknownGroupsGap : Gap::needsNewerClient);
+                        all,
+                        gap -> (isShare(group) ? UnknownGroups.isUnknownGroupsGap(gap) : gap.needsNewerClient())
+                                || (gap.category() == Gap.Category.VANISHED
+                                        && gap.subject() instanceof Subject.Group(String deleted)
+                                        && !deleted.equals(id)));
                 if (there != null && isShare(there) != isShare(group)) {
                     steps.refuse(
                             item,

@@ -16,6 +16,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.problem.Subject;
 import io.quorate.topic.Risk;
 import java.util.HashMap;
 import java.util.List;
@@ -386,6 +387,28 @@ class RestorePlannerTest {
                 .hasSize(2)
                 .allSatisfy(text ->
                         assertThat(text).contains("it may exist, because the target could be read only in part"));
+    }
+
+    @Test
+    void restoresAMissingGroupAlthoughAnotherWasDeletedDuringTheRead() {
+        source.billed(6);
+        target.topics.putAll(source.topics);
+        ClusterBackup backup = source.backup();
+        RestoreTarget seen = target.target(backup);
+
+        for (Gap.Category category : List.of(Gap.Category.VANISHED, Gap.Category.DENIED)) {
+            Gap gap = new Gap(new Subject.Group("console-consumer-1"), category, "not read");
+            ClusterBackup partial = seen.cluster().toBuilder()
+                    .groups(Observed.of(Map.of(), List.of(gap)))
+                    .build();
+
+            RestorePlan plan = RestorePlanner.plan(
+                    backup, new RestoreTarget(seen.state(), partial, Map.of(), Map.of()), RestoreOptions.defaults());
+
+            assertThat(refusals(plan).stream().anyMatch(text -> text.contains("it may exist")))
+                    .as(plan.describe())
+                    .isEqualTo(category == Gap.Category.DENIED);
+        }
     }
 
     @Test
