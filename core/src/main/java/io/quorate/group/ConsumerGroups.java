@@ -64,6 +64,7 @@ public final class ConsumerGroups {
     private final Function<String, OptionalInt> partitionCounts;
     private final boolean everyType;
     private final UnaryOperator<GroupObservation> selection;
+    private final @Nullable Duration observeTimeout;
 
     private ConsumerGroups(Builder builder) {
         this.calls = new AdminCalls(builder.admin, builder.callTimeout);
@@ -73,6 +74,7 @@ public final class ConsumerGroups {
         this.partitionCounts = builder.partitionCounts;
         this.everyType = builder.everyType;
         this.selection = builder.selection;
+        this.observeTimeout = builder.observeTimeout;
     }
 
     private ConsumerGroups(ConsumerGroups other) {
@@ -82,6 +84,7 @@ public final class ConsumerGroups {
         this.uncommittedLogListener = other.uncommittedLogListener;
         this.partitionCounts = other.partitionCounts;
         this.selection = other.selection;
+        this.observeTimeout = other.observeTimeout;
         this.everyType = true;
     }
 
@@ -171,10 +174,12 @@ public final class ConsumerGroups {
     }
 
     private Observed<Map<String, ConsumerGroup>> observe(Collection<Topic> topics) {
-        LeaderCalls leaders = calls.leaders(topics);
+        AdminCalls limited = observeTimeout == null ? calls : calls.within(observeTimeout);
+        LeaderCalls leaders = limited.leaders(topics);
         GroupReader groupReader =
-                new GroupReader(calls, readCommitted, partitionCounts, selection, uncommittedLogListener);
-        Observed<Map<String, ListedGroup>> listed = GroupReader.listConsumingGroups(calls, groups, everyType, leaders);
+                new GroupReader(limited, readCommitted, partitionCounts, selection, uncommittedLogListener);
+        Observed<Map<String, ListedGroup>> listed =
+                GroupReader.listConsumingGroups(limited, groups, everyType, leaders);
         return Observations.flatMap(listed, found -> groupReader.read(found, listed.gaps(), leaders));
     }
 
@@ -210,6 +215,7 @@ public final class ConsumerGroups {
     public static final class Builder {
         private final Admin admin;
         private Duration callTimeout;
+        private @Nullable Duration observeTimeout;
         private Predicate<String> groups = groupId -> true;
         private Predicate<String> readCommitted = groupId -> false;
         private @Nullable BiConsumer<String, UncommittedLog> uncommittedLogListener;
@@ -236,6 +242,17 @@ public final class ConsumerGroups {
          */
         public Builder callTimeout(Duration timeout) {
             this.callTimeout = Durations.requirePositive("callTimeout", timeout);
+            return this;
+        }
+
+        /**
+         * Limits all calls of one {@link ConsumerGroups#observe()} together. What was not read by then is a gap. By default, only each call has a limit.
+         *
+         * @param timeout the limit
+         * @return this builder
+         */
+        public Builder observeTimeout(Duration timeout) {
+            this.observeTimeout = Durations.requirePositive("observeTimeout", timeout);
             return this;
         }
 

@@ -15,7 +15,9 @@ import io.quorate.internal.admin.Replies;
 import io.quorate.internal.client.ClientFeature;
 import io.quorate.internal.topic.GroupStanding;
 import io.quorate.problem.Subject;
+import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -50,10 +52,13 @@ public final class GroupStandings {
         return observerOfReaders(calls, topics).observe();
     }
 
-    /** Kafka cannot look up groups by topic, so the members and commits of all groups are read. Only readers get their lag. */
+    /** Kafka cannot look up groups by topic, so the members and commits of all groups are read. Only readers get their lag. The overall limit of the calls holds, and one call gets a quarter of it, so that a frozen broker leaves time for the groups of the others. */
     public static ConsumerGroups observerOfReaders(AdminCalls calls, Collection<String> topics) {
+        Duration left = Collections.max(List.of(calls.timeLeft(), Duration.ofMillis(1)));
         return ConsumerGroups.builder(calls.admin())
-                .callTimeout(calls.callTimeout())
+                .callTimeout(Collections.min(
+                        List.of(calls.callTimeout(), left.dividedBy(4).plusMillis(1))))
+                .observeTimeout(left)
                 .everyType()
                 .lagOfReaders(Set.copyOf(topics))
                 .build();

@@ -46,12 +46,14 @@ public record GrowthMoves(List<String> moved, List<Problem> running, List<Proble
     @CanIgnoreReturnValue
     public static Map<AddedPartitions, GrowthMoves> makeAtStartUp(
             AdminCalls calls, Time time, Collection<AddedPartitions> growths) {
+        // A third of the time is kept for the commits.
+        AdminCalls reads = calls.within(calls.timeLeft().dividedBy(3).multipliedBy(2));
         Map<AddedPartitions, GrowthMoves> moves = make(
                 calls,
                 time,
                 growths,
                 GroupStandings.read(
-                        calls, growths.stream().map(AddedPartitions::topic).toList()));
+                        reads, growths.stream().map(AddedPartitions::topic).toList()));
         moves.values()
                 .forEach(ofTopic -> ofTopic.allProblems()
                         .forEach(problem -> LOG.warn("After adding partitions: {}", problem.message())));

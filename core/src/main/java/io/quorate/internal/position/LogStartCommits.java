@@ -56,7 +56,7 @@ public final class LogStartCommits {
                         .map(group -> new Progress(group.getKey(), group.getValue()))
                         .toList();
         var _ = Poller.every(PAUSE, time)
-                .timeout(Collections.min(List.of(METADATA_DELAY, calls.callTimeout())))
+                .timeout(Collections.min(List.of(METADATA_DELAY, calls.callTimeout(), calls.timeLeft())))
                 .until("committing log start offsets", () -> attempt(groups), Boolean::booleanValue);
         return groups.stream().map(Progress::toCommit).toList();
     }

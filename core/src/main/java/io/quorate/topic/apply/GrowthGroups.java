@@ -3,6 +3,7 @@ package io.quorate.topic.apply;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.position.AddedPartitions;
 import io.quorate.internal.position.GroupStandings;
 import io.quorate.internal.position.GrowthMoves;
@@ -140,7 +141,11 @@ final class GrowthGroups {
             return List.of();
         }
         Map<AddedPartitions, GrowthMoves> moves = switch (occasion) {
-            case START_UP -> GrowthMoves.makeAtStartUp(reads.calls(), time, grown.keySet());
+            case START_UP -> {
+                // The rest of the check must not run out of time because of a group.
+                AdminCalls calls = reads.calls();
+                yield GrowthMoves.makeAtStartUp(calls.within(calls.timeLeft().dividedBy(2)), time, grown.keySet());
+            }
             case ANY_TIME -> GrowthMoves.make(reads.calls(), time, grown.keySet(), standings());
         };
         return grown.entrySet().stream()

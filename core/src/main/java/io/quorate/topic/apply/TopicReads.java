@@ -223,14 +223,15 @@ final class TopicReads {
     }
 
     /**
-     * Reads the groups if Kafka Streams is in use. The call timeout is cut to a quarter, so that a slow group coordinator leaves a start-up
+     * Reads the groups if Kafka Streams is in use. The call timeout is cut to a quarter, and all calls get a third of the time left, so that a slow group coordinator leaves a start-up
      * check time for the change itself.
      */
     Optional<TopicReaders> streamsReaders(Collection<String> topics) {
         return TopicReaders.ifStreamsIsUsed(
                 new AdminCalls(
-                        calls.admin(),
-                        waitAtMost(calls.callTimeout()).dividedBy(4).plusMillis(1)),
+                                calls.admin(),
+                                waitAtMost(calls.callTimeout()).dividedBy(4).plusMillis(1))
+                        .within(calls().timeLeft().dividedBy(3)),
                 topics);
     }
 
