@@ -9,7 +9,6 @@ import io.quorate.backup.TopicBackup;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.gap.Observations;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
 import io.quorate.topic.Risk;
@@ -39,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogStartRules {
     private static final List<Risk> SKIPPING = List.of(Risk.SKIPPED_RECORDS);
+    private static final Set<Gap.Category> PASSING_GAPS =
+            Set.of(Gap.Category.UNREACHABLE, Gap.Category.FAILED, Gap.Category.VANISHED);
 
     private final ClusterBackup backup;
     private final RestoreTarget target;
@@ -198,7 +199,7 @@ final class LogStartRules {
                         .add(partition)));
         partitionsByGroup.forEach((id, partitions) -> {
             partitions.removeIf(partition -> findObstacle(id, partition.topic()).isPresent());
-            if (!partitions.isEmpty() && areCommitsKnown(id)) {
+            if (!partitions.isEmpty() && !mayBeHidden(id)) {
                 steps.add(new RestoreStep.CommitLogStarts(id, partitions, findExpired(id, partitions)));
             }
         });
@@ -225,13 +226,21 @@ final class LogStartRules {
                         .orElse(Map.of());
     }
 
-    /** A group that the target does not show may be hidden, and then nothing is known of its members and commits. */
-    private boolean areCommitsKnown(String id) {
+    /**
+     * Returns whether ACLs or the client's age may hide the group's commits, so that a write is bound to fail. Any other gap is no reason to
+     * leave the group out: the write reads the commits again, keeps the valid ones, and reports what it could not do.
+     */
+    private boolean mayBeHidden(String id) {
         GroupBackup there = current.get(id);
-        return there != null
-                ? there.offsets().isComplete()
-                : Observations.withoutGaps(target.cluster().groups(), Gap::needsNewerClient)
-                        .isComplete();
+        if (there != null && there.offsets().value().isPresent()) {
+            return false;
+        }
+        return (there != null
+                        ? there.offsets().gaps()
+                        : target.cluster().groups().gaps())
+                .stream()
+                        .filter(gap -> there != null || !gap.needsNewerClient())
+                        .anyMatch(gap -> !PASSING_GAPS.contains(gap.category()));
     }
 
     private boolean needsLogStart(String id, GroupBackup saved, Topic topic, TopicPartition partition) {

@@ -4,10 +4,14 @@ package io.quorate.backup.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.backup.ClusterBackup;
+import io.quorate.backup.GroupBackup;
 import io.quorate.backup.LogRange;
+import io.quorate.cluster.Gap;
+import io.quorate.cluster.Observed;
 import io.quorate.group.CommittedOffset;
 import io.quorate.group.GroupPhase;
 import io.quorate.problem.Problem;
+import io.quorate.problem.Subject;
 import io.quorate.topic.Risk;
 import io.quorate.topic.TopicConsent;
 import java.util.HashMap;
@@ -17,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -214,6 +219,47 @@ class RestoredPositionsTest {
         cluster.groups.clear();
         cluster.apply(cluster.plan(backup, RestoreOptions.defaults()));
         assertThat(offsets()).isEqualTo(Map.of(FIRST, 8L));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"VANISHED, true", "UNREACHABLE, true", "FAILED, true", "DENIED, false"})
+    void onlyAGapThatMayBeAnAclKeepsTheGroupOfADeletedTopicFromItsLogStart(Gap.Category category, boolean isMoved) {
+        ClusterBackup backup = cluster.backup();
+        cluster.wipe();
+        Gap gap = new Gap(new Subject.Group("other"), category, "it was not read");
+        ClusterBackup seen = cluster.backup().toBuilder()
+                .groups(Observed.of(Map.of(), List.of(gap)))
+                .build();
+
+        RestorePlan plan = RestorePlanner.plan(
+                backup, new RestoreTarget(cluster.state(), seen, Map.of(), Map.of()), RestoreOptions.defaults());
+
+        assertThat(plan.writes())
+                .filteredOn(RestoreStep.CommitLogStarts.class::isInstance)
+                .hasSize(isMoved ? 1 : 0);
+    }
+
+    @Test
+    void aGroupWithCommitsInHiddenTopicsGetsTheStartOfAddedPartitions() {
+        var before = Objects.requireNonNull(cluster.topics.get("orders"));
+        addPartition();
+        ClusterBackup backup = cluster.backup();
+        cluster.topics.put("orders", before);
+        GroupBackup group =
+                Objects.requireNonNull(backup.groups().orElse(Map.of()).get("billing"));
+        Gap gap = new Gap(new Subject.Group("billing"), Gap.Category.DENIED, "some of its topics are hidden");
+        var partly = new GroupBackup(
+                GroupType.CLASSIC, GroupPhase.EMPTY, Observed.of(group.offsets().orElse(Map.of()), List.of(gap)));
+        ClusterBackup seen = cluster.backup().toBuilder()
+                .groups(Observed.present(Map.of("billing", partly)))
+                .build();
+
+        RestorePlan plan = RestorePlanner.plan(
+                backup,
+                new RestoreTarget(cluster.state(), seen, Map.of(), Map.of()),
+                GROWING.toBuilder().sections(Set.of(RestoreSection.TOPICS)).build());
+
+        assertThat(plan.writes()).contains(new RestoreStep.CommitLogStarts("billing", List.of(SECOND), Map.of()));
     }
 
     private void addPartition() {
