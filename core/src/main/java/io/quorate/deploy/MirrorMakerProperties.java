@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy;
 
-import io.quorate.internal.config.SecretKeys;
+import io.quorate.internal.config.LiteralSecrets;
+import io.quorate.internal.config.Redaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The {@code mm2.properties} of a dedicated MirrorMaker 2 (KIP-382) that copies one cluster into another for a migration. MirrorMaker
@@ -83,7 +83,6 @@ public final class MirrorMakerProperties {
     /** Builds {@link MirrorMakerProperties}. Not thread-safe. */
     public static final class Builder {
         private static final Pattern ALIAS = Pattern.compile("[A-Za-z0-9_-]+");
-        private static final Pattern REFERENCE = Pattern.compile("\\$\\{[^{}]+\\}");
 
         final String sourceServers;
         final String targetServers;
@@ -193,8 +192,11 @@ public final class MirrorMakerProperties {
          * @param className its class, for example {@code org.apache.kafka.common.config.provider.DirectoryConfigProvider}
          * @param parameters its own settings, for example {@code allowed.paths}
          * @return this builder
+         * @throws IllegalArgumentException if a parameter is a secret, such as a token
          */
         public Builder configProvider(String name, String className, Map<String, String> parameters) {
+            parameters.forEach((key, value) ->
+                    requireNoSecrets("providers", Map.of("config.providers." + name + ".param." + key, value)));
             providers.put(name + ".class", className);
             parameters.forEach((key, value) -> providers.put(name + ".param." + key, value));
             return this;
@@ -351,18 +353,20 @@ public final class MirrorMakerProperties {
         }
 
         private static Map<String, String> requireNoSecrets(String where, Map<String, String> settings) {
-            Set<String> secrets = new TreeSet<>();
-            settings.forEach((key, value) -> {
-                if (SecretKeys.isKnownSecret(key, value)
-                        && !REFERENCE.matcher(value).find()) {
-                    secrets.add(key);
-                }
-            });
+            List<String> secrets = settings.entrySet().stream()
+                    .filter(setting -> LiteralSecrets.isIn(setting.getKey(), setting.getValue()))
+                    .map(setting -> Redaction.hideEmbeddedSecrets(setting.getKey()))
+                    .sorted()
+                    .toList();
             if (!secrets.isEmpty()) {
                 throw new IllegalArgumentException(
                         "Cannot write secrets to mm2.properties: " + secrets + " of the " + where
                                 + " have plaintext values. Keep them in files or variables, add a configProvider,"
-                                + " and refer to them, for example ${secrets:/etc/mm2:password}.");
+                                + " and refer to them, for example ${secrets:/etc/mm2:password}."
+                                + secrets.stream()
+                                        .map(LiteralSecrets::specialAdvice)
+                                        .distinct()
+                                        .collect(Collectors.joining()));
             }
             return Map.copyOf(settings);
         }

@@ -52,7 +52,7 @@ class PluginPropertiesTest {
     @Test
     void kafkasOwnKeysAddNoFinding() {
         ClusterTopology topology = builder("3.3.2")
-                .property("ssl.key.password", "changeit")
+                .property("ssl.key.password", "${file:/s:key}")
                 .property("config.providers", "file")
                 .build();
 

@@ -9,7 +9,7 @@ import org.apache.kafka.common.config.types.Password;
  * Decides which settings are secret. It judges by the words in a key and the form of a value, not by a list of keys, because a misspelt key
  * or a plugin's key may hold a secret too.
  *
- * <p>Topologies, generated properties and the lint use {@link #isKnownSecret(String, String)} to object to a secret in a file that others
+ * <p>{@link LiteralSecrets} and the lint use {@link #isKnownSecret(String, String)} to object to a secret in a file that others
  * can read, and the Kubernetes lifecycle uses it to keep secrets out of StatefulSets, ConfigMaps and saved settings. Upgrades use
  * {@link #mayBeSecret}, for which weaker signs suffice, to keep a value out of what they show and store.
  */
