@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.client;
 
+import io.quorate.internal.config.Redaction;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -59,7 +60,8 @@ final class AuditContext {
 
     /** Adds a finding that shows only the key, because the value might be a secret. */
     void reportKey(String rule, Severity severity, String key, String reason, String fix) {
-        findings.add(new AuditFinding(rule, severity, prefix + key, "", reason, fix));
+        String shownKey = config.isSupplied(key) ? Redaction.shownKey(key, Secrets.text(config.given(key))) : key;
+        findings.add(new AuditFinding(rule, severity, prefix + shownKey, "", reason, fix));
     }
 
     /** Adds a finding without a key. {@code observed} describes its subject, such as a list of topics. */

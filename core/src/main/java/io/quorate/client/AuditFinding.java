@@ -17,6 +17,14 @@ import io.quorate.problem.Finding;
  */
 public record AuditFinding(String rule, Severity severity, String key, String seen, String reason, String remedy)
         implements Finding {
+    /** Hides what has the form of a secret, because rules quote values, and one may have slipped into a harmless setting. */
+    public AuditFinding {
+        key = Secrets.hideEmbedded(key);
+        seen = Secrets.hideEmbedded(seen);
+        reason = Secrets.hideEmbedded(reason);
+        remedy = Secrets.hideEmbedded(remedy);
+    }
+
     /** {@return the finding as one human-readable line} */
     public String describe() {
         return "%-7s %s %s %s".formatted(severity, rule, sentence(message()), sentence(remedy));

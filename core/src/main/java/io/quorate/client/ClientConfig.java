@@ -118,7 +118,11 @@ public final class ClientConfig {
     public String explain() {
         TextTable table = new TextTable("setting", "value", "default", "why", "source");
         settings.forEach(setting -> table.addRow(
-                setting.key(), setting.shownValue(), byDefault(setting.key()), setting.reason(), setting.source()));
+                Secrets.hideEmbedded(setting.key()),
+                setting.shownValue(),
+                byDefault(setting.key()),
+                setting.reason(),
+                setting.source()));
         StringBuilder text = new StringBuilder(table.text());
         leftOut.forEach(key -> text.append("omitted: ")
                 .append(key)
@@ -187,8 +191,8 @@ public final class ClientConfig {
         public Builder with(String key, Object value) {
             Setting before = own.get(Objects.requireNonNull(key, "key"));
             if (before != null && !before.value().equals(value)) {
-                throw new IllegalStateException("Cannot set " + key + " to " + Secrets.shown(key, value)
-                        + ": it is already set to " + before.shownValue());
+                throw new IllegalStateException("Cannot set " + Secrets.hideEmbedded(key) + " to "
+                        + Secrets.shown(key, value) + ": it is already set to " + before.shownValue());
             }
             Object kept = Secrets.isSecret(key) && value instanceof String text ? new Password(text) : value;
             own.put(key, new Setting(key, Objects.requireNonNull(kept, key), "set explicitly", CALLER));

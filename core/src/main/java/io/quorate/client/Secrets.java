@@ -2,9 +2,11 @@
 package io.quorate.client;
 
 import io.quorate.internal.admin.ClientFailures;
+import io.quorate.internal.config.Redaction;
 import io.quorate.internal.config.SecretKeys;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,9 @@ final class Secrets {
     static final String HIDDEN = Password.HIDDEN;
 
     private static final int LONG = 120;
+
+    /** Matches the password in {@code user:password@host:9092}, which people copy from the URL of another kind of server. */
+    private static final Pattern PASSWORD_IN_ADDRESS = Pattern.compile("(?<=\\w:)[^/\\s,@]{1,200}+(?=@[\\w.-]++:\\d)");
 
     private Secrets() {}
 
@@ -31,8 +36,13 @@ final class Secrets {
         if (isSecret(key) || value instanceof Password) {
             return HIDDEN;
         }
-        String text = text(value);
+        String text = hideEmbedded(text(value));
         return text.length() > LONG ? text.substring(0, LONG) + "..." : text;
+    }
+
+    /** Hides what has the form of a secret, which may have slipped into any key or value. */
+    static String hideEmbedded(String text) {
+        return PASSWORD_IN_ADDRESS.matcher(Redaction.hideEmbeddedSecrets(text)).replaceAll(HIDDEN);
     }
 
     /** Removes the configuration's secrets from a message of Kafka's, which may quote a value. */

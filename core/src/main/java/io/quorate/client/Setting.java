@@ -17,6 +17,6 @@ public record Setting(String key, Object value, String reason, String source) {
 
     @Override
     public String toString() {
-        return key + "=" + shownValue();
+        return Secrets.hideEmbedded(key) + "=" + shownValue();
     }
 }

@@ -4,6 +4,7 @@ package io.quorate.observe;
 import io.quorate.cluster.Endpoint;
 import io.quorate.internal.admin.BootstrapAddresses;
 import io.quorate.internal.admin.ClientFailures;
+import io.quorate.internal.config.Redaction;
 import io.quorate.internal.text.Text;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -48,7 +49,7 @@ final class ProbeSettings {
 
         if (!protocol().matches("(SASL_)?(PLAINTEXT|SSL)")) {
             throw invalid(
-                    "Kafka has no security.protocol '" + sanitize(protocol()) + "'.",
+                    "Kafka has no security.protocol '" + sanitize(Redaction.hideEmbeddedSecrets(protocol())) + "'.",
                     "Set security.protocol to PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL.");
         }
     }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.deploy.lint;
 
-import io.quorate.deploy.lint.LintFinding.Place;
-import io.quorate.deploy.lint.LintFinding.Severity;
 import io.quorate.deploy.lint.Manifests.Resource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -194,16 +192,5 @@ final class KubernetesReader {
         Map<String, LintedSetting> settings = new LinkedHashMap<>();
         own.forEach(setting -> settings.put(setting.key(), setting));
         return Optional.of(settings);
-    }
-
-    /** Adds finding K02. It is called for each pod of a workload, but equal findings are kept only once. */
-    static void reportUndefinedVariable(Manifests found, Place place, String variable, String text) {
-        found.readerFindings.add(new LintFinding(
-                LintRule.K02,
-                Severity.ERROR,
-                place,
-                "\"" + text + "\" refers to " + variable
-                        + ", which is not defined before it: the kubelet does not expand it, and Kafka reads it literally",
-                "Define " + variable + " earlier in env, or use a shell"));
     }
 }

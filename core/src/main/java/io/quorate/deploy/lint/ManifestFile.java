@@ -8,4 +8,10 @@ package io.quorate.deploy.lint;
  *     as YAML. A {@code .properties} file is read as broker configs, and an {@code .env} file as environment variables
  * @param content its text
  */
-public record ManifestFile(String name, String content) {}
+public record ManifestFile(String name, String content) {
+    /** {@return the name, without the content, which may hold passwords} */
+    @Override
+    public String toString() {
+        return "ManifestFile " + name;
+    }
+}

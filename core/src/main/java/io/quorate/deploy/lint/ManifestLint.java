@@ -2,6 +2,7 @@
 package io.quorate.deploy.lint;
 
 import io.quorate.deploy.lint.LintFinding.Place;
+import io.quorate.internal.config.Redaction;
 import io.quorate.internal.file.TextFile;
 import io.quorate.internal.jar.OptionalJar;
 import java.util.ArrayList;
@@ -121,6 +122,7 @@ public final class ManifestLint {
         findings.addAll(checkTopicsWithoutCluster(found));
         return new LintReport(
                 findings.stream()
+                        .map(ManifestLint::withoutSecrets)
                         .distinct()
                         .sorted(Comparator.comparing(
                                         (LintFinding finding) -> finding.place().file())
@@ -128,7 +130,10 @@ public final class ManifestLint {
                                 .thenComparing(LintFinding::rule))
                         .toList(),
                 List.copyOf(found.notRead),
-                found.nodes.stream().map(KafkaNode::describe).toList(),
+                found.nodes.stream()
+                        .map(KafkaNode::describe)
+                        .map(Redaction::hideEmbeddedSecrets)
+                        .toList(),
                 List.copyOf(found.unknown));
     }
 
@@ -180,5 +185,15 @@ public final class ManifestLint {
         } else {
             throw new UnreadableFile(1, "unknown file type: expected .yaml, .yml, .json, .properties or .env");
         }
+    }
+
+    /** Many rules quote a value that they cannot understand, which is just when a secret may have slipped into it. */
+    private static LintFinding withoutSecrets(LintFinding finding) {
+        return new LintFinding(
+                finding.rule(),
+                finding.severity(),
+                finding.place(),
+                Redaction.hideEmbeddedSecrets(finding.breaks()),
+                Redaction.hideEmbeddedSecrets(finding.remedy()));
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.deploy.lint;
 
 import io.quorate.deploy.lint.LintFinding.Place;
 import io.quorate.deploy.lint.Manifests.Resource;
+import io.quorate.internal.config.Redaction;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -55,7 +56,7 @@ final class PodVariables {
             Place place = variable.place();
             Optional<String> value = variable.at("value").isMissing()
                     ? resolveValueFrom(variable.at("valueFrom"))
-                    : expand(variable.at("value").textOr(""), place);
+                    : expand(name, variable.at("value").textOr(""), place);
             all.put(name, new LintedSetting(name, value, place));
         }
         found.expansion.countSettings(all.values(), workload.document().place());
@@ -83,11 +84,11 @@ final class PodVariables {
      * Replaces each {@code $(NAME)} with the value of an earlier variable, and reports references that are undefined or in shell syntax
      * (K02). Returns empty if the value of a referenced variable is unknown.
      */
-    private Optional<String> expand(String text, Place place) {
+    private Optional<String> expand(String name, String text, Place place) {
         Matcher shell = SHELL.matcher(text).region(0, text.lastIndexOf('}') + 1);
         // The kubelet does not expand ${...}. The three exceptions are references for Kafka's config providers.
         if (shell.find() && !text.contains("${secrets:") && !text.contains("${env:") && !text.contains("${file:")) {
-            KubernetesReader.reportUndefinedVariable(found, place, shell.group(), text);
+            reportUndefinedVariable(shell.group(), name, text, place);
         }
         Matcher matcher = REFERENCE.matcher(text);
         StringBuilder out = new StringBuilder();
@@ -105,7 +106,7 @@ final class PodVariables {
                 matcher.appendReplacement(out, "");
             } else if (variable == null) {
                 found.expansion.countText(text, place);
-                KubernetesReader.reportUndefinedVariable(found, place, "$(" + matcher.group(2) + ")", text);
+                reportUndefinedVariable("$(" + matcher.group(2) + ")", name, text, place);
                 matcher.appendReplacement(out, Matcher.quoteReplacement(matcher.group()));
             } else if (variable.value().isEmpty()) {
                 known = false;
@@ -134,5 +135,20 @@ final class PodVariables {
                             + ") is used before env defines it: unless envFrom has it too, Kafka reads it literally",
                     "Define " + name + " earlier in env"));
         }
+    }
+
+    /** Adds finding K02. It is called for each pod of a workload, but equal findings are kept only once. */
+    private void reportUndefinedVariable(String reference, String name, String text, Place place) {
+        boolean mayQuote =
+                Redaction.shownValue(SecretRules.property(name), text).equals(text);
+        // The default in ${NAME:-default} may be the secret.
+        String shown = mayQuote ? reference : reference.replaceFirst("(?s)^(\\$\\{\\w+).*", "$1}");
+        found.readerFindings.add(new LintFinding(
+                LintRule.K02,
+                LintFinding.Severity.ERROR,
+                place,
+                (mayQuote ? "\"" + text + "\"" : name) + " refers to " + shown
+                        + ", which is not defined before it: the kubelet does not expand it, and Kafka reads it literally",
+                "Define " + shown + " earlier in env, or use a shell"));
     }
 }

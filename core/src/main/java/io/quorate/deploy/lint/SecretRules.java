@@ -40,11 +40,11 @@ final class SecretRules implements Rules {
 
     private static boolean isPlaintextSecret(LintedSetting variable) {
         String value = variable.value().orElse(""); // that of a Secret is unknown
-        return !value.startsWith("$") && SecretKeys.isKnownSecret(property(variable), value);
+        return !value.startsWith("$") && SecretKeys.isKnownSecret(property(variable.key()), value);
     }
 
     private static boolean isPassword(LintedSetting variable) {
-        return property(variable).contains("password")
+        return property(variable.key()).contains("password")
                 || variable.value().orElse("").matches("(?s).*password=\\\\?\"(?!\\$).+");
     }
 
@@ -55,12 +55,12 @@ final class SecretRules implements Rules {
                 && variable.key().startsWith("KAFKA_")
                 && !variable.key().endsWith("_CREDENTIALS")
                 && !value.matches("(?s)/.*|.*\\$.*|true|false")
-                && SecretKeys.isKnownSecret(property(variable).replaceFirst(".*\\.", "."), value);
+                && SecretKeys.isKnownSecret(property(variable.key()).replaceFirst(".*\\.", "."), value);
     }
 
-    private static String property(LintedSetting variable) {
-        return variable.key()
-                .replaceFirst("^KAFKA_(CFG_)?", "")
+    /** Returns the broker property that the usual images derive from the name of a variable. */
+    static String property(String variable) {
+        return variable.replaceFirst("^KAFKA_(CFG_)?", "")
                 .toLowerCase(Locale.ROOT)
                 .replace('_', '.');
     }

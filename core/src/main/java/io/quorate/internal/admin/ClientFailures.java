@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.admin;
 
+import io.quorate.internal.config.Redaction;
 import io.quorate.internal.config.SecretKeys;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -216,7 +217,7 @@ public final class ClientFailures {
         for (String secret : secretsIn(settings)) {
             redacted = redacted.replaceAll(patternToHide(secret), Password.HIDDEN);
         }
-        return redacted.replaceAll("://[^/\\s]*@", "://");
+        return Redaction.hideEmbeddedSecrets(redacted.replaceAll("://[^/\\s]*@", "://"));
     }
 
     /**

@@ -3,6 +3,7 @@ package io.quorate.internal.admin;
 
 import io.quorate.cluster.Endpoint;
 import io.quorate.internal.client.EventHubs;
+import io.quorate.internal.config.Redaction;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
@@ -253,8 +254,8 @@ public final class ClientSettings {
         String text = value.toString().strip();
         long millis = text.matches("\\+?\\d{1,10}") ? Long.parseLong(text) : -1;
         if (millis < 0 || millis > Integer.MAX_VALUE) {
-            throw new IllegalArgumentException(
-                    "Cannot connect: expected a number of milliseconds for " + key + ", found '" + text + "'.");
+            throw new IllegalArgumentException("Cannot connect: expected a number of milliseconds for " + key
+                    + ", found '" + Redaction.hideEmbeddedSecrets(text) + "'.");
         }
         return millis == 0 ? Optional.empty() : Optional.of(millis);
     }

@@ -50,15 +50,14 @@ public final class YamlLoader {
                 consumer.accept(event, input.line());
             }
         } catch (MarkedYamlEngineException e) {
-            throw new YamlException(line(e.getProblemMark(), input), "invalid YAML: " + e.getProblem(), e);
+            throw YamlException.ofSyntax(line(e.getProblemMark(), input), e.getProblem());
         } catch (ReaderException e) {
             int position = text.indexOf(e.getCodePoint());
-            throw new YamlException(
+            throw YamlException.ofSyntax(
                     (int) text.substring(0, position + 1).lines().count(),
-                    "invalid YAML: character U+%04X is not allowed".formatted(e.getCodePoint()),
-                    e);
+                    "character U+%04X is not allowed".formatted(e.getCodePoint()));
         } catch (YamlEngineException | NumberFormatException e) {
-            throw new YamlException(input.line(), "invalid YAML: " + e.getMessage(), e);
+            throw YamlException.ofSyntax(input.line(), String.valueOf(e.getMessage()));
         }
     }
 

@@ -110,10 +110,10 @@ final class YamlMeasure {
     private Size anchored(String name, int line) {
         Size size = anchors.get(name);
         if (size == null) {
+            // The name is not shown, because it may be a password that begins with an asterisk.
             throw new YamlException(
                     line,
-                    "invalid YAML: found undefined alias " + name + "; if *" + name
-                            + " is meant as text, put it in quotes");
+                    "invalid YAML: found an undefined alias; if the value that begins with * is meant as text, put it in quotes");
         }
         if (size.open) {
             throw new YamlException(line, "alias *" + name + " refers to a value that contains it");

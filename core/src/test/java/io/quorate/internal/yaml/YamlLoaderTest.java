@@ -38,7 +38,7 @@ class YamlLoaderTest {
             delimiter = '|',
             value = {
                 "a: b@c: &c [*c]|2|refers to a value that contains it",
-                "a: &a b@---@c: *a|3|undefined alias a",
+                "a: &a b@---@c: *a|3|found an undefined alias",
                 "a: &a {}@b: {<<: [*a, *a, c]}|2|only mappings",
                 "a: b@c: d\u0007e|2|U+0007",
                 "a: b@c: \"\\UFFFFFFFF\"|2|invalid YAML"
