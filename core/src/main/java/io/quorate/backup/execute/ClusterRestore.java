@@ -50,8 +50,9 @@ import org.apache.kafka.common.KafkaException;
  *
  * <p>If the target cluster already has topics, some changes are applied only if you accept them with
  * {@link RestoreOptions.Builder#consent}. These are changes that carry a {@linkplain io.quorate.topic.Risk risk}, such as data loss or
- * rejected writes, and changes that lower a limit, such as a quota or a numeric broker config. So are a DENY ACL, a first ACL
- * and a new quota that tightens a limit; see {@link RestoreOptions.Builder#acceptAccessRisks}. Creating a deleted topic also needs
+ * rejected writes, and changes that lower a limit, such as a quota or a numeric broker config. So are all ACLs and raised quotas, because a
+ * user may have been locked out since the backup, and a new quota that tightens a limit; see
+ * {@link RestoreOptions.Builder#acceptAccessRisks}. Creating a deleted topic also needs
  * consent while a group that read it has members. Before the first write, the brokers check
  * each creation, config and quota with {@code validateOnly}. If they refuse any change, nothing is written.
  *

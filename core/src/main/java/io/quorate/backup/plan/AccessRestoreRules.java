@@ -5,7 +5,9 @@ import io.quorate.access.AccessStep;
 import io.quorate.access.AclCreationOrder;
 import io.quorate.access.LimitChange;
 import io.quorate.backup.AccessBackup;
+import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.QuotaBackup;
+import io.quorate.internal.acl.AclHosts;
 import io.quorate.internal.acl.FirstAcls;
 import io.quorate.internal.text.EncodedUserNames;
 import io.quorate.internal.text.Text;
@@ -24,6 +26,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -31,7 +35,8 @@ import org.apache.kafka.common.resource.ResourcePattern;
 /**
  * Plans the ACL, quota and SCRAM sections for {@link RestorePlanner}. Missing ACLs are created, and missing or different quotas are set. On
  * a target with topics, the changes that need consent in a policy need it here too: a first ACL, a DENY ACL, and a quota that tightens a
- * client's limit. A missing SCRAM credential is only reported, because a backup has no passwords.
+ * client's limit. Unlike a policy, a backup does not say what is wanted today, so an ALLOW ACL and a raised quota need consent as well.
+ * A missing SCRAM credential is only reported, because a backup has no passwords.
  */
 final class AccessRestoreRules {
     private static final String ACCEPT_ALL = "RestoreOptions.Builder.acceptAccessRisks()";
@@ -41,13 +46,17 @@ final class AccessRestoreRules {
     private final AccessBackup target;
     private final RestoreOptions options;
     private final boolean isTargetEmpty;
+    /** Whether only one of the two clusters is known to enforce the ACLs whose host is a CIDR range. */
+    private final boolean mayTreatRangesDifferently;
 
-    AccessRestoreRules(AccessBackup backup, RestoreTarget cluster, RestoreOptions options) {
-        this.backup = backup;
+    AccessRestoreRules(ClusterBackup backup, RestoreTarget cluster, RestoreOptions options) {
+        this.backup = backup.access();
         this.cluster = cluster;
         this.target = cluster.cluster().access();
         this.options = options;
         this.isTargetEmpty = cluster.isEmpty();
+        this.mayTreatRangesDifferently = AclHosts.areRangesSupported(backup.features())
+                != AclHosts.areRangesSupported(cluster.cluster().features());
     }
 
     void planAcls(Steps steps) {
@@ -73,11 +82,15 @@ final class AccessRestoreRules {
             if (there.remove(acl)) {
                 steps.addSame(item);
             } else if (steps.confirmAbsentOrRefuse(item, target.acls())) {
-                Optional<String> harm = describeHarm(acl, getsFirstAcl);
+                Optional<String> lockOut = describeLockOut(acl, getsFirstAcl);
+                lockOut.ifPresent(_ -> steps.addRiskyAccess(item));
+                List<String> harms = Stream.of(describeGrant(acl), lockOut, describeRange(acl))
+                        .flatMap(Optional::stream)
+                        .toList();
                 String wait = waiting.get(acl);
                 if (wait != null) {
-                    refuseWaitingAllow(item, wait, harm, steps);
-                } else if (confirmConsentOrRefuse(item, harm, steps)) {
+                    refuseWaitingAllow(item, wait, harms, steps);
+                } else if (confirmConsentOrRefuse(item, harms, steps)) {
                     steps.add(new RestoreStep.CreateAcl(acl));
                     created.add(acl.pattern());
                 }
@@ -90,21 +103,39 @@ final class AccessRestoreRules {
     /** Returns why each ALLOW ACL must wait that would grant more than in the backup, because a DENY ACL lacks its consent. */
     private Map<AclBinding, String> allowsWaitingForRefusedDenials(List<AclBinding> missing) {
         List<AclBinding> allowsAndRefusedDenials = missing.stream()
-                .filter(acl -> !isDenial(acl) || lacksConsent(new RestoreItem.OfAcl(acl)))
+                .filter(acl -> !isDenial(acl)
+                        || ((!isTargetEmpty || describeRange(acl).isPresent())
+                                && lacksConsent(new RestoreItem.OfAcl(acl))))
                 .toList();
         return new AclCreationOrder(allowsAndRefusedDenials).findWaiting(List.of());
     }
 
-    private static void refuseWaitingAllow(RestoreItem item, String wait, Optional<String> harm, Steps steps) {
-        harm.ifPresent(_ -> steps.addRiskyAccess(item));
+    private static void refuseWaitingAllow(RestoreItem item, String wait, List<String> harms, Steps steps) {
         steps.refuse(
                 item,
                 Problem.Kind.NEEDS_CONSENT,
-                wait + harm.map(text -> "; " + text).orElse(""),
-                "consent to that DENY ACL, or use " + ACCEPT_ALL);
+                Stream.concat(Stream.of(wait), harms.stream()).collect(Collectors.joining("; ")),
+                "consent to that DENY ACL" + (harms.isEmpty() ? "" : " and to this one") + ", or use " + ACCEPT_ALL);
     }
 
-    private static Optional<String> describeHarm(AclBinding acl, Predicate<ResourcePattern> getsFirstAcl) {
+    private Optional<String> describeGrant(AclBinding acl) {
+        return isTargetEmpty || isDenial(acl)
+                ? Optional.empty()
+                : Optional.of("it grants access that may have been revoked on purpose");
+    }
+
+    /** This also counts on an empty target, where an ACL that never had an effect could let somebody in, or one that had could stop. */
+    private Optional<String> describeRange(AclBinding acl) {
+        return mayTreatRangesDifferently && AclHosts.isRange(acl.entry().host())
+                ? Optional.of(
+                        "its CIDR range may have an effect in only one of the two clusters, because brokers ignore ranges before Kafka 4.4")
+                : Optional.empty();
+    }
+
+    private Optional<String> describeLockOut(AclBinding acl, Predicate<ResourcePattern> getsFirstAcl) {
+        if (isTargetEmpty) {
+            return Optional.empty();
+        }
         List<String> harms = new ArrayList<>();
         if (isDenial(acl)) {
             harms.add("it may revoke access that is in use");
@@ -134,25 +165,21 @@ final class AccessRestoreRules {
     }
 
     /** Returns whether the item may be written. If it can do harm and lacks its consent, adds a refusal and returns false. */
-    private boolean confirmConsentOrRefuse(RestoreItem item, Optional<String> harm, Steps steps) {
-        if (harm.isEmpty() || isTargetEmpty) {
-            return true;
-        }
-        steps.addRiskyAccess(item);
-        if (!lacksConsent(item)) {
+    private boolean confirmConsentOrRefuse(RestoreItem item, List<String> harms, Steps steps) {
+        if (harms.isEmpty() || !lacksConsent(item)) {
             return true;
         }
         steps.refuse(
                 item,
                 Problem.Kind.NEEDS_CONSENT,
-                harm.get(),
+                String.join("; ", harms),
                 steps.askForConsent(item, List.of(Risk.AVAILABILITY)) + ", or " + ACCEPT_ALL
-                        + " for all ACLs and quotas");
+                        + " for all ACLs and quotas, for example to finish an interrupted restore to a new cluster");
         return false;
     }
 
     private boolean lacksConsent(RestoreItem item) {
-        return !isTargetEmpty && !options.acceptedRisks(item).contains(Risk.AVAILABILITY);
+        return !options.acceptedRisks(item).contains(Risk.AVAILABILITY);
     }
 
     void planQuotas(Steps steps) {
@@ -191,7 +218,10 @@ final class AccessRestoreRules {
             Double there = now.get(key);
             Double limit = quota.limits().getOrDefault(key, 0.0);
             Optional<String> harm = switch (change) {
-                case SAME, RAISED -> Optional.empty();
+                case SAME -> Optional.empty();
+                case RAISED ->
+                    Optional.of("it is " + there + ", but the backup has " + limit
+                            + "; it may have been lowered on purpose, to stop a client");
                 case LOWERED ->
                     Optional.of("it is " + there + ", but the backup has " + limit
                             + "; clients that are within the current quota would be throttled");
@@ -199,7 +229,12 @@ final class AccessRestoreRules {
                     tightening.apply(
                             new AccessStep.ChangeLimit(quota.entity(), key, Optional.empty(), Optional.of(limit)));
             };
-            if (change != LimitChange.SAME && confirmConsentOrRefuse(item(quota, Optional.of(key)), harm, steps)) {
+            RestoreItem item = item(quota, Optional.of(key));
+            List<String> harms = isTargetEmpty ? List.of() : harm.stream().toList();
+            if (!harms.isEmpty() && change != LimitChange.RAISED) {
+                steps.addRiskyAccess(item);
+            }
+            if (change != LimitChange.SAME && confirmConsentOrRefuse(item, harms, steps)) {
                 set.put(key, limit);
                 if (there != null) {
                     before.put(key, there);
@@ -235,7 +270,8 @@ final class AccessRestoreRules {
                             } else if (steps.confirmAbsentOrRefuse(item, target.scramUsers())) {
                                 steps.addNotPossible(
                                         item,
-                                        "backups contain no credentials; set a password with quorate.access().setPassword(...)");
+                                        "backups contain no credentials; unless the user was removed on purpose,"
+                                                + " set a password with quorate.access().setPassword(...)");
                             }
                         })));
     }

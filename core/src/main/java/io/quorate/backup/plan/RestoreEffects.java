@@ -154,6 +154,12 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
                 .or(() -> Optional.ofNullable(broker.get(key.replaceFirst("^listener\\.name\\.[^.]+\\.", ""))));
         if (now.filter(value::equals).isEmpty()) {
             risks.addAll(ConfigRisk.ofBroker(key, now, Optional.of(value)));
+            // A higher limit is harmless if somebody asks for it, but a backup may be older than the decision to keep
+            // clients out.
+            if (key.contains("max.connection") && now.filter("0"::equals).isPresent()) {
+                risks.add(new ConfigRisk(
+                        Risk.AVAILABILITY, "it admits clients that may have been locked out on purpose"));
+            }
         }
         InheritedConfigs.topicKeyOf(key).ifPresent(topicKey -> {
             Map<String, String> defaults = topicDefaults(broker);

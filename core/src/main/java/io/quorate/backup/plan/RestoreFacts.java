@@ -21,7 +21,7 @@ import org.apache.kafka.common.Uuid;
  * @param topicIds the ids of the target's topics when the plan was made
  * @param warnings the plan's warnings, which are not part of the fingerprint
  * @param offlineTopics by the subject of a config, the offline topics that writing it may cost records; not part of the fingerprint
- * @param riskyAccess the subjects of the ACLs and quotas that need consent; not part of the fingerprint
+ * @param riskyAccess the subjects of the ACLs and quotas that may deny or throttle running clients; not part of the fingerprint
  */
 record RestoreFacts(
         Map<String, Uuid> topicIds,

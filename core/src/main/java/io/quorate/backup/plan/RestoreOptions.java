@@ -250,9 +250,12 @@ public final class RestoreOptions {
         }
 
         /**
-         * Accepts {@link Risk#AVAILABILITY} for all ACLs and quotas, so running clients may be denied or throttled. By default, a target
-         * that has topics needs that {@link #consent} for each DENY ACL, for the first ACL of a resource that may be open to everyone
-         * ({@code allow.everyone.if.no.acl.found}), and for each quota that tightens a client's limit.
+         * Accepts {@link Risk#AVAILABILITY} for all ACLs and quotas, so revoked access may return, and running clients may be denied or
+         * throttled. By default, a target that has topics needs that {@link #consent} for each ACL, for each quota that has another value
+         * there, and for each new quota that tightens a client's limit. An ACL whose host is a CIDR range needs it on any target, if only
+         * one of the two clusters is known to enforce ranges.
+         *
+         * <p>Use this to finish an interrupted restore to a new cluster, which has topics by then.
          *
          * @return this builder
          */

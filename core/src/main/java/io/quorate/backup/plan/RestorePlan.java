@@ -462,7 +462,7 @@ public final class RestorePlan extends AbstractPlan {
         });
     }
 
-    /** Returns the subjects of the ACLs and quotas that need consent. Absent if all ACLs and quotas match the backup. */
+    /** Returns the subjects of the ACLs and quotas that may deny or throttle running clients. Absent if all ACLs and quotas match the backup. */
     private Optional<List<String>> riskyAccess() {
         return Optional.of(basis.riskyAccess())
                 .filter(_ -> steps.stream()
@@ -470,8 +470,8 @@ public final class RestorePlan extends AbstractPlan {
     }
 
     /**
-     * Describes the ACLs and quotas that were harmless when the ticket was written, and need consent now. These risks are not terms,
-     * because the tickets of earlier releases lack them, and must still cover their facts.
+     * Describes the ACLs and quotas that could deny or throttle nobody when the ticket was written, and can now. These risks are not
+     * terms, because the tickets of earlier releases lack them, and must still cover their facts.
      */
     private List<String> describeRiskyAccessBeyond(StoredPlanJson ticket) {
         JsonTree listed = ticket.get(RISKY_ACCESS_FIELD);
@@ -481,7 +481,9 @@ public final class RestorePlan extends AbstractPlan {
         Set<String> approved = Set.copyOf(listed.list(JsonTree::text));
         return riskyAccess().orElse(List.of()).stream()
                 .filter(subject -> !approved.contains(subject))
-                .map(subject -> subject + " needs consent now, but did not in the approved plan")
+                .map(
+                        subject -> subject
+                                + " needs consent now because it may deny or throttle clients, which the approved plan did not show")
                 .toList();
     }
 

@@ -162,9 +162,9 @@ public final class RestorePlanner {
             case CLUSTER -> steps -> ClusterIdentityRules.decide(backup, target, steps);
             case TOPICS -> new TopicRestoreRules(backup, target, options)::decide;
             case CONFIGS -> new ConfigRestoreRules(backup, target, options)::decide;
-            case QUOTAS -> new AccessRestoreRules(backup.access(), target, options)::planQuotas;
-            case ACLS -> new AccessRestoreRules(backup.access(), target, options)::planAcls;
-            case SCRAM_USERS -> new AccessRestoreRules(backup.access(), target, options)::planScramUsers;
+            case QUOTAS -> new AccessRestoreRules(backup, target, options)::planQuotas;
+            case ACLS -> new AccessRestoreRules(backup, target, options)::planAcls;
+            case SCRAM_USERS -> new AccessRestoreRules(backup, target, options)::planScramUsers;
             case OFFSETS -> steps -> new OffsetRules(backup, target, options, steps::askForConsent).decide(steps);
         };
     }

@@ -200,7 +200,10 @@ final class Steps {
         return offlineTopics;
     }
 
-    /** Records an ACL or a quota that needs consent, whether or not it has it. */
+    /**
+     * Records an ACL or a quota that may deny or throttle running clients, whether or not it has its consent. That depends on the rest of the
+     * cluster, so a ticket lists it. What a step grants is in its facts already.
+     */
     void addRiskyAccess(RestoreItem item) {
         riskyAccess.add(item.subject().text());
     }

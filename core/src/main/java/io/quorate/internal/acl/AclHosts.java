@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.acl;
 
+import io.quorate.cluster.ClusterFeatures;
+import io.quorate.cluster.Observed;
+import io.quorate.internal.config.BrokerRelease;
 import io.quorate.internal.text.Hosts;
 import io.quorate.internal.text.Ipv6Addresses;
 import java.util.Optional;
@@ -19,7 +22,23 @@ public final class AclHosts {
     private static final Pattern IPV4_ADDRESS_OR_RANGE =
             Pattern.compile(OCTET + "(\\." + OCTET + "){3}(/(3[0-2]|[12]?\\d))?");
 
+    /** The level of {@code metadata.version} 4.4-IV1, see Kafka's {@code MetadataVersion.isCidrAclSupported}. */
+    private static final int FIRST_LEVEL_WITH_RANGES = 32;
+
     private AclHosts() {}
+
+    /** Returns whether the host is a CIDR range (KIP-1276). */
+    public static boolean isRange(String host) {
+        return host.contains("/");
+    }
+
+    /**
+     * Returns whether the cluster is known to accept and to enforce ranges. If not, it may still enforce those that are stored, because
+     * brokers of Kafka 4.4 do so at any {@code metadata.version}.
+     */
+    public static boolean areRangesSupported(Observed<ClusterFeatures> features) {
+        return BrokerRelease.finalizedMetadataVersion(features) >= FIRST_LEVEL_WITH_RANGES;
+    }
 
     /**
      * Returns what is wrong with a host and what was probably meant, as a clause whose subject is the host; empty if the host can match.
@@ -43,7 +62,7 @@ public final class AclHosts {
         String expandedAddress = Ipv6Addresses.withAllGroups(v6.group(1));
         // A range passes. A single address must be written as Java prints it: eight groups in lower case, without
         // leading zeros.
-        return host.contains("/")
+        return isRange(host)
                         || (expandedAddress.equals(v6.group(1))
                                 && expandedAddress.split(":", -1).length == Ipv6Addresses.GROUPS)
                 ? Optional.empty()

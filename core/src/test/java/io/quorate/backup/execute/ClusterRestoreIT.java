@@ -22,6 +22,7 @@ import io.quorate.backup.plan.RestoreStep;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
 import io.quorate.observe.Live;
+import io.quorate.problem.Problem;
 import io.quorate.result.Consent;
 import io.quorate.result.OperationResult;
 import io.quorate.testkit.cluster.TestCluster;
@@ -183,6 +184,42 @@ class ClusterRestoreIT {
             Live.get(admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
                             quota.kafkaEntity(), List.of(new ClientQuotaAlteration.Op("consumer_byte_rate", null)))))
                     .all());
+        }
+    }
+
+    @Test
+    void restoringADeletedTopicLetsALockedOutUserInOnlyWithConsent() {
+        Admin admin = live.admin();
+        Map<String, Object> login = cluster.principal("leaver");
+        live.topic("payroll", List.of(List.of(1)), Map.of());
+        var grant = new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, "payroll", PatternType.LITERAL),
+                new AccessControlEntry("User:leaver", "*", AclOperation.READ, AclPermissionType.ALLOW));
+        // This is the backup from before the user's ACL and the topic were deleted.
+        ClusterBackup saved = ofTopics(Map.of("mislaid", Map.of())).toBuilder()
+                .access(new AccessBackup(
+                        Observed.present(List.of(grant)), Observed.present(List.of()), Observed.present(Map.of())))
+                .build();
+        RestoreOptions options = RestoreOptions.builder()
+                .sections(Set.of(RestoreSection.TOPICS, RestoreSection.ACLS))
+                .build();
+        ClusterRestore restore = Quorate.using(admin).restore();
+        try (Admin leaver = Admin.create(login)) {
+            RestoreResult refused = restore.apply(restore.plan(saved, options));
+
+            assertThat(refused.problems()).extracting(Problem::kind).containsExactly(Problem.Kind.NEEDS_CONSENT);
+            Live.until(() -> Live.get(admin.listTopics().names()), names -> names.contains("mislaid"));
+            assertThat(Live.get(admin.describeAcls(grant.toFilter()).values())).isEmpty();
+            assertThat(Live.get(leaver.listTopics().names())).isEmpty();
+
+            RestoreOptions consenting = RestoreOptions.builder()
+                    .sections(Set.of(RestoreSection.ACLS))
+                    .consent(refused.plan().requiredConsents())
+                    .build();
+            restore.apply(restore.plan(saved, consenting)).requireSuccess();
+            Live.until(() -> Live.get(leaver.listTopics().names()), names -> names.contains("payroll"));
+        } finally {
+            Live.get(admin.deleteAcls(List.of(grant.toFilter())).all());
         }
     }
 

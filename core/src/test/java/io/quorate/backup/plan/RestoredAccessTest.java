@@ -6,14 +6,17 @@ import static org.apache.kafka.common.acl.AclPermissionType.DENY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.backup.ClusterBackup;
 import io.quorate.backup.plan.RestoreStep.CreateAcl;
 import io.quorate.backup.plan.RestoreStep.Outcome;
 import io.quorate.backup.plan.SimulatedCluster.SimulatedTopic;
+import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Observed;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
+import io.quorate.problem.Problem;
 import io.quorate.topic.Risk;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +30,9 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The consents that restored ACLs and quotas need. The simulated brokers' configs are unread, so resources may be open to everyone. */
 class RestoredAccessTest {
@@ -54,34 +60,119 @@ class RestoredAccessTest {
         assertThat(plan(ACCEPTING).writes()).containsExactly(new CreateAcl(READ_ORDERS));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"one", "another"})
+    void anAllowNeedsConsentWhicheverClusterItIsFromAndTheRestGoesOn(String sourceId) {
+        SimulatedCluster saved = new SimulatedCluster(sourceId, 1);
+        saved.topics.put("deleted", SimulatedTopic.of(List.of(List.of(1))));
+        saved.acls.addAll(List.of(READ_ALL, READ_ORDERS));
+        target.acls.add(READ_ALL);
+
+        RestorePlan plan = target.plan(saved.backup(), DEFAULTS);
+        target.apply(plan);
+
+        assertThat(target.topics).containsKey("deleted");
+        assertThat(target.acls).containsExactly(READ_ALL);
+        assertThat(plan.problems()).singleElement().satisfies(refused -> {
+            assertThat(refused.kind()).isEqualTo(Problem.Kind.NEEDS_CONSENT);
+            assertThat(refused.detail()).contains("revoked on purpose").doesNotContain("first ACL");
+        });
+        RestorePlan consented = target.plan(
+                saved.backup(),
+                DEFAULTS.toBuilder().consent(plan.requiredConsents()).build());
+        assertThat(consented.writes()).containsExactly(new CreateAcl(READ_ORDERS));
+        target.apply(consented);
+        assertThat(target.plan(saved.backup(), DEFAULTS).problems()).isEmpty();
+    }
+
     @Test
-    void anAllowOnAResourceThatIsAlreadyClosedNeedsNone() {
+    void anAllowIsNoFirstAclIfResourcesAreKnownToBeClosed() {
         source.acls.add(READ_ORDERS);
         RestoreTarget seen = target.target(source.backup());
         var closed = seen.state().toBuilder()
                 .brokerConfigs(Observed.present(Map.of(1, new ConfigSet(Map.of()))))
                 .build();
         var closedTarget = new RestoreTarget(closed, seen.cluster(), Map.of(), Map.of());
-        assertThat(RestorePlanner.plan(source.backup(), closedTarget, DEFAULTS).writes())
-                .containsExactly(new CreateAcl(READ_ORDERS));
 
-        target.acls.add(READ_ALL);
-        assertThat(plan(DEFAULTS).writes()).containsExactly(new CreateAcl(READ_ORDERS));
+        assertThat(RestorePlanner.plan(source.backup(), closedTarget, DEFAULTS).describe())
+                .contains("revoked on purpose")
+                .doesNotContain("first ACL");
+    }
+
+    @Test
+    void aRestoreOfOneTopicAsksForNoAcl() {
+        source.topics.put("deleted", SimulatedTopic.of(List.of(List.of(1))));
+        source.acls.add(READ_ORDERS);
+
+        RestorePlan plan =
+                plan(DEFAULTS.toBuilder().only(Set.of("deleted"), Set.of()).build());
+
+        assertThat(plan.problems()).isEmpty();
+        assertThat(plan.writes()).singleElement().isInstanceOf(RestoreStep.CreateTopic.class);
+    }
+
+    @Test
+    void oneOptionFinishesAnInterruptedRestoreToANewCluster() {
+        target.topics.clear();
+        source.topics.put("orders", SimulatedTopic.of(List.of(List.of(1))));
+        source.acls.addAll(List.of(READ_ALL, NOT_SECRET, READ_ORDERS));
+        assertThat(plan(DEFAULTS).problems()).isEmpty();
+        target.apply(plan(
+                DEFAULTS.toBuilder().sections(Set.of(RestoreSection.TOPICS)).build()));
+
+        assertThat(plan(DEFAULTS).describe()).contains("acceptAccessRisks()", "interrupted restore");
+        target.apply(plan(ACCEPTING));
+
+        assertThat(target.acls).containsExactlyInAnyOrderElementsOf(source.acls);
+    }
+
+    @Test
+    void aQuotaThatWasLoweredSinceTheBackupIsRaisedOnlyWithConsent() {
+        Map<String, Optional<String>> shop = Map.of("user", Optional.of("shop"));
+        source.quotas.put(shop, Map.of("producer_byte_rate", 1e7));
+        target.quotas.put(shop, Map.of("producer_byte_rate", 1.0));
+
+        assertThat(plan(DEFAULTS).writes()).isEmpty();
+        assertThat(plan(DEFAULTS).describe()).contains("lowered on purpose");
+        assertThat(plan(ACCEPTING).writes()).hasSize(1);
+        assertThat(plan(ACCEPTING).toJson()).contains("\"riskyAccess\": []");
+        plan(ACCEPTING).requireSameAs(plan(DEFAULTS).toJson());
+
+        target.topics.clear();
+        assertThat(plan(DEFAULTS).writes()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30, 32, true", "32, 30, true", "30, 30, false", "32, 32, false"})
+    void aRangeThatOnlyOneClusterMayEnforceNeedsConsentEvenOnAnEmptyTarget(
+            int savedLevel, int targetLevel, boolean needsConsent) {
+        target.topics.clear();
+        source.acls.addAll(
+                List.of(READ_ORDERS, READ_ALL, fromRange(NOT_SECRET), fromRange(acl("intern", "orders", ALLOW))));
+        ClusterBackup saved = atLevel(source.backup(), savedLevel);
+        var seen = new RestoreTarget(target.state(), atLevel(target.backup(), targetLevel), Map.of(), Map.of());
+
+        assertThat(RestorePlanner.plan(saved, seen, DEFAULTS).writes())
+                .contains(new CreateAcl(READ_ORDERS))
+                .hasSize(needsConsent ? 1 : 4);
+        assertThat(RestorePlanner.plan(saved, seen, ACCEPTING).writes()).hasSize(4);
     }
 
     @Test
     void onlyTheAllowThatARefusedOrSkippedDenyRestrictsWaitsForIt() {
         source.acls.addAll(List.of(READ_ALL, NOT_SECRET, READ_ORDERS));
         target.acls.add(acl("admin", "*", ALLOW));
-        RestoreOptions skipping =
-                RestoreOptions.builder().skipIfRefused(Phrases.acl(NOT_SECRET)).build();
+        RestoreOptions skipping = consentTo(READ_ORDERS).toBuilder()
+                .skipIfRefused(Phrases.acl(NOT_SECRET))
+                .build();
 
-        for (RestoreOptions options : List.of(DEFAULTS, skipping, consentTo(READ_ALL))) {
+        for (RestoreOptions options : List.of(consentTo(READ_ORDERS), skipping, consentTo(READ_ORDERS, READ_ALL))) {
             assertThat(plan(options).writes()).containsExactly(new CreateAcl(READ_ORDERS));
             assertThat(plan(options).steps(Outcome.REFUSED))
                     .anyMatch(step -> step.detail().contains("waits for the DENY ACL"));
         }
-        assertThat(plan(consentTo(NOT_SECRET)).writes()).hasSize(3);
+        assertThat(plan(consentTo(NOT_SECRET)).writes()).containsExactly(new CreateAcl(NOT_SECRET));
+        assertThat(plan(consentTo(NOT_SECRET, READ_ALL, READ_ORDERS)).writes()).hasSize(3);
         assertThat(plan(skipping.toBuilder()
                                 .skipIfRefused(Phrases.acl(READ_ALL))
                                 .build())
@@ -93,12 +184,12 @@ class RestoredAccessTest {
     void aPlannedAllowIsStaleOnceItsDenyIsGone() {
         source.acls.addAll(List.of(READ_ALL, NOT_SECRET));
         target.acls.addAll(List.of(acl("admin", "*", ALLOW), NOT_SECRET));
-        RestorePlan planned = plan(DEFAULTS);
+        RestorePlan planned = plan(consentTo(READ_ALL));
         assertThat(planned.writes()).containsExactly(new CreateAcl(READ_ALL));
 
         target.acls.remove(NOT_SECRET);
 
-        assertThat(planned.outdatedBy(plan(DEFAULTS)))
+        assertThat(planned.outdatedBy(plan(consentTo(READ_ALL))))
                 .singleElement()
                 .asString()
                 .contains("waits for the DENY ACL");
@@ -171,10 +262,25 @@ class RestoredAccessTest {
         return target.plan(source.backup(), options);
     }
 
-    private static RestoreOptions consentTo(AclBinding acl) {
-        return RestoreOptions.builder()
-                .consent(Phrases.acl(acl), Risk.AVAILABILITY)
+    private static RestoreOptions consentTo(AclBinding... acls) {
+        RestoreOptions.Builder options = RestoreOptions.builder();
+        for (AclBinding acl : acls) {
+            options = options.consent(Phrases.acl(acl), Risk.AVAILABILITY);
+        }
+        return options.build();
+    }
+
+    private static ClusterBackup atLevel(ClusterBackup backup, int metadataVersion) {
+        return backup.toBuilder()
+                .features(Observed.present(new ClusterFeatures(Map.of("metadata.version", metadataVersion))))
                 .build();
+    }
+
+    private static AclBinding fromRange(AclBinding acl) {
+        AccessControlEntry entry = acl.entry();
+        return new AclBinding(
+                acl.pattern(),
+                new AccessControlEntry(entry.principal(), "10.0.0.0/8", entry.operation(), entry.permissionType()));
     }
 
     private static AclBinding acl(String user, String topic, AclPermissionType permission) {

@@ -43,6 +43,26 @@ class RestoredConfigsTest {
         assertThat(plan().writes()).hasSize(refused ? 0 : 1);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "max.connections.per.ip, 0, 5000, true",
+        "listener.name.outside.max.connections, 0, 50000, true",
+        "max.connections.per.ip.overrides, 10.0.0.7:0, 10.0.0.7:100, true",
+        "listener.name.outside.ssl.client.auth, required, none, true",
+        "listener.name.outside.ssl.truststore.location, /new.p12, /old.p12, true",
+        "sasl.enabled.mechanisms, SCRAM-SHA-512, 'SCRAM-SHA-512,PLAIN', true",
+        "max.connections.per.ip, 100, 5000, false"
+    })
+    void aConfigThatLetsLockedOutClientsInNeedsConsent(String key, String now, String saved, boolean needsConsent) {
+        set(source, ConfigScope.BROKER, ConfigScope.EVERY_BROKER, Map.of(key, saved));
+        set(target, ConfigScope.BROKER, ConfigScope.EVERY_BROKER, Map.of(key, now));
+        RestoreOptions consenting =
+                RestoreOptions.builder().consent(plan().requiredConsents()).build();
+
+        assertThat(plan().writes()).hasSize(needsConsent ? 0 : 1);
+        assertThat(target.plan(source.backup(), consenting).writes()).hasSize(1);
+    }
+
     @Test
     void aDefaultAndATopicConfigThatAreHarmlessAloneAreJudgedTogether() {
         set(target, ConfigScope.BROKER, ConfigScope.EVERY_BROKER, Map.of("log.retention.ms", "-1"));

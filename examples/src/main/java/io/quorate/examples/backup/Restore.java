@@ -89,7 +89,8 @@ public final class Restore implements Callable<Integer> {
 
     @Option(
             names = "--accept-access-risks",
-            description = "restore all ACLs and quotas, although running clients may be denied or throttled")
+            description =
+                    "restore all ACLs and quotas, although revoked access may return and clients may be denied or throttled")
     private boolean acceptAccessRisks;
 
     @Option(
