@@ -78,9 +78,9 @@ public record AccessDrift(
         /** The host of an ACL is a CIDR range, and the cluster is not known to support CIDR hosts. A plan never creates this ACL. */
         UNSUPPORTED_HOST(Risk.IMPOSSIBLE),
         /**
-         * An undeclared ALLOW ACL on {@code *} or on a prefix matches both owned and other names. This is not a violation, and a plan never
-         * removes the ACL. {@code DESCRIBE} and {@code DESCRIBE_CONFIGS} are not reported. For a declared principal, the kind is
-         * {@link #OTHER_RIGHT}.
+         * An undeclared ALLOW ACL on {@code *} or on a prefix matches both owned and other names. Or one of {@code User:*} is on
+         * {@code *}, or overlaps a declared ACL. This is not a violation, and a plan never removes the ACL. {@code DESCRIBE} and
+         * {@code DESCRIBE_CONFIGS} are not reported. For a declared principal, the kind is {@link #OTHER_RIGHT}.
          */
         WIDER_RIGHT(Risk.NONE),
         /**

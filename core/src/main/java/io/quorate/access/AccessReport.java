@@ -29,6 +29,11 @@ public record AccessReport(AccessState state, List<AccessDrift> drifts) {
         return drifts.stream().filter(AccessDrift::isViolation).toList();
     }
 
+    /** {@return the drifts that require no action, such as an ACL that opens the policy's topics but is not the policy's to remove} */
+    public List<AccessDrift> remarks() {
+        return drifts.stream().filter(drift -> !drift.isViolation()).toList();
+    }
+
     /** {@return whether there is no violation} */
     public boolean isAsDeclared() {
         return violations().isEmpty();

@@ -35,6 +35,7 @@ final class AclComparison {
     private final AccessPolicy policy;
     private final Set<AclBinding> seen;
     private final Set<AclBinding> declared = new HashSet<>();
+    private final AclIndex wanted;
     private final Set<String> principals = new HashSet<>();
     /** The existing ACLs that are neither declared nor implied by a declared ACL. */
     private final List<AclBinding> undeclared = new ArrayList<>();
@@ -61,7 +62,7 @@ final class AclComparison {
             principals.add(grant.principal());
             declared.addAll(grant.acls());
         });
-        AclIndex wanted = new AclIndex(declared);
+        this.wanted = new AclIndex(declared);
         for (AclBinding acl : acls) {
             if (!declared.contains(acl) && !(AclRules.allows(acl) && isImpliedBy(acl, wanted))) {
                 undeclared.add(acl);
@@ -197,7 +198,7 @@ final class AclComparison {
                             .orElseGet(() -> "declare it, or remove it with consent" + lastAclWarning(acl)),
                     restricted.isPresent() ? List.of() : List.of(new AccessStep.RemoveAcl(acl))));
         } else if (blockedGrant != null && ranges.mayIgnore(acl)) {
-            drifts.add(HostRanges.drift(acl));
+            drifts.add(HostRanges.driftOfBlockingDenial(acl, blockedGrant));
         } else if (blockedGrant != null) {
             drifts.add(new AccessDrift(
                     Kind.DENIED_RIGHT,
@@ -218,6 +219,13 @@ final class AclComparison {
                     principal,
                     "undeclared ACL that also applies to names that this policy owns: " + AclText.of(acl),
                     "declare it if it is intended, or ask its owner to narrow it; this policy does not own all that it matches",
+                    List.of()));
+        } else if (allowsMoreThanDescribing(acl) && opensAllOrDeclaredResourcesToEveryone(acl)) {
+            drifts.add(new AccessDrift(
+                    Kind.WIDER_RIGHT,
+                    principal,
+                    "undeclared ACL that gives access to every user: " + AclText.of(acl),
+                    "declare it if it is intended, or ask its owner to narrow it; this policy does not own the resource",
                     List.of()));
         } else if (allowsMoreThanDescribing(acl) && isOwnedUser(principal)) {
             drifts.add(new AccessDrift(
@@ -242,6 +250,13 @@ final class AclComparison {
                 && policy.owned()
                         .overlap(Ownership.of((isPrefixed ? pattern.name() : "") + "*"))
                         .isPresent();
+    }
+
+    /** Such an ACL makes the declared grants pointless, even if the policy owns no names. */
+    private boolean opensAllOrDeclaredResourcesToEveryone(AclBinding acl) {
+        return acl.entry().principal().equals(ANYBODY)
+                && (acl.pattern().name().equals(ResourcePattern.WILDCARD_RESOURCE)
+                        || wanted.overlapping(acl).findAny().isPresent());
     }
 
     private boolean isOwnedUser(String principal) {

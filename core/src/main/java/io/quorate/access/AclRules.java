@@ -10,6 +10,7 @@ import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
 import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
+import io.quorate.internal.acl.AclHosts;
 import java.util.Set;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -70,7 +71,7 @@ final class AclRules {
         return one.equals(ANYWHERE)
                 || other.equals(ANYWHERE)
                 || one.equals(other)
-                || HostRanges.isRange(one)
-                || HostRanges.isRange(other);
+                || AclHosts.isRange(one)
+                || AclHosts.isRange(other);
     }
 }

@@ -4,28 +4,25 @@ package io.quorate.access;
 import io.quorate.access.AccessDrift.Kind;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.config.BrokerRelease;
+import io.quorate.internal.acl.AclHosts;
 import java.util.List;
 import org.apache.kafka.common.acl.AclBinding;
 
-/** Whether brokers match an ACL whose host is a CIDR range (KIP-1276). Older brokers store such an ACL and never match it. */
+/**
+ * Whether a plan may create and rely on an ACL whose host is a CIDR range (KIP-1276). Brokers before Kafka 4.4 store such an ACL and never
+ * match it. Later ones match it at any {@code metadata.version}, but their controller rejects a new one below 4.4-IV1. So a lower level
+ * does not show that a stored range has no effect: a plan never relies on it, and never takes it for harmless.
+ */
 enum HostRanges {
     SUPPORTED,
     NOT_KNOWN_TO_WORK;
 
-    /** The level of {@code metadata.version} 4.4-IV1, see Kafka's {@code MetadataVersion.isCidrAclSupported}. */
-    private static final int FIRST_LEVEL = 32;
-
     static HostRanges of(Observed<ClusterFeatures> features) {
-        return BrokerRelease.finalizedMetadataVersion(features) >= FIRST_LEVEL ? SUPPORTED : NOT_KNOWN_TO_WORK;
-    }
-
-    static boolean isRange(String host) {
-        return host.contains("/");
+        return AclHosts.areRangesSupported(features) ? SUPPORTED : NOT_KNOWN_TO_WORK;
     }
 
     boolean mayIgnore(AclBinding acl) {
-        return this != SUPPORTED && isRange(acl.entry().host());
+        return this != SUPPORTED && AclHosts.isRange(acl.entry().host());
     }
 
     /**
@@ -33,12 +30,21 @@ enum HostRanges {
      * other steps must not rely on, even if that ACL exists.
      */
     static AccessDrift drift(AclBinding acl) {
+        return drift(acl, "brokers may never match " + AclText.of(acl));
+    }
+
+    /** As {@link #drift(AclBinding)}, for a stored DENY ACL that overlaps a declared grant. */
+    static AccessDrift driftOfBlockingDenial(AclBinding denial, String grant) {
+        return drift(denial, AclText.of(denial) + " may block " + grant + " on brokers of Kafka 4.4 or later");
+    }
+
+    private static AccessDrift drift(AclBinding acl, String seen) {
         return new AccessDrift(
                 Kind.UNSUPPORTED_HOST,
                 acl.entry().principal(),
-                "brokers may never match " + AclText.of(acl),
-                "use single IP addresses: a CIDR range needs metadata.version 4.4-IV1 (Kafka 4.4), and this cluster's is"
-                        + " lower or unknown",
+                seen,
+                "use single IP addresses: a new CIDR range needs metadata.version 4.4-IV1, and this cluster's is lower or unknown;"
+                        + " brokers of Kafka 4.4 or later enforce a stored range anyway, and earlier ones ignore it",
                 List.of(new AccessStep.CreateAcl(acl)));
     }
 }

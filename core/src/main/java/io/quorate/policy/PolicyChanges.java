@@ -69,7 +69,9 @@ public final class PolicyChanges extends AbstractPlan {
      * @return a report that can be rendered as text or JSON
      */
     public PlanReport explain(PolicyReport report) {
-        return topics.explain(report.topics()).with("access", access.explain(report.access(), Map.of()));
+        return topics.explain(report.topics())
+                .with("access", access.explain(report.access(), Map.of()))
+                .withRemarks(report.access().remarks());
     }
 
     /** {@return a human-readable plan, with a line for each step and for each violation that is not fixed} */

@@ -5,12 +5,15 @@ import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.text.ReadableTimes;
 import io.quorate.internal.text.Repeats;
+import io.quorate.internal.text.Text;
+import io.quorate.problem.Finding;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A report of the changes to a cluster, with their reasons and risks, as human-readable text or as JSON for pipelines.
@@ -24,8 +27,9 @@ import java.util.stream.Collectors;
  *
  * @param clusterId the cluster id
  * @param sections the differences between the declared and the actual state, grouped into named sections such as {@code topics}
+ * @param remarks the undeclared ACLs and users that concern the declaration, but are not its to remove. They do not affect the exit code
  */
-public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
+public record PlanReport(String clusterId, Map<String, List<Entry>> sections, List<Finding> remarks) {
     /** The status of a difference. */
     public enum Status {
         /** A fix is planned or in progress. */
@@ -58,11 +62,12 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
      */
     public record Decision(Status status, String text) {}
 
-    /** Copies the sections. */
+    /** Copies the sections and the remarks. */
     public PlanReport {
         Map<String, List<Entry>> copy = new LinkedHashMap<>();
         sections.forEach((name, entries) -> copy.put(name, List.copyOf(entries)));
         sections = Collections.unmodifiableMap(copy);
+        remarks = List.copyOf(remarks);
     }
 
     /**
@@ -74,7 +79,19 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
     public PlanReport with(String section, List<Entry> entries) {
         Map<String, List<Entry>> more = new LinkedHashMap<>(sections);
         more.put(section, entries);
-        return new PlanReport(clusterId, more);
+        return new PlanReport(clusterId, more, remarks);
+    }
+
+    /**
+     * {@return a copy of this report with additional remarks}
+     *
+     * @param more the remarks, such as those of an access report
+     */
+    public PlanReport withRemarks(List<? extends Finding> more) {
+        return new PlanReport(
+                clusterId,
+                sections,
+                Stream.<Finding>concat(remarks.stream(), more.stream()).toList());
     }
 
     /**
@@ -93,8 +110,8 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
     /**
      * Returns the exit code for a pipeline, following {@code terraform plan -detailed-exitcode}.
      *
-     * @return 0 if everything is as declared; 1 if something could not be read, has failed, or would be rejected by brokers; otherwise 2,
-     *     which means that something differs, whether or not a fix is planned
+     * @return 0 if there is no difference, whatever the remarks; 1 if something could not be read, has failed, or would be rejected by brokers;
+     *     otherwise 2, which means that something differs, whether or not a fix is planned
      */
     public int exitCode() {
         if (count(Status.UNKNOWN) + count(Status.FAILED) > 0) {
@@ -104,8 +121,8 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
     }
 
     /**
-     * {@return a human-readable report with a line for each difference, grouped by subject} If many subjects have identical lines, the
-     * report summarizes them.
+     * {@return a human-readable report with a line for each difference, grouped by subject, and then the remarks} If many subjects have
+     * identical lines, the report summarizes them.
      */
     public String describe() {
         StringBuilder text = new StringBuilder("Cluster " + clusterId + ": " + inShort());
@@ -115,6 +132,10 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
             Repeats.same(bySubject.entrySet(), Map.Entry::getKey, one -> "\n" + one.getKey() + one.getValue())
                     .forEach(text::append);
         }
+        Repeats.same(remarks.stream()
+                        .map(remark -> "\nremark: " + remark.message() + "\n    -> " + remark.remedy())
+                        .toList())
+                .forEach(text::append);
         return ReadableTimes.addTo(text.toString());
     }
 
@@ -129,6 +150,10 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
                 .filter(word -> count(word.getKey()) > 0)
                 .map(word -> count(word.getKey()) + word.getValue())
                 .collect(Collectors.joining(", "));
+        if (!remarks.isEmpty()) {
+            return (counts.isEmpty() ? "nothing to change, but " : counts + ", ") + Text.count(remarks.size(), "remark")
+                    + ".";
+        }
         return counts.isEmpty() ? "everything is as declared." : counts + ".";
     }
 
@@ -149,12 +174,21 @@ public record PlanReport(String clusterId, Map<String, List<Entry>> sections) {
 
     /**
      * {@return the report as a JSON object} The object has {@code clusterId}, {@code exitCode}, and an array for each section. Each array
-     * element has {@code subject}, {@code status}, {@code risk}, {@code why} and {@code text}.
+     * element has {@code subject}, {@code status}, {@code risk}, {@code why} and {@code text}. If there are remarks, the array
+     * {@code remarks} has the {@code message} and the {@code remedy} of each.
      */
     public String toJson() {
         JsonObject json = new JsonObject().put("clusterId", clusterId).put("exitCode", exitCode());
         sections.forEach((name, entries) ->
                 json.put(name, entries.stream().map(PlanReport::json).toList()));
+        if (!remarks.isEmpty()) {
+            json.put(
+                    "remarks",
+                    remarks.stream()
+                            .map(remark ->
+                                    JsonObject.of("message", remark.message()).put("remedy", remark.remedy()))
+                            .toList());
+        }
         return JsonWriter.lines(json);
     }
 

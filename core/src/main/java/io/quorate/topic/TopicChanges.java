@@ -257,7 +257,7 @@ public final class TopicChanges extends AbstractPlan {
      * @return a report that can be rendered as text or JSON
      */
     public PlanReport explain(TopicReport report, Map<TopicStep, PlanReport.Decision> outcomes) {
-        return new PlanReport(clusterId, Map.of("topics", PlanEntries.of(report, this, outcomes)));
+        return new PlanReport(clusterId, Map.of("topics", PlanEntries.of(report, this, outcomes)), List.of());
     }
 
     /** {@return a human-readable plan, with a line for each step and for each violation that is not fixed} */

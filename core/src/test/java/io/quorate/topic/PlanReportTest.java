@@ -67,7 +67,8 @@ class PlanReportTest {
                         "here",
                         Map.of(
                                 "topics",
-                                List.of(new Entry("a", "it is \"b\"", Risk.SAFE, new Decision(Status.LEFT_OUT, "so")))))
+                                List.of(new Entry("a", "it is \"b\"", Risk.SAFE, new Decision(Status.LEFT_OUT, "so")))),
+                        List.of())
                 .with("access", List.of());
 
         assertThat(plan.toJson()).isEqualTo("""

@@ -84,10 +84,10 @@ import org.slf4j.LoggerFactory;
  * ACLs of that resource, the reconciler therefore describes an unused topic name that no ACL covers. If a broker denies that, or if there
  * is no such name, the removal of the ALLOW ACLs is refused. The test assumes that all brokers and controllers have the same value.
  *
- * <p>Before {@code metadata.version} 4.4-IV1, brokers store an ACL whose host is a CIDR range, but never apply it. If the cluster's
- * metadata version is below 4.4-IV1 or cannot be read, the reconciler skips each ACL with a CIDR host. It also skips the steps that rely on
- * that ACL. When ACLs are compared, a CIDR range is assumed to overlap every other host. If you construct an {@link AccessChanges} yourself
- * or restore a backup, the metadata version is not checked, so ACLs with a CIDR host are not skipped.
+ * <p>Brokers before Kafka 4.4 store an ACL whose host is a CIDR range, but never apply it. From Kafka 4.4 on, brokers enforce it at any
+ * {@code metadata.version}, even if it was stored while earlier brokers ignored it. They accept a new one only from 4.4-IV1 on. If the
+ * cluster's metadata version is lower or cannot be read, the reconciler therefore creates no ACL with a CIDR host, and skips the steps that
+ * rely on one. It never assumes that a stored one has no effect. When ACLs are compared, a CIDR range is assumed to overlap every other host.
  *
  * <p>For each quota key, a client gets the value of the first of these entities that sets the key: (user, client id), (user, default client
  * id), (user), (default user, client id), (default user, default client id), (default user), (client id), (default client id). An IP

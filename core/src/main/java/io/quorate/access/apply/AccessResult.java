@@ -115,8 +115,9 @@ public record AccessResult(
         return JsonWriter.lines(ResultJson.begin(this)
                 .put(
                         "report",
-                        JsonWriter.embedded(
-                                new PlanReport(changes.clusterId(), Map.of("access", explain())).toJson())));
+                        JsonWriter.embedded(new PlanReport(
+                                        changes.clusterId(), Map.of("access", explain()), List.copyOf(after.remarks()))
+                                .toJson())));
     }
 
     @Override

@@ -116,7 +116,8 @@ public final class PolicyReconciler {
      */
     public PlanReport check(PolicyReport report, Mode mode, Set<? extends Consent> consents) {
         return topics.check(report.topics(), mode, consents.toArray(Consent[]::new))
-                .with("access", access.check(report.access(), mode, consents));
+                .with("access", access.check(report.access(), mode, consents))
+                .withRemarks(report.access().remarks());
     }
 
     /**

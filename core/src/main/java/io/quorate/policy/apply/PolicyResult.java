@@ -27,7 +27,9 @@ public record PolicyResult(ReconcileResult topics, AccessResult access) implemen
 
     /** {@return a report of the outcome for each difference, as text or JSON} */
     public PlanReport explain() {
-        return topics.explain().with("access", access.explain());
+        return topics.explain()
+                .with("access", access.explain())
+                .withRemarks(access.after().remarks());
     }
 
     /** {@return a human-readable summary of the changes made and the remaining differences} */

@@ -2,8 +2,6 @@
 package io.quorate.examples.topics;
 
 import io.quorate.Quorate;
-import io.quorate.access.AccessDrift;
-import io.quorate.access.AccessReport;
 import io.quorate.access.Caller;
 import io.quorate.access.apply.AccessReconciler;
 import io.quorate.examples.connection.Connection;
@@ -141,12 +139,11 @@ public final class ValidateTopics implements Callable<Integer> {
             PolicyReconciler reconciler = PolicyReconciler.of(topics(quorate), access(quorate.admin()));
             if (isPlan) {
                 PolicyReport report = reconciler.observe(declared);
-                return printAndGetExitCode(
-                        reconciler.check(report, chosen, taken), report.access(), report.isAsDeclared());
+                return printAndGetExitCode(reconciler.check(report, chosen, taken), report.isAsDeclared());
             }
             PolicyResult result = reconciler.apply(declared, chosen, taken);
             if (isJson || isDetailed) {
-                return printAndGetExitCode(result.explain(), result.access().after(), result.isAsDeclared());
+                return printAndGetExitCode(result.explain(), result.isAsDeclared());
             }
             System.out.println(result.describe());
             return result.isAsDeclared() ? 0 : 1;
@@ -158,14 +155,8 @@ public final class ValidateTopics implements Callable<Integer> {
         }
     }
 
-    private int printAndGetExitCode(PlanReport plan, AccessReport access, boolean isAsDeclared) {
+    private int printAndGetExitCode(PlanReport plan, boolean isAsDeclared) {
         System.out.println(isJson ? plan.toJson().stripTrailing() : plan.describe());
-        // A plan has only the violations, but an ACL that is not the file's to remove can still open its topics.
-        List<AccessDrift> remarks =
-                access.drifts().stream().filter(drift -> !drift.isViolation()).toList();
-        if (!remarks.isEmpty()) {
-            (isJson ? System.err : System.out).println(new AccessReport(access.state(), remarks).describe());
-        }
         if (isDetailed) {
             return plan.exitCode();
         }
