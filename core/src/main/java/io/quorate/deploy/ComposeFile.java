@@ -12,7 +12,8 @@ import java.util.stream.Collectors;
 
 /**
  * Generates a Compose file with one {@code apache/kafka} service per node, and a properties file for each node. Each service formats its
- * storage if the storage is new, and then execs the broker. The image's entry point is bypassed, because it formats storage only for static
+ * storage if the storage is new, and then execs the broker. It refuses to start if a secret that the node's properties refer to is missing.
+ * The image's entry point is bypassed, because it formats storage only for static
  * quorums and discards the image's whole configuration if any {@code KAFKA_*} variable is set.
  *
  * <p>All nodes run on one machine, so the cluster is suitable for testing configurations, but not availability. To let clients outside the
@@ -126,8 +127,8 @@ public final class ComposeFile {
 
     private static String script(ClusterTopology topology, TopologyNode node) {
         String format = StorageFormat.of(topology, node.nodeId(), CONFIG).shell("/opt/kafka/bin/kafka-storage.sh");
-        String start =
-                removeNestedDirCommands(node) + format + " && exec /opt/kafka/bin/kafka-server-start.sh " + CONFIG;
+        String start = removeNestedDirCommands(node) + ReferenceGuard.before(topology, node, CONFIG) + format
+                + " && exec /opt/kafka/bin/kafka-server-start.sh " + CONFIG;
         String script = usesImageLogDir(node)
                 ? start
                 : "chown " + USER_OF_IMAGE + " "

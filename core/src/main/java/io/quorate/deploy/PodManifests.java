@@ -206,14 +206,12 @@ final class PodManifests {
         }
         String probed = ServiceManifests.portName(topology.listeners(first).getFirst());
         YamlMap tcp = YamlMap.of("port", probed);
+        String config = CONFIG + "/${HOSTNAME}.properties";
+        String start =
+                ReferenceGuard.before(topology, first, config) + "exec /opt/kafka/bin/kafka-server-start.sh " + config;
         String heap = settings.heapMebibytes() + "m";
         return baseContainer(KAFKA_CONTAINER)
-                .put(
-                        "command",
-                        List.of(
-                                "sh",
-                                "-c",
-                                "exec /opt/kafka/bin/kafka-server-start.sh " + CONFIG + "/${HOSTNAME}.properties"))
+                .put("command", List.of("sh", "-c", start))
                 .put(
                         "env",
                         List.of(new YamlMap()
