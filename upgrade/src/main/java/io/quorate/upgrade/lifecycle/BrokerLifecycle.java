@@ -432,6 +432,20 @@ public interface BrokerLifecycle {
         return notAvailable("references to config providers of node " + nodeId);
     }
 
+    /**
+     * Finds the references to config providers that Kafka could not resolve if the node were started now with the given change. Changes
+     * nothing. Kafka keeps the text of such a reference, so that text could become a password. A run calls this before it stops a node, and
+     * before it starts one that was down or that it has restored. A lifecycle that wraps another one must forward the call.
+     *
+     * @param nodeId the node id
+     * @param change the change that the node will have got by then; it may hold secrets
+     * @return for each config key with such a reference, the reason as a clause without any secret. Add a {@link Gap} for each reference that
+     *     you cannot check. The run lists the gaps as unverified and continues, as it does if the result is unavailable
+     */
+    default Observed<Map<String, String>> unresolvedReferences(int nodeId, ConfigChange change) {
+        return notAvailable("references to config providers of node " + nodeId);
+    }
+
     private LifecycleException notOffered(int nodeId, String what) {
         return new LifecycleException(
                 nodeId,

@@ -401,6 +401,12 @@ public final class CommandLifecycle implements BrokerLifecycle {
         });
     }
 
+    /** {@inheritDoc} Needs a {@code next-start} command that calls a {@code quorate-node} with {@code script=6} or later. */
+    @Override
+    public Observed<Map<String, String>> unresolvedReferences(int nodeId, ConfigChange change) {
+        return new ScriptReferenceCheck(commands, nodeId).findUnresolved(change);
+    }
+
     @Override
     public Observed<Optional<String>> installObstacle(int nodeId, KafkaVersion version) {
         return fromStatus(nodeId, "releases", answer -> answer.installObstacle(version));

@@ -294,6 +294,14 @@ public final class TestClusterLifecycle implements BrokerLifecycle {
     }
 
     @Override
+    public Observed<Map<String, String>> unresolvedReferences(int nodeId, ConfigChange change) {
+        Map<String, String> settings = new TreeMap<>(cluster.properties(nodeId));
+        settings.putAll(change.set());
+        settings.keySet().removeAll(change.unset());
+        return new LocalReferences(nodeId, settings).findUnresolved();
+    }
+
+    @Override
     public Observed<NextStart> nextStart(int nodeId, Set<String> keys) {
         NextStart.Builder next = NextStart.builder()
                 .release(KafkaVersion.of(cluster.node(nodeId).release().toString()));

@@ -59,6 +59,10 @@ final class SimulatedLifecycle implements BrokerLifecycle {
     boolean restoresKeys = true;
 
     boolean readsFiles = true;
+    boolean checksReferences = true;
+
+    /** The references that no host can resolve. */
+    final Set<String> missingSecrets = new TreeSet<>();
 
     Observed<Optional<String>> rollbackObstacle = Observed.present(Optional.empty());
 
@@ -197,6 +201,19 @@ final class SimulatedLifecycle implements BrokerLifecycle {
         values.forEach(next::setting);
         ephemeral.forEach(next::ephemeral);
         return Observed.present(next.build());
+    }
+
+    @Override
+    public Observed<Map<String, String>> unresolvedReferences(int nodeId, ConfigChange change) {
+        if (!checksReferences) {
+            return BrokerLifecycle.super.unresolvedReferences(nodeId, change);
+        }
+        Map<String, String> values = new TreeMap<>(cluster.node(nodeId).files);
+        values.putAll(change.set());
+        values.keySet().removeAll(change.unset());
+        values.values().removeIf(value -> missingSecrets.stream().noneMatch(value::contains));
+        values.replaceAll((_, _) -> "there is no file");
+        return Observed.present(values);
     }
 
     private void share(int nodeId) {

@@ -42,7 +42,7 @@ import org.apache.kafka.common.KafkaException;
  *   <li>The stop is reported as failed, and the process exits later.
  *   <li>The node's host stays unreachable (see {@link HostWait}), or the start itself fails.
  *   <li>Another coordinator has taken over, so this one must leave the node alone.
- *   <li>The {@link StartCheck} finds that the broker's file would delete records.
+ *   <li>The {@link StartCheck} finds that the node's file would delete records or let somebody in.
  *   <li>A {@link RestoredFile} could not be corrected, and a start with that file could delete records.
  *   <li>Any other exception ends the restart, such as a bug in a lifecycle.
  * </ul>
@@ -170,11 +170,11 @@ final class NodeRestart {
         requireSafeStart(List.of());
     }
 
-    /** Ends the run, with {@code earlierReasons} first, if the start would delete records. */
+    /** Ends the run, with {@code earlierReasons} first, if the start would delete records or let somebody in. */
     private void requireSafeStart(List<String> earlierReasons) {
         List<String> obstacles = isStartJudged ? List.of() : new StartCheck(context, roll, nodeId).obstaclesToStart();
         if (!obstacles.isEmpty()) {
-            context.tracker().markFailed(nodeId, "not started, because it would delete records");
+            context.tracker().markFailed(nodeId, "not started, because it would delete records or let somebody in");
             List<String> reasons = new ArrayList<>(earlierReasons);
             reasons.addAll(obstacles);
             throw new StartRefusedException(
@@ -312,7 +312,7 @@ final class NodeRestart {
     }
 
     /**
-     * Starts the node unless that would delete records, even if the intent cannot be journaled. {@link NodeReadiness} also calls this after
+     * Starts the node unless the {@link StartCheck} objects, even if the intent cannot be journaled. {@link NodeReadiness} also calls this after
      * a new process's first crash.
      */
     void start() {

@@ -30,6 +30,7 @@ import org.apache.kafka.common.KafkaException;
  * <ul>
  *   <li>Its file, in {@link #obstaclesToStart}. Every start passes this check, except that of a broker which a forward roll has just
  *       stopped and updated, because {@link NextStartCheck} has judged its file before the stop. What cannot be read holds up no start.
+ *       The file must also pass the {@link ReferenceCheck}.
  *   <li>The started broker, in {@link #afterStart}. That finds what the lifecycle could not read, and leads to an {@link UrgentStop}.
  * </ul>
  */
@@ -46,8 +47,9 @@ public record StartCheck(RunContext context, Roll roll, int node) {
 
     /** Returns why the node must not be started with its present file; nothing if it may. Never waits for the cluster. */
     public List<String> obstaclesToStart() {
-        if (!context.plan().brokerIds().contains(node)) {
-            return List.of();
+        List<String> references = new ReferenceCheck(context, roll, node).obstaclesToStart();
+        if (!references.isEmpty() || !context.plan().brokerIds().contains(node)) {
+            return references;
         }
         try {
             return findObstaclesInFile();

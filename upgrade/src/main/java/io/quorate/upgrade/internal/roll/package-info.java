@@ -109,6 +109,9 @@
  * <tr><td>The node's file has a value that Kafka cannot parse</td><td>{@link NextStartCheck}</td>
  *     <td>blocks, unless
  *     overridden</td><td>{@code PendingEditsTest.noBrokerIsStoppedForAnUnparsableValueUnlessItIsReplacedIgnoredOrOverridden}</td></tr>
+ * <tr><td>Kafka could not resolve a reference to a config provider</td><td>{@link ReferenceCheck}</td>
+ *     <td>blocks; an undo, or the start of a node that is down, only if it would let somebody
+ *     in</td><td>{@code UnresolvedReferencesTest.aNodeKeepsRunningUntilItHasItsSecret}</td></tr>
  * <tr><td>A pending edit of the file would delete records</td><td>{@link NextStartCheck}, {@link StartVerdict}</td>
  *     <td>blocks, unless a plan
  *     consents</td><td>{@code PendingEditsTest.anEditDuringTheRunStopsItBeforeThatNodeUntilANewPlanConsents}</td></tr>
