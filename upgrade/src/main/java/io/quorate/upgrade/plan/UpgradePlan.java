@@ -243,10 +243,18 @@ public final class UpgradePlan extends AbstractPlan {
                 : Optional.of(Reason.of(Problem.Kind.UNSUPPORTED, new Subject.Cluster(), path.describe()));
     }
 
-    /** {@return what the checks could not read, as far as that does not block this plan} */
+    /**
+     * {@return what the checks could not read, as far as that does not block this plan} The list also has each value of a plugin's setting
+     * that is stored as given, because Quorate cannot tell whether it is a secret.
+     */
     @Override
     public List<Reason> unverified() {
-        return preflight.unverified();
+        return Stream.concat(
+                        preflight.unverified().stream(),
+                        Secrets.unverifiedPluginValues(
+                                Changes.allWithScopePrefixes(request).set())
+                                .stream())
+                .toList();
     }
 
     @Override

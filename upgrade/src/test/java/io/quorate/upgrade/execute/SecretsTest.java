@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.error.RefusedException;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.planning.PlanFacts;
+import io.quorate.problem.Subject;
 import io.quorate.upgrade.internal.secret.PlanDigestCache;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.journal.FileUpgradeJournal;
@@ -186,8 +187,13 @@ class SecretsTest {
         "compression.type, lz4, 0"
     })
     void aPlanSaysOnceThatItStoresTheTextOfAPlugin(String key, String value, int times) {
-        assertThat(simulation.restart(key, value).describe().split(key + " as given", -1))
-                .hasSize(times + 1);
+        UpgradePlan restart = simulation.restart(key, value);
+
+        assertThat(restart.describe().split(key + " as given", -1)).hasSize(times + 1);
+        assertThat(restart.unverified())
+                .filteredOn(reason -> reason.subject().equals(new Subject.Other("value of " + key)))
+                .hasSize(times)
+                .noneMatch(reason -> reason.message().contains(value));
     }
 
     /** The first record is the one that both releases write for this plan. */

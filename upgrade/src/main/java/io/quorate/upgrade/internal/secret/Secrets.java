@@ -4,6 +4,9 @@ package io.quorate.upgrade.internal.secret;
 import io.quorate.internal.config.Redaction;
 import io.quorate.internal.config.SecretKeys;
 import io.quorate.internal.text.Text;
+import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
+import io.quorate.problem.Subject;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Collection;
@@ -68,6 +71,23 @@ public final class Secrets {
                 .map(keys -> "plans, tickets and journals store the " + Text.plural(keys.size(), "value", "values")
                         + " of " + String.join(", ", keys)
                         + " as given. A secret belongs in a config provider reference, such as ${file:PATH:KEY}");
+    }
+
+    /**
+     * Lists the values that are stored as given although they may be secret: Kafka withholds every value of a plugin, and so does not tell
+     * a secret from a filter or a bucket's name. They cannot all be hidden, because fingerprints cover them, and a run that is resumed
+     * from its journal needs them.
+     */
+    public static List<Reason> unverifiedPluginValues(Map<String, String> settings) {
+        return new Secrets(settings, Secrets::isPluginText)
+                .keys().stream()
+                        .map(key -> Reason.of(
+                                Problem.Kind.UNSUPPORTED,
+                                new Subject.Other("value of " + key),
+                                "Kafka does not tell whether " + key
+                                        + " holds a secret, and its value is stored as given. If it is a secret,"
+                                        + " plan again with a config provider reference, such as ${file:PATH:KEY}"))
+                        .toList();
     }
 
     /** Like {@link #hide}, but also hides the values of plugins' settings, as an earlier release did. Its tickets must still match. */
