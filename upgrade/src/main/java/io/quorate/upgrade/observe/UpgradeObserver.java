@@ -43,6 +43,7 @@ import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.plan.internal.ChangeObstacles;
 import io.quorate.upgrade.plan.internal.Changes;
+import io.quorate.upgrade.plan.internal.CidrSupport;
 import io.quorate.upgrade.plan.internal.PendingEdits;
 import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.plan.internal.StartHazards;
@@ -119,6 +120,21 @@ public final class UpgradeObserver {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public UpgradeSurvey observe() {
+        return withCidrAcls(observeClusterAndHosts(), target);
+    }
+
+    private UpgradeSurvey withCidrAcls(UpgradeSurvey survey, Optional<KafkaVersion> nextRelease) {
+        return nextRelease
+                        .filter(release -> CidrSupport.changesWith(
+                                release, survey.era(), survey.versions().values()))
+                        .isPresent()
+                ? survey.toBuilder()
+                        .cidrAcls(CidrAclReader.read(new AdminCalls(admin, callTimeout)))
+                        .build()
+                : survey;
+    }
+
+    private UpgradeSurvey observeClusterAndHosts() {
         AdminCalls calls = new AdminCalls(admin, callTimeout);
         ClusterObserver.Builder observer =
                 ClusterObserver.builder(admin).callTimeout(callTimeout).time(time);
@@ -174,7 +190,7 @@ public final class UpgradeObserver {
      * @throws io.quorate.error.OperationInterruptedException if the thread is interrupted
      */
     public UpgradeSurvey observe(UpgradeRequest request) {
-        UpgradeSurvey plain = withNextStarts(observe(), request);
+        UpgradeSurvey plain = withNextStarts(withCidrAcls(observeClusterAndHosts(), request.target()), request);
         boolean hasFiles = plain.nextStarts().values().stream()
                 .anyMatch(next -> next.value().isPresent());
         UpgradeSurvey survey = hasFiles || request.changesSettings() || hasDynamicValues(plain.state())

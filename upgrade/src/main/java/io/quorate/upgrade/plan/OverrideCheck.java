@@ -89,7 +89,8 @@ final class OverrideCheck {
                     DATA_LOSS,
                     CLIENT_BREAK,
                     NEXT_START,
-                    ANONYMOUS_ACCESS -> Optional.empty();
+                    ANONYMOUS_ACCESS,
+                    CIDR_ACLS -> Optional.empty();
         };
     }
 

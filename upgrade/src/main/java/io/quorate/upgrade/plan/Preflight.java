@@ -45,6 +45,7 @@ public final class Preflight {
             findings.addImpossible(PreflightCheck.CONFIGS, Observation.plain(survey.changeObstacles()), "");
         }
         new SurroundingsChecks(survey, request.target()).check(findings, table);
+        request.target().ifPresent(target -> new CidrAclCheck(survey, target).check(findings));
         OverrideCheck overrides = new OverrideCheck(survey, request, finalization);
         return new PreflightReport(findings.toReport().findings().stream()
                 .map(overrides::refuseIneffectiveOverride)

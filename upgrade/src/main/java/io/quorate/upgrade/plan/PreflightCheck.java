@@ -83,7 +83,13 @@ public enum PreflightCheck {
      * only if it finds a risk, and fails only before the controllers run. It also warns of a controller listener that needs no login
      * although every broker listener does.
      */
-    ANONYMOUS_ACCESS;
+    ANONYMOUS_ACCESS,
+    /**
+     * The change of release does not alter which ACLs are enforced. Kafka 4.4 matches an ACL whose host is a CIDR range, which earlier
+     * releases store and ignore. This check is reported only for an upgrade or a downgrade across 4.4, and only if there are such ACLs
+     * or the ACLs could not be read. It only warns in the latter case, and in a downgrade while a node is down. It never blocks a rollback.
+     */
+    CIDR_ACLS;
 
     /** {@return the id of the check as used in overrides and reports, for example {@code unclean-election}} */
     public String id() {

@@ -83,7 +83,8 @@ public record PreflightFinding(
                     ASSUMPTIONS,
                     CLIENT_BREAK,
                     NEXT_START,
-                    ANONYMOUS_ACCESS -> Kind.UNSAFE;
+                    ANONYMOUS_ACCESS,
+                    CIDR_ACLS -> Kind.UNSAFE;
         });
     }
 

@@ -24,6 +24,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.acl.AclBinding;
 
 /**
  * A survey holds the inputs for planning an upgrade: the cluster state, and information about the cluster's nodes and clients. Information
@@ -47,6 +48,7 @@ public final class UpgradeSurvey {
     private final OptionalInt zookeeperController;
     private final Observed<Set<Integer>> migratingControllers;
     private final Observed<Set<Integer>> registeredControllers;
+    private final Observed<List<AclBinding>> cidrAcls;
     private final List<String> changeObstacles;
     private final Map<Integer, Observed<NextStart>> nextStarts;
     private final Map<Integer, Map<String, List<ConfigValue>>> brokerSettings;
@@ -71,6 +73,7 @@ public final class UpgradeSurvey {
         this.zookeeperController = builder.zookeeperController;
         this.migratingControllers = builder.migratingControllers.map(UpgradeSurvey::inOrder);
         this.registeredControllers = builder.registeredControllers.map(UpgradeSurvey::inOrder);
+        this.cidrAcls = builder.cidrAcls.map(List::copyOf);
         this.changeObstacles = List.copyOf(builder.changeObstacles);
         this.nextStarts = Map.copyOf(builder.nextStarts);
         this.brokerSettings = copy(builder.brokerSettings, settings -> copy(settings, List::copyOf));
@@ -197,6 +200,14 @@ public final class UpgradeSurvey {
         return registeredControllers;
     }
 
+    /**
+     * {@return the ACLs whose host is a CIDR range} {@code UpgradeObserver} reads them only for an upgrade or a downgrade across Kafka
+     * 4.4, the first release that enforces them. Otherwise, they are unavailable.
+     */
+    public Observed<List<AclBinding>> cidrAcls() {
+        return cidrAcls;
+    }
+
     /** {@return why the lifecycle cannot apply the config changes in the upgrade request} */
     public List<String> changeObstacles() {
         return changeObstacles;
@@ -239,6 +250,7 @@ public final class UpgradeSurvey {
                 .hangingTransactions(hangingTransactions)
                 .traffic(traffic)
                 .topicsAheadOfTheClock(topicsAheadOfTheClock)
+                .cidrAcls(cidrAcls)
                 .changeObstacles(changeObstacles)
                 .nextStarts(nextStarts)
                 .brokerSettings(brokerSettings)
@@ -267,6 +279,7 @@ public final class UpgradeSurvey {
         private OptionalInt zookeeperController = OptionalInt.empty();
         private Observed<Set<Integer>> migratingControllers = notAsked("migration of the controllers");
         private Observed<Set<Integer>> registeredControllers = notAsked("registered controllers");
+        private Observed<List<AclBinding>> cidrAcls = notAsked("ACLs");
         private List<String> changeObstacles = List.of();
         private Map<Integer, Observed<NextStart>> nextStarts = Map.of();
         private Map<Integer, Map<String, List<ConfigValue>>> brokerSettings = Map.of();
@@ -435,6 +448,17 @@ public final class UpgradeSurvey {
          */
         public Builder registeredControllers(Observed<Set<Integer>> value) {
             this.registeredControllers = value;
+            return this;
+        }
+
+        /**
+         * Sets the ACLs whose host is a CIDR range. If not set, a plan that crosses Kafka 4.4 lists them as unverified.
+         *
+         * @param section those ACLs
+         * @return this builder
+         */
+        public Builder cidrAcls(Observed<List<AclBinding>> section) {
+            this.cidrAcls = section;
             return this;
         }
 

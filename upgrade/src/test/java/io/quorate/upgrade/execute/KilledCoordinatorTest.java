@@ -72,7 +72,7 @@ class KilledCoordinatorTest {
                 simulation.plan(),
                 Act.ROLL,
                 new KillingJournal(
-                        simulation.journal(), PreflightCheck.values().length + 9, KillingJournal.Moment.AFTER));
+                        simulation.journal(), PreflightCheck.values().length + 8, KillingJournal.Moment.AFTER));
         assertThat(simulation.cluster().nodes.values())
                 .extracting(node -> node.installed)
                 .contains(Simulation.OLD, Simulation.NEW);

@@ -178,6 +178,8 @@ class OverridesTest {
         checks.add(PreflightCheck.NEXT_START);
         // Only a migration has it: AnonymousAccessCheckTest overrides it.
         checks.add(PreflightCheck.ANONYMOUS_ACCESS);
+        // Only a plan that crosses Kafka 4.4 has it: CidrAclsIT overrides it.
+        checks.add(PreflightCheck.CIDR_ACLS);
         cases().forEach(one -> checks.add(one.check()));
         assertThat(checks).containsExactlyInAnyOrder(PreflightCheck.values());
     }

@@ -334,8 +334,8 @@ final class SimulatedMigration implements ZooKeeperNodes, SimulatedCluster.Weath
         Map<Integer, Endpoint> endpoints = new TreeMap<>();
         CONTROLLERS.forEach(node -> endpoints.put(node, new Endpoint("c" + node, 9093)));
         MigrationRequest.Builder request = MigrationRequest.to(endpoints);
-        for (PreflightCheck check :
-                EnumSet.complementOf(EnumSet.of(PreflightCheck.DATA_LOSS, PreflightCheck.NEXT_START))) {
+        for (PreflightCheck check : EnumSet.complementOf(
+                EnumSet.of(PreflightCheck.DATA_LOSS, PreflightCheck.NEXT_START, PreflightCheck.CIDR_ACLS))) {
             request.override(check, "simulated");
         }
         return request;

@@ -101,12 +101,13 @@ record Simulation(SimulatedCluster cluster, SimulatedLifecycle lifecycle, Upgrad
                 .plan(survey());
     }
 
-    /** The simulation has no configs, disks and machines to check. The checks of data and of next starts stay on. */
+    /** The simulation has no configs, disks and machines to check. The checks of data, of next starts and of ACLs stay on. */
     static UpgradeRequest.Builder careless(UpgradeRequest.Builder request) {
         for (PreflightCheck check : PreflightCheck.values()) {
             if (check != PreflightCheck.REASSIGNMENTS
                     && check != PreflightCheck.DATA_LOSS
-                    && check != PreflightCheck.NEXT_START) {
+                    && check != PreflightCheck.NEXT_START
+                    && check != PreflightCheck.CIDR_ACLS) {
                 request.override(check, "simulated");
             }
         }

@@ -134,6 +134,7 @@ class NearMissTest {
                 EnumSet.of(PreflightCheck.ASSUMPTIONS, PreflightCheck.DATA_LOSS, PreflightCheck.CLIENT_BREAK);
         checked.add(PreflightCheck.NEXT_START); // in PendingEditsTest
         checked.add(PreflightCheck.ANONYMOUS_ACCESS); // in AnonymousAccessCheckTest
+        checked.add(PreflightCheck.CIDR_ACLS); // in CidrAclCheckTest
         cases().forEach(one -> checked.add(one.check()));
         assertThat(checked).containsExactlyInAnyOrder(PreflightCheck.values());
     }

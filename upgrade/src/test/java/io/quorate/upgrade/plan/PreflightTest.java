@@ -73,7 +73,8 @@ class PreflightTest {
                         PreflightCheck.DATA_LOSS,
                         PreflightCheck.CLIENT_BREAK,
                         PreflightCheck.NEXT_START,
-                        PreflightCheck.ANONYMOUS_ACCESS)));
+                        PreflightCheck.ANONYMOUS_ACCESS,
+                        PreflightCheck.CIDR_ACLS)));
     }
 
     @Test

@@ -12,6 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 
 class ImmutableValuesTest extends ImmutableValues {
     @Override
@@ -21,6 +28,9 @@ class ImmutableValuesTest extends ImmutableValues {
         return List.of(
                 one.toBuilder().property("num.io.threads", "9").build().changeFrom(one),
                 Quorate.using(standIn(Admin.class)),
+                new AclBinding(
+                        new ResourcePattern(ResourceType.TOPIC, "t", PatternType.LITERAL),
+                        new AccessControlEntry("User:a", "10.0.0.0/8", AclOperation.READ, AclPermissionType.DENY)),
                 ClusterState.builder("a", Instant.EPOCH).build());
     }
 

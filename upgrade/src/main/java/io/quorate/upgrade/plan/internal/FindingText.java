@@ -51,7 +51,7 @@ public final class FindingText {
         String remedy = finding.remedy();
         String verdict = check.id() + " " + finding.severity()
                 + finding.override().map(why -> " (overridden: " + why + ")").orElse("");
-        if (check == PreflightCheck.CONFIGS && saw.size() > 1) {
+        if ((check == PreflightCheck.CONFIGS || check == PreflightCheck.CIDR_ACLS) && saw.size() > 1) {
             // A list of things to do, so none is left out.
             return verdict + ":\n    - "
                     + String.join("\n    - ", saw.stream().map(toLine).toList())

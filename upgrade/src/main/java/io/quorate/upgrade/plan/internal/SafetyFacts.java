@@ -3,6 +3,7 @@ package io.quorate.upgrade.plan.internal;
 
 import io.quorate.internal.planning.Approval;
 import io.quorate.internal.planning.PlanFacts;
+import io.quorate.upgrade.plan.Observation;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.PreflightReport;
@@ -28,13 +29,20 @@ public final class SafetyFacts {
 
     /**
      * Returns what a ticket approves besides the plan's facts. An override is the consent to a check that the reviewer saw fail, so it may
-     * be added after the review. A risk of unclean elections becomes a term, so that a ticket without it does not cover the plan.
+     * be added after the review. A risk of unclean elections becomes a term, so that a ticket without it does not cover the plan. So does
+     * each ACL whose enforcement changes.
      */
     public static Approval approval(PreflightReport preflight) {
         Approval approval = new Approval();
         for (PreflightFinding finding : preflight.findings()) {
             if (finding.severity() == PreflightFinding.Severity.FAILED) {
                 approval.addPending(Map.of("check " + finding.check().name(), "overridden"), List.of());
+            }
+            if (finding.check() == PreflightCheck.CIDR_ACLS) {
+                approval.addTerms(finding.observations().stream()
+                        .filter(seen -> seen.type() == Observation.Type.PLAIN)
+                        .map(Observation::line)
+                        .toList());
             }
             if (finding.check() == PreflightCheck.UNCLEAN_ELECTION
                     && finding.severity() != PreflightFinding.Severity.PASSED) {
