@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment;
 
+import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.ClusterState;
@@ -36,8 +37,8 @@ class ReplicaSelectionTest {
                 .extracting(move -> move.partition().topic())
                 .containsExactlyInAnyOrder("fits", "small");
         assertThat(selected.refused()).containsOnlyKeys("large", "strict", "gone", "wide");
-        assertThat(selected.refused().get("large").message()).contains("too little free space");
-        assertThat(selected.refused().get("strict").message()).contains("min.insync.replicas is 3");
+        assertThat(Objects.requireNonNull(selected.refused().get("large")).message()).contains("too little free space");
+        assertThat(Objects.requireNonNull(selected.refused().get("strict")).message()).contains("min.insync.replicas is 3");
     }
 
     @Test

@@ -2,7 +2,6 @@
 package io.quorate.internal.gap;
 
 import io.quorate.problem.Subject;
-
 import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Matcher;

@@ -110,6 +110,7 @@ public final class TopicDeletionPlan extends AbstractPlan {
     }
 
     /** {@return human-readable descriptions of the problems that block the plan; empty if it can be applied} */
+    @Override
     public List<Reason> problems() {
         return records.problems();
     }

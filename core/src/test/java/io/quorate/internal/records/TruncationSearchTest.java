@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.records;
 
+import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Gap;
@@ -52,7 +53,7 @@ class TruncationSearchTest {
         if (row.get(5) == null) {
             assertThat(objections).as(story).isEmpty();
         } else {
-            assertThat(objections.get(ORDERS).message()).as(story).contains(row.getString(5));
+            assertThat(Objects.requireNonNull(objections.get(ORDERS)).message()).as(story).contains(row.getString(5));
         }
     }
 

@@ -134,6 +134,7 @@ public final class DurabilityPlan extends AbstractPlan {
     }
 
     /** {@return all the problems that cause the plan to be refused; empty if the plan can be run} */
+    @Override
     public List<DurabilityProblem> problems() {
         return problems;
     }

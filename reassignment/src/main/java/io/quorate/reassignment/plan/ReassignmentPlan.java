@@ -178,6 +178,7 @@ public final class ReassignmentPlan extends AbstractPlan {
     }
 
     /** {@return why there is no valid plan; empty if the plan is valid} */
+    @Override
     public List<PlanProblem> problems() {
         return explanation.problems();
     }

@@ -2,9 +2,9 @@
 package io.quorate.upgrade.json;
 
 import io.quorate.cluster.Gap;
+import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
-import io.quorate.internal.gap.StoredSubjects;
 import io.quorate.problem.Subject;
 import io.quorate.upgrade.plan.Observation;
 import io.quorate.upgrade.plan.Observation.Type;
