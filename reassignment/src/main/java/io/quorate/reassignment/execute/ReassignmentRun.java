@@ -107,8 +107,7 @@ final class ReassignmentRun {
 
     private Ending end = new Ending(Outcome.FAILED, List.of(), Optional.empty());
 
-    /** Moves of partitions that landed on a drained broker after the plan was made, a table for each round. */
-    private final List<MoveTable> latecomers = new ArrayList<>();
+    private final Latecomers latecomers = new Latecomers();
 
     private Optional<ReassignmentProgress> lastProgress = Optional.empty();
 
@@ -258,7 +257,8 @@ final class ReassignmentRun {
             }
             List<String> owed = cleanUp(outcome, failure);
             if (outcome == Outcome.INCOMPLETE) {
-                IncompleteMark.write(context, withLatecomers().requests());
+                IncompleteMark.write(
+                        context, latecomers.combineWith(table, context.plan()).requests());
             }
             return new Ending(outcome, owed, failure);
         } catch (JournalInUseException e) {
@@ -436,19 +436,12 @@ final class ReassignmentRun {
 
     /** Moves partitions that the plan did not list. Returns false if the run was stopped before all of these moves were settled. */
     private boolean moveLatecomers(MoveTable moves) {
-        latecomers.add(moves);
+        latecomers.addRound(moves);
         RunHistory.amend(context.journal(), moves, IntStream.range(0, moves.size()));
         boolean allSettled = moves.isSettled()
                 || loop(moves, ReassignmentPhase.MOVING, new ProgressMeter(moves))
                         .run();
-        List<TopicPartition> moved = IntStream.range(0, moves.size())
-                .filter(move -> moves.state(move) == MoveState.DONE)
-                .mapToObj(moves::partition)
-                .toList();
-        if (!moved.isEmpty()) {
-            facts.add("To reach the goal, the run also moved partitions that the plan did not list: "
-                    + Leftovers.names(moved));
-        }
+        Latecomers.describeMoved(moves).ifPresent(facts::add);
         return allSettled;
     }
 
@@ -456,7 +449,7 @@ final class ReassignmentRun {
     private Outcome rollBack() {
         enter(ReassignmentPhase.GOING_BACK);
         cordons.rollBack();
-        table = withLatecomers().forRollback();
+        table = latecomers.combineWith(table, context.plan()).forRollback();
         latecomers.clear();
         InFlightCancellation.ofRun(context, table).run(table.topicIds(), table::selectForwardCopy);
         facts.addAll(logDirs.rollBack());
@@ -475,20 +468,9 @@ final class ReassignmentRun {
         return Outcome.CANCELLED;
     }
 
-    private MoveTable withLatecomers() {
-        MoveTable all = table;
-        for (MoveTable round : latecomers) {
-            var routes =
-                    IntStream.range(0, round.size()).boxed().collect(Collectors.toMap(round::partition, round::route));
-            all = all.with(routes, round.topicIds(), context.plan().before());
-            all.requests().addAll(round.requests());
-        }
-        return all;
-    }
-
     /** Returns a sentence for each copy that continues. Empty if a detach or an interrupt has cut the cancellation short. */
     private Optional<List<String>> cancelInFlight() {
-        MoveTable all = withLatecomers();
+        MoveTable all = latecomers.combineWith(table, context.plan());
         // If the cancellation throws, any move that is not settled may have a copy running.
         uncancelled = InFlightCancellation.unsettled(all);
         return InFlightCancellation.ofRun(context, all)
@@ -536,7 +518,7 @@ final class ReassignmentRun {
                 && !cordons.all().isEmpty()) {
             OrderRestoration.afterLiftingCordons(
                     context,
-                    withLatecomers(),
+                    latecomers.combineWith(table, context.plan()),
                     failure.map(error -> HaltException.translate("running a reassignment", error)));
         }
         cordons.all().stream()
