@@ -7,7 +7,6 @@ import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
 import io.quorate.upgrade.plan.Observation;
-import io.quorate.upgrade.plan.Observation.Type;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.internal.TopicRiskFindings;
 import java.util.List;
@@ -48,10 +47,14 @@ final class StoredObservations {
                             .affecting(List.of(line.substring(end + Observation.TOPICS_LABEL.length())
                                     .split(", ", -1)));
         }
-        List<Type> labeledTypes = check == PreflightCheck.CONFIGS
-                ? List.of(Type.MUST_CHANGE, Type.SHOULD_CHECK, Type.AFTER_RUN, Type.UNREAD)
-                : List.of(Type.UNREAD);
-        for (Type type : labeledTypes) {
+        List<Observation.Type> labeledTypes = check == PreflightCheck.CONFIGS
+                ? List.of(
+                        Observation.Type.MUST_CHANGE,
+                        Observation.Type.SHOULD_CHECK,
+                        Observation.Type.AFTER_RUN,
+                        Observation.Type.UNREAD)
+                : List.of(Observation.Type.UNREAD);
+        for (Observation.Type type : labeledTypes) {
             if (line.startsWith(type.label())) {
                 return Observation.of(type, line.substring(type.label().length()));
             }

@@ -7,7 +7,6 @@ import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.text.Text;
 import io.quorate.upgrade.internal.secret.Secrets;
 import io.quorate.upgrade.lifecycle.ConfigChange;
-import io.quorate.upgrade.plan.Observation.Type;
 import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.version.Era;
@@ -129,21 +128,21 @@ final class ConfigChecks {
         new TreeMap<>(survey.hosts())
                 .forEach((node, host) -> host.configProblems().orElse(List.of()).stream()
                         .filter(problem -> !Changes.keys(changeFor(node)).contains(problem.key()))
-                        .forEach(problem -> failures.add(
-                                Observation.of(Type.MUST_CHANGE, "node " + node + ": " + problem.message()))));
+                        .forEach(problem -> failures.add(Observation.of(
+                                Observation.Type.MUST_CHANGE, "node " + node + ": " + problem.message()))));
         new ListenerChecks(survey.state(), changes)
                 .problems()
-                .forEach(text -> failures.add(Observation.of(Type.MUST_CHANGE, text)));
-        findMalformedThrottles().forEach(text -> failures.add(Observation.of(Type.MUST_CHANGE, text)));
+                .forEach(text -> failures.add(Observation.of(Observation.Type.MUST_CHANGE, text)));
+        findMalformedThrottles().forEach(text -> failures.add(Observation.of(Observation.Type.MUST_CHANGE, text)));
         // EffectChecks runs twice, as SettingChecks does below. A failure with the request alone fails the check. A
         // failure that appears only with the pending edits is a warning.
         List<String> effectFailuresOfRequest = new EffectChecks(survey, request, requestedSettings).failures();
-        effectFailuresOfRequest.forEach(text -> failures.add(Observation.of(Type.MUST_CHANGE, text)));
+        effectFailuresOfRequest.forEach(text -> failures.add(Observation.of(Observation.Type.MUST_CHANGE, text)));
         EffectChecks effects = new EffectChecks(survey, request, settingsWithEdits);
         Stream.of(effects.failures(), effects.warnings(), new SettingRisks(survey, settingsWithEdits).warnings())
                 .flatMap(List::stream)
                 .filter(text -> !effectFailuresOfRequest.contains(text))
-                .forEach(text -> warnings.add(Observation.of(Type.SHOULD_CHECK, text)));
+                .forEach(text -> warnings.add(Observation.of(Observation.Type.SHOULD_CHECK, text)));
         // Compare the oldest running release with the target. A plain restart is checked against the running release.
         request.target().map(KafkaVersion::line).or(survey::oldestRelease).ifPresent(to -> {
             ReleaseLine from = survey.oldestRelease().orElse(to);
@@ -154,33 +153,34 @@ final class ConfigChecks {
                             ? releaseChecks
                             : new SettingChecks(survey, requestedSettings, from, to))
                     .describeRemarks(SettingChecks.Kind.BREAKS);
-            releaseFailuresOfRequest.forEach(text -> failures.add(Observation.of(Type.MUST_CHANGE, text)));
+            releaseFailuresOfRequest.forEach(text -> failures.add(Observation.of(Observation.Type.MUST_CHANGE, text)));
             releaseChecks.describeRemarks(SettingChecks.Kind.BREAKS).stream()
                     .filter(text -> !releaseFailuresOfRequest.contains(text))
-                    .forEach(text -> warnings.add(Observation.of(Type.SHOULD_CHECK, text)));
+                    .forEach(text -> warnings.add(Observation.of(Observation.Type.SHOULD_CHECK, text)));
             releaseChecks.describeRemarks(SettingChecks.Kind.DIFFERS).forEach(text -> {
-                Observation remark = Observation.of(Type.SHOULD_CHECK, text);
+                Observation remark = Observation.of(Observation.Type.SHOULD_CHECK, text);
                 warnings.add(releaseChecks.gapOf(text).map(remark::causedBy).orElse(remark));
             });
             if (!from.equals(to)) {
-                describeUncheckedControllers().ifPresent(text -> warnings.add(Observation.of(Type.SHOULD_CHECK, text)));
+                describeUncheckedControllers()
+                        .ifPresent(text -> warnings.add(Observation.of(Observation.Type.SHOULD_CHECK, text)));
             }
             releaseChecks
                     .describeRemarks(SettingChecks.Kind.OBSOLETE)
-                    .forEach(text -> warnings.add(Observation.of(Type.AFTER_RUN, text)));
+                    .forEach(text -> warnings.add(Observation.of(Observation.Type.AFTER_RUN, text)));
             describeNewDefaults("brokers", releaseChecks.defaultsInUse())
-                    .ifPresent(text -> notes.add(Observation.of(Type.AFTER_RUN, text)));
+                    .ifPresent(text -> notes.add(Observation.of(Observation.Type.AFTER_RUN, text)));
             for (Of client : List.of(Of.PRODUCER, Of.CONSUMER, Of.ADMIN)) {
                 describeNewDefaults(
                                 client.name().toLowerCase(Locale.ROOT) + " clients that you upgrade from " + from
                                         + " to " + to,
                                 SettingTable.builtIn().changedDefaults(client, from, to))
-                        .ifPresent(text -> notes.add(Observation.of(Type.AFTER_RUN, text)));
+                        .ifPresent(text -> notes.add(Observation.of(Observation.Type.AFTER_RUN, text)));
             }
         });
-        describeObsoletePins().ifPresent(text -> notes.add(Observation.of(Type.AFTER_RUN, text)));
+        describeObsoletePins().ifPresent(text -> notes.add(Observation.of(Observation.Type.AFTER_RUN, text)));
         Secrets.pluginValuesWarning(Changes.allWithScopePrefixes(request).set())
-                .ifPresent(text -> warnings.add(Observation.of(Type.SHOULD_CHECK, text)));
+                .ifPresent(text -> warnings.add(Observation.of(Observation.Type.SHOULD_CHECK, text)));
         warnings.addAll(Findings.describeGaps(survey.state().brokerConfigs()));
         warnings.addAll(Findings.describeGaps(survey.state().topicConfigs()));
         List<Observation> allEntries =
