@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.execute;
 
+import io.quorate.internal.config.NodeListeners;
+import io.quorate.internal.config.OpenControllerListeners;
 import io.quorate.upgrade.internal.AuthorizerSettings;
 import io.quorate.upgrade.internal.run.JournalKey;
 import io.quorate.upgrade.internal.run.RunJournal;
@@ -12,7 +14,10 @@ import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.MigrationRequest;
 import io.quorate.upgrade.migration.plan.MigrationSettings;
 import io.quorate.upgrade.migration.plan.internal.AnonymousAccessCheck;
+import io.quorate.upgrade.migration.plan.internal.DefaultListenerCheck;
+import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.migration.state.MigrationPhase;
+import io.quorate.upgrade.migration.state.MigrationSigns;
 import io.quorate.upgrade.plan.PreflightFinding;
 import io.quorate.upgrade.plan.PreflightReport;
 import io.quorate.upgrade.progress.RunProblem;
@@ -24,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Checks, for {@link MigrationOpening}, a start or a resume whose settings differ from those of the journal's run. A call that continues a
@@ -63,7 +69,11 @@ final class CorrectedMigration {
         plan.preflight().blocking().stream()
                 .filter(finding -> RunOpening.SETTINGS_CHECKS.contains(finding.check()))
                 .forEach(finding -> problems.add(RunRefusals.problem(finding)));
-        for (PreflightFinding finding : checkAnonymousAccess().blocking()) {
+        new DefaultListenerCheck(plan.survey().settings(), plan.request())
+                .finding()
+                .filter(_ -> !hasOpenedControllerPort(lifecycle))
+                .ifPresent(finding -> problems.add(RunRefusals.problem(finding)));
+        for (PreflightFinding finding : checkAnonymousAccess(lifecycle).blocking()) {
             List<String> reasons = new ArrayList<>(List.of(finding.describe()));
             if (!isBeforeControllers()) {
                 reasons.add(
@@ -84,21 +94,45 @@ final class CorrectedMigration {
         }
     }
 
-    /** The plan only warns while controllers run, but they get the changed settings at their next start. So this judges as before their first. */
-    private PreflightReport checkAnonymousAccess() {
-        return new PreflightReport(new AnonymousAccessCheck(
-                        plan.survey().settings(), plan.request(), Optional.of(MigrationPhase.ZOOKEEPER))
-                .finding().stream().toList());
+    /**
+     * The plan only warns while controllers run, but they get the changed settings at their next start. So this judges as before their
+     * first. A mere doubt does not hold up a correction that may end an outage, unless a controller's file shows a change of access.
+     */
+    private PreflightReport checkAnonymousAccess(BrokerLifecycle lifecycle) {
+        AnonymousAccessCheck check = new AnonymousAccessCheck(
+                plan.survey().settings(), plan.request(), Optional.of(MigrationPhase.ZOOKEEPER));
+        if (check.isGainDoubtful() && !isBeforeControllers() && !changesAccessInAnyFile(lifecycle)) {
+            return new PreflightReport(List.of());
+        }
+        return new PreflightReport(check.finding().stream().toList());
     }
 
-    /** Whether the request replaces a setting of access in a controller's file. Only a file that is set up for the migration counts. */
+    /**
+     * Whether the run already has the request's PLAINTEXT listener, so that the correction opens nothing. A broker that has left ZooKeeper
+     * mode shows that too, because the checks of settings refuse another protocol than the one that it knows.
+     */
+    private boolean hasOpenedControllerPort(BrokerLifecycle lifecycle) {
+        MigrationSigns signs = plan.survey().signs();
+        Set<String> keys = Set.of(NodeListeners.LISTENERS, NodeListeners.PROTOCOL_MAP, NodeListeners.CONTROLLER_NAMES);
+        return signs.in(BrokerMode.ZOOKEEPER).size() < signs.brokers().size()
+                || readControllerFiles(lifecycle, keys)
+                        .anyMatch(file -> !file.unreadable().containsKey(NodeListeners.PROTOCOL_MAP)
+                                && OpenControllerListeners.isOpen(
+                                        file.settings(), plan.request().listener()));
+    }
+
+    /** Whether the request replaces a setting of access in a controller's file. */
     private boolean changesAccessInAnyFile(BrokerLifecycle lifecycle) {
-        Set<String> keys = new TreeSet<>(AuthorizerSettings.KEYS);
-        keys.add(MigrationSettings.FLAG);
+        return readControllerFiles(lifecycle, AuthorizerSettings.KEYS).anyMatch(this::changesAccessIn);
+    }
+
+    /** Only a file that is set up for the migration counts. */
+    private Stream<NextStart> readControllerFiles(BrokerLifecycle lifecycle, Set<String> keys) {
+        Set<String> withFlag = new TreeSet<>(keys);
+        withFlag.add(MigrationSettings.FLAG);
         return plan.request().controllers().keySet().stream()
-                .flatMap(node -> lifecycle.nextStart(node, keys).value().stream())
-                .filter(file -> file.settings().containsKey(MigrationSettings.FLAG))
-                .anyMatch(this::changesAccessIn);
+                .flatMap(node -> lifecycle.nextStart(node, withFlag).value().stream())
+                .filter(file -> file.settings().containsKey(MigrationSettings.FLAG));
     }
 
     private boolean changesAccessIn(NextStart file) {
@@ -121,7 +155,10 @@ final class CorrectedMigration {
                 .orElseGet(() -> journal.runValue(DIGEST));
     }
 
-    /** Leaves out the values of secrets. No check judges them, and a fast digest would let a reader of the journal guess them. */
+    /**
+     * Leaves out the values of secrets. No check judges them, and a fast digest would let a reader of the journal guess them. It also
+     * leaves out whether the listener is declared, because that changes no setting.
+     */
     private String digest() {
         MigrationRequest request = plan.request();
         String settings = String.join(

@@ -91,9 +91,9 @@ public final class ZooKeeperMigration {
      * Observes the cluster, and plans the migration that you requested from {@code Upgrades.migration}. Changes nothing.
      *
      * <p>The check {@code ANONYMOUS_ACCESS} fails if a broker listener needs no login, and the controllers would give {@code
-     * User:ANONYMOUS} more than the brokers do. It only warns once the controllers run. It also only warns if the brokers' {@code
-     * super.users} cannot be read and they replicate without a login, because {@code User:ANONYMOUS} is then probably their super user
-     * already.
+     * User:ANONYMOUS} more than the brokers do, or might because the brokers' {@code super.users} cannot be read. If clients must log in,
+     * it also blocks the plan until the request declares the controllers' listener, and no override replaces that. It blocks no plan once
+     * the controllers run.
      *
      * <p>If the brokers accept SCRAM, the plan gives the controllers {@code metadata.log.max.snapshot.interval.ms=60000} until the
      * finalization, unless the request has its own value. From a minute after the copy of the metadata, the deletion of a user then
@@ -113,7 +113,8 @@ public final class ZooKeeperMigration {
      * the controllers from the brokers' current settings.
      *
      * <p>A plan that continues an unfinished run may fail its checks, unless it changes the run's settings. It must then pass the checks of
-     * settings and {@code ANONYMOUS_ACCESS}, the latter even if the controllers already run.
+     * settings and {@code ANONYMOUS_ACCESS}, the latter even if the controllers already run. It need not declare a PLAINTEXT listener
+     * that a controller's file or a migrating broker already has.
      *
      * <p>With {@code awaitApproval()}, the run also waits for an approval before the restart that starts the copy of the metadata.
      *

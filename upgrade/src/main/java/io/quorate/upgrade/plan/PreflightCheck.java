@@ -80,8 +80,8 @@ public enum PreflightCheck {
     NEXT_START,
     /**
      * The controllers of a migration from ZooKeeper give clients without a login no more rights than the brokers do. This check is reported
-     * only if it finds a risk, and fails only before the controllers run. It also warns of a controller listener that needs no login
-     * although every broker listener does.
+     * only if it finds a risk, and fails only before the controllers run. If clients must log in, the request must declare the
+     * controllers' listener, which no override replaces. A declared one that needs no login gets a warning if every broker listener does.
      */
     ANONYMOUS_ACCESS,
     /**

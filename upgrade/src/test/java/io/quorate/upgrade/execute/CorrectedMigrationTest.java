@@ -15,6 +15,8 @@ import io.quorate.upgrade.journal.UpgradeJournal;
 import io.quorate.upgrade.journal.UpgradeRecord;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.migration.plan.MigrationRequest;
+import io.quorate.upgrade.migration.plan.MigrationSurvey;
+import io.quorate.upgrade.migration.plan.NodeSettings;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import java.time.Duration;
@@ -106,6 +108,48 @@ class CorrectedMigrationTest {
                 .hasMessageContaining("User:ANONYMOUS is a super user");
 
         assertThat(operator.resume(plan(request())).outcome()).isEqualTo(Outcome.ROLLED);
+    }
+
+    @Test
+    void unreadableSuperUsersRefuseAStartButNoCorrectionOfAnotherSetting() {
+        assertThatThrownBy(() -> operator.run(planWithUnreadableSuperUsers(withAnonymous()), Mode.ROLL))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining("super.users could not be read");
+        crashFirstStart(withAnonymous().override(PreflightCheck.ANONYMOUS_ACCESS, "the brokers list it"));
+
+        MigrationPlan corrected =
+                planWithUnreadableSuperUsers(withAnonymous().controllerSetting("num.io.threads", "4"));
+
+        assertThat(operator.resume(corrected).outcome()).isEqualTo(Outcome.ROLLED);
+    }
+
+    @Test
+    void unreadableSuperUsersRefuseACorrectionThatAddsTheAnonymousSuperUser() {
+        crashFirstStart(request());
+
+        assertThatThrownBy(() -> operator.resume(planWithUnreadableSuperUsers(withAnonymous())))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining("super.users could not be read");
+
+        MigrationRequest.Builder accepted =
+                withAnonymous().override(PreflightCheck.ANONYMOUS_ACCESS, "the brokers list it");
+        assertThat(operator.resume(planWithUnreadableSuperUsers(accepted)).outcome())
+                .isEqualTo(Outcome.ROLLED);
+    }
+
+    /** The brokers also replicate without a login here, so their hidden list probably has the anonymous user. */
+    private MigrationPlan planWithUnreadableSuperUsers(MigrationRequest.Builder request) {
+        MigrationSurvey seen = plan(request).survey();
+        Map<Integer, NodeSettings> settings = new TreeMap<>();
+        seen.settings().forEach((node, broker) -> {
+            Map<String, String> values = new TreeMap<>(broker.values());
+            values.remove("super.users");
+            values.put("inter.broker.listener.name", "OPEN");
+            settings.put(node, new NodeSettings(values, broker.inFile()));
+        });
+        return MigrationPlan.of(
+                new MigrationSurvey(seen.cluster(), seen.signs(), settings, seen.obstacle(), seen.note()),
+                request.build());
     }
 
     @Test

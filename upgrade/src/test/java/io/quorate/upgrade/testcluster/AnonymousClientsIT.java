@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
+import io.quorate.cluster.Endpoint;
 import io.quorate.testkit.cluster.Layout;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.cluster.Timeouts;
@@ -30,6 +31,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -55,16 +57,18 @@ class AnonymousClientsIT {
                         .startTimeout(LIMIT)
                         .start();
                 Quorate quorate = Quorate.connect(cluster.clientConfig())) {
+            TestClusterLifecycle nodes = new TestClusterLifecycle(cluster);
+            ZooKeeperMigration migration = new TestClusterMigration(cluster, nodes, 1)
+                    .using(Upgrades.of(quorate, nodes, new MemoryUpgradeJournal())
+                            .canarySoak(Duration.ZERO));
+            assertRemoteControllersNeedADeclaredListener(migration.plan());
+
             String openAddresses = addPlaintextListener(cluster, 1) + "," + addPlaintextListener(cluster, 2);
             cluster.admin()
                     .createTopics(List.of(new NewTopic("orders", 2, (short) 2)))
                     .all()
                     .get();
             assertCannotCreateAcls(openAddresses);
-            TestClusterLifecycle nodes = new TestClusterLifecycle(cluster);
-            ZooKeeperMigration migration = new TestClusterMigration(cluster, nodes, 1)
-                    .using(Upgrades.of(quorate, nodes, new MemoryUpgradeJournal())
-                            .canarySoak(Duration.ZERO));
             MigrationPlan withLogin = migration.plan();
 
             assertThat(withoutLogin(withLogin).preflight().blocking())
@@ -77,7 +81,38 @@ class AnonymousClientsIT {
 
             migration.start(withLogin).await(LIMIT).requireSuccess();
             assertCannotCreateAcls(openAddresses);
+            assertRejectsAnUnknownUser(
+                    withLogin.request().controllers().values().iterator().next());
             cluster.admin().createAcls(ACLS).all().get();
+        }
+    }
+
+    /** A listener on loopback is harmless, so the survey is planned again for a host name. That sends no request. */
+    private static void assertRemoteControllersNeedADeclaredListener(MigrationPlan local) {
+        MigrationRequest.Builder request = MigrationRequest.to(Map.of(101, new Endpoint("controller.invalid", 9093)));
+        local.request().controllerSettings().forEach(request::controllerSetting);
+        // The testkit has prepared the brokers for controllers with a login, which those of a real cluster are not.
+        request.controllerSetting("listener.security.protocol.map", "CONTROLLER:PLAINTEXT");
+        assertThat(MigrationPlan.of(local.survey(), request.build()).preflight().blocking())
+                .extracting(PreflightFinding::check)
+                .contains(PreflightCheck.ANONYMOUS_ACCESS);
+
+        request.listener("CONTROLLER", "PLAINTEXT");
+        assertThat(MigrationPlan.of(local.survey(), request.build()).preflight().blocking())
+                .extracting(PreflightFinding::check)
+                .doesNotContain(PreflightCheck.ANONYMOUS_ACCESS);
+    }
+
+    private static void assertRejectsAnUnknownUser(Endpoint controller) {
+        try (Admin stranger = Admin.create(
+                Map.of(
+                        "bootstrap.controllers", controller.toString(),
+                        "security.protocol", "SASL_PLAINTEXT",
+                        "sasl.mechanism", "PLAIN",
+                        "sasl.jaas.config",
+                                "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"nobody\" password=\"none\";"))) {
+            assertThatThrownBy(() -> stranger.createAcls(ACLS).all().get())
+                    .hasCauseInstanceOf(SaslAuthenticationException.class);
         }
     }
 

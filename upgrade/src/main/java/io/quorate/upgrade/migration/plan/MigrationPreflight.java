@@ -9,6 +9,7 @@ import io.quorate.internal.text.Text;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.migration.plan.internal.AnonymousAccessCheck;
+import io.quorate.upgrade.migration.plan.internal.DefaultListenerCheck;
 import io.quorate.upgrade.migration.state.BrokerMode;
 import io.quorate.upgrade.migration.state.MigrationPhase;
 import io.quorate.upgrade.migration.state.ZooKeeperTexts;
@@ -40,8 +41,8 @@ import java.util.stream.Stream;
  * Runs the preflight checks of a {@link MigrationPlan}: those of a restart of every broker, and those of the migration itself. The checks
  * of what the metadata copy needs are skipped once the copy is known to be done.
  *
- * <p>A check that an earlier release did not make must go through {@link #addFailedUnlessBegun}, so that it never blocks a migration which
- * that release has begun.
+ * <p>A check that an earlier release did not make may fail only before the controllers run, as with {@link #addFailedUnlessBegun}, so
+ * that it never blocks a migration which that release has begun.
  */
 final class MigrationPreflight {
     static final ReleaseLine BRIDGE = new ReleaseLine(3, 9);
@@ -77,9 +78,7 @@ final class MigrationPreflight {
         checks.addMigrationStateFindings();
         ScramDeletionBug.warning(survey.settings()).ifPresent(checks.findings::add);
         checks.addListenerFindings();
-        new AnonymousAccessCheck(survey.settings(), request, survey.signs().phase())
-                .finding()
-                .ifPresent(checks.findings::add);
+        checks.addAnonymousAccessFindings();
         if (checks.isBeforeCopy()) {
             checks.addBrokerFindings();
             checks.addControllerFindings();
@@ -242,6 +241,18 @@ final class MigrationPreflight {
                     "Give the controllers' listener a name that no broker uses, with"
                             + " MigrationRequest.Builder.listener. If the migration has begun, roll it back first.");
         }
+    }
+
+    private void addAnonymousAccessFindings() {
+        Optional<PreflightFinding> undeclared = isBeforeControllers()
+                ? new DefaultListenerCheck(survey.settings(), request).finding()
+                : Optional.empty();
+        undeclared.ifPresent(findings::add);
+        // Before the controllers run, the only warning is about the same port, and would repeat the refusal.
+        new AnonymousAccessCheck(survey.settings(), request, survey.signs().phase())
+                .finding()
+                .filter(finding -> undeclared.isEmpty() || finding.severity() != Severity.WARNING)
+                .ifPresent(findings::add);
     }
 
     private void addBrokerFindings() {

@@ -18,6 +18,7 @@ public final class MigrationRequest {
     private final Map<Integer, Endpoint> controllers;
     private final String listener;
     private final String protocol;
+    private final boolean isListenerDeclared;
     private final Map<String, String> controllerSettings;
     private final Map<String, String> brokerSettings;
     private final RestartPolicy policy;
@@ -27,6 +28,7 @@ public final class MigrationRequest {
         this.controllers = Map.copyOf(builder.controllers);
         this.listener = builder.listener;
         this.protocol = builder.protocol;
+        this.isListenerDeclared = builder.isListenerDeclared;
         this.controllerSettings = Map.copyOf(builder.controllerSettings);
         this.brokerSettings = Map.copyOf(builder.brokerSettings);
         this.policy = builder.policy;
@@ -66,6 +68,11 @@ public final class MigrationRequest {
         return protocol;
     }
 
+    /** {@return whether the controllers' listener was set with {@link Builder#listener}, even if to the default values} */
+    public boolean isListenerDeclared() {
+        return isListenerDeclared;
+    }
+
     /** {@return the settings for every controller, in addition to those that the migration itself needs} The map includes secrets. */
     public Map<String, String> controllerSettings() {
         return controllerSettings;
@@ -102,7 +109,15 @@ public final class MigrationRequest {
     }
 
     private List<?> values() {
-        return List.of(controllers, listener, protocol, controllerSettings, brokerSettings, policy, overrides);
+        return List.of(
+                controllers,
+                listener,
+                protocol,
+                isListenerDeclared,
+                controllerSettings,
+                brokerSettings,
+                policy,
+                overrides);
     }
 
     /** Builds a {@link MigrationRequest}. Not thread-safe. */
@@ -110,6 +125,7 @@ public final class MigrationRequest {
         private final Map<Integer, Endpoint> controllers;
         private String listener = "CONTROLLER";
         private String protocol = "PLAINTEXT";
+        private boolean isListenerDeclared;
         private final Map<String, String> controllerSettings = new TreeMap<>();
         private final Map<String, String> brokerSettings = new TreeMap<>();
         private RestartPolicy policy = RestartPolicy.DEFAULT;
@@ -124,7 +140,9 @@ public final class MigrationRequest {
         }
 
         /**
-         * Sets the controllers' listener. By default, the listener is named {@code CONTROLLER} and uses {@code PLAINTEXT}.
+         * Sets the controllers' listener. By default, the listener is named {@code CONTROLLER} and uses {@code PLAINTEXT}. That would
+         * bypass the brokers' login, so if clients must log in, the plan is blocked until you call this method. Declare {@code PLAINTEXT}
+         * only if a firewall lets nobody but the cluster's nodes reach that port.
          *
          * @param name a name that no broker uses for a listener; it is converted to upper case, as Kafka requires
          * @param securityProtocol the listener's security protocol, for example {@code SASL_SSL}
@@ -133,6 +151,7 @@ public final class MigrationRequest {
         public Builder listener(String name, String securityProtocol) {
             this.listener = Objects.requireNonNull(name, "name").toUpperCase(Locale.ROOT);
             this.protocol = Objects.requireNonNull(securityProtocol, "securityProtocol");
+            this.isListenerDeclared = true;
             return this;
         }
 

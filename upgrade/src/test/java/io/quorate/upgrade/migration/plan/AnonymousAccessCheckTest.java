@@ -44,7 +44,8 @@ class AnonymousAccessCheckTest {
             super.users=User:ANONYMOUS                          | ''                     | PLAINTEXT | none
             super.users=?                                       | ''                     | PLAINTEXT | FAILED
             inter.broker.listener.name=OPEN                     | ''                     | PLAINTEXT | FAILED
-            inter.broker.listener.name=OPEN & super.users=?     | ''                     | PLAINTEXT | WARNING
+            inter.broker.listener.name=OPEN & super.users=?     | ''                     | PLAINTEXT | FAILED
+            inter.broker.listener.name=OPEN & super.users=?     | super.users=User:node  | SASL_SSL  | none
             inter.broker.listener.name=OPEN & super.users=? & allow.everyone.if.no.acl.found=? | '' | PLAINTEXT | FAILED
             listeners=LOGIN://:1,TLS://:2                       | ''                     | PLAINTEXT | FAILED
             listeners=LOGIN://:1,TLS://:2 & ssl.client.auth=required | ''                | PLAINTEXT | WARNING
@@ -75,6 +76,19 @@ class AnonymousAccessCheckTest {
         assertThat(finding.describe()).contains("anonymous-access FAILED", "broker listener OPEN", "Require a login");
 
         request.override(PreflightCheck.ANONYMOUS_ACCESS, "only nodes reach that port");
+        assertThat(findingIn(MigrationPhase.ZOOKEEPER).orElseThrow().blocks()).isFalse();
+    }
+
+    @Test
+    void unreadableSuperUsersFailUntilTheOperatorHasLookedAtThem() {
+        file.putAll(Map.of("inter.broker.listener.name", "OPEN", "super.users", UNREADABLE));
+        PreflightFinding finding = findingIn(MigrationPhase.ZOOKEEPER).orElseThrow();
+        assertThat(finding.blocks()).isTrue();
+        assertThat(finding.describe()).contains("super.users could not be read", "override this check");
+        assertThat(findingIn(MigrationPhase.CONTROLLERS_UP).orElseThrow().blocks())
+                .isFalse();
+
+        request.override(PreflightCheck.ANONYMOUS_ACCESS, "every broker lists it");
         assertThat(findingIn(MigrationPhase.ZOOKEEPER).orElseThrow().blocks()).isFalse();
     }
 

@@ -39,6 +39,8 @@ public final class AnonymousAccessCheck {
                     + ". A firewall at the controllers does not help, because brokers forward the requests. See "
                     + GUIDE
                     + ".";
+    private static final String REMEDY_IF_UNREADABLE = "Look at super.users in each broker's file. If all of them list "
+            + ANONYMOUS + ", nobody gains rights, so override this check. Otherwise, do the following. ";
     private static final String REMEDY_AFTER_START =
             "Keep untrusted clients away from the broker listeners without a login, and review your ACLs. Do not just remove "
                     + ANONYMOUS + " from running controllers, because the nodes may depend on it: follow " + GUIDE
@@ -63,18 +65,25 @@ public final class AnonymousAccessCheck {
         return gainOfAnonymousClients().or(this::openControllerListener);
     }
 
+    /** Whether the finding rests only on {@code super.users} that cannot be read, and that probably list {@code User:ANONYMOUS}. */
+    public boolean isGainDoubtful() {
+        List<NodeSettings> gaining = brokersWhoseClientsGain();
+        return !gaining.isEmpty() && gaining.stream().allMatch(this::isAnonymousProbablySuperUser);
+    }
+
+    private List<NodeSettings> brokersWhoseClientsGain() {
+        return brokers.stream()
+                .filter(broker -> !listenersWithoutLogin(broker).isEmpty()
+                        && causeOfGain(broker).isPresent())
+                .toList();
+    }
+
     private Optional<PreflightFinding> gainOfAnonymousClients() {
         Set<String> listeners = new TreeSet<>();
         Set<String> causes = new TreeSet<>();
-        boolean isGainLikely = false;
-        for (NodeSettings broker : brokers) {
-            List<String> withoutLogin = OpenControllerListeners.brokerListenersWithoutLogin(broker.values());
-            Optional<String> cause = causeOfGain(broker);
-            if (!withoutLogin.isEmpty() && cause.isPresent()) {
-                listeners.addAll(withoutLogin);
-                causes.add(cause.get());
-                isGainLikely |= !isAnonymousProbablySuperUser(broker, withoutLogin);
-            }
+        for (NodeSettings broker : brokersWhoseClientsGain()) {
+            listeners.addAll(listenersWithoutLogin(broker));
+            causeOfGain(broker).ifPresent(causes::add);
         }
         if (causes.isEmpty()) {
             return Optional.empty();
@@ -88,15 +97,12 @@ public final class AnonymousAccessCheck {
             return Optional.of(warning(saw, REMEDY_AFTER_START));
         }
         // Controllers that run cannot get a login by a restart, so only this first phase has a simple way forward.
-        return Optional.of(
-                isGainLikely
-                        ? new PreflightFinding(
-                                PreflightCheck.ANONYMOUS_ACCESS,
-                                Severity.FAILED,
-                                Observation.plain(saw),
-                                REMEDY_BEFORE_START,
-                                Optional.ofNullable(request.overrides().get(PreflightCheck.ANONYMOUS_ACCESS)))
-                        : warning(saw, REMEDY_BEFORE_START));
+        return Optional.of(new PreflightFinding(
+                PreflightCheck.ANONYMOUS_ACCESS,
+                Severity.FAILED,
+                Observation.plain(saw),
+                isGainDoubtful() ? REMEDY_IF_UNREADABLE + REMEDY_BEFORE_START : REMEDY_BEFORE_START,
+                Optional.ofNullable(request.overrides().get(PreflightCheck.ANONYMOUS_ACCESS))));
     }
 
     /** Describes why the controllers would give {@code User:ANONYMOUS} more than this broker does; empty if they would not. */
@@ -134,11 +140,11 @@ public final class AnonymousAccessCheck {
      * Brokers that replicate without a login need rights for {@code User:ANONYMOUS}. Unless they allow everyone, the usual source of those
      * is their {@code super.users}.
      */
-    private boolean isAnonymousProbablySuperUser(NodeSettings broker, List<String> listenersWithoutLogin) {
+    private boolean isAnonymousProbablySuperUser(NodeSettings broker) {
         return isUnreadable(broker, SUPER_USERS)
                 && !broker.inFile().contains(ALLOW_EVERYONE)
-                && listenersWithoutLogin.contains(
-                        controllerValue("inter.broker.listener.name").toUpperCase(Locale.ROOT));
+                && listenersWithoutLogin(broker)
+                        .contains(controllerValue("inter.broker.listener.name").toUpperCase(Locale.ROOT));
     }
 
     private Optional<PreflightFinding> openControllerListener() {
@@ -157,6 +163,10 @@ public final class AnonymousAccessCheck {
 
     private String controllerValue(String key) {
         return controller.getOrDefault(key, "").strip();
+    }
+
+    private static List<String> listenersWithoutLogin(NodeSettings broker) {
+        return OpenControllerListeners.brokerListenersWithoutLogin(broker.values());
     }
 
     private static boolean isUnreadable(NodeSettings broker, String key) {
