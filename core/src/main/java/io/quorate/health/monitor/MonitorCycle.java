@@ -304,10 +304,10 @@ final class MonitorCycle {
         lastFailureGap = source.addDiagnosis(gap);
         settingsRejected = source.failedBecauseOfSettings();
         // A permission other than EVERYTHING means that several polls have already failed, so the client may be
-        // holding on to addresses that are gone. Replace it, unless its login failed and it renews its token by
+        // holding on to addresses that are gone. Replace it, unless its login failed and it retries the login by
         // itself.
         if (permission != PollCircuitBreaker.Permission.EVERYTHING
-                && !(FailedLogins.isFailedLogin(gap) && source.clientRenewsItsToken())) {
+                && !(FailedLogins.isFailedLogin(gap) && source.clientRetriesItsLogin())) {
             source.discardClients();
             newClients++;
         }

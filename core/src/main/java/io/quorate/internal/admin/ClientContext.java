@@ -2,6 +2,7 @@
 package io.quorate.internal.admin;
 
 import io.quorate.cluster.Endpoint;
+import io.quorate.time.Time;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
  * What all Kafka clients that are created from the same settings share: the class loader to create them with, the {@link Diagnoser} that
- * explains their failures, and the bootstrap addresses to leave out. Thread-safe.
+ * explains their failures, their {@link LoginBackoff}, and the bootstrap addresses to leave out. Thread-safe.
  *
  * <p>An entry point such as {@code Quorate.connect} adds the context to the settings as an entry, because settings pass through public
  * methods as a map. {@link KafkaClients} removes the entry before it creates a client. Without a context, a failure to connect stays a
@@ -32,6 +33,8 @@ public final class ClientContext {
     public static final Duration DIAGNOSIS_WAIT = Duration.ofSeconds(5);
 
     private static final String SETTINGS_KEY = ClientContext.class.getName();
+
+    final LoginBackoff loginBackoff = new LoginBackoff(Time.system());
 
     private final ClassLoader loader = usableLoader();
     private final Set<Endpoint> avoidedAddresses = ConcurrentHashMap.newKeySet();
@@ -117,7 +120,7 @@ public final class ClientContext {
     /**
      * Adds the diagnosis to the message of an error that means that no broker was reached, such as a timeout or a failed login. It waits up
      * to five seconds for the diagnosis, and keeps the error's type and cause. Any other error is returned as it is, and so is one that
-     * already has a diagnosis.
+     * already has a diagnosis. A rejected login that the diagnosis finds at every bootstrap server begins the {@link LoginBackoff}.
      */
     public KafkaException explain(KafkaException error) {
         return explain(error, DIAGNOSIS_WAIT);
@@ -134,11 +137,18 @@ public final class ClientContext {
         if (!reachedNoBroker || DiagnosisMark.find(error).isPresent()) {
             return error;
         }
-        return diagnoser
-                .diagnose(DIAGNOSIS_MAX_AGE, wait)
-                .map(fault ->
-                        DiagnosisMark.addTo(withMessage(error, fault.diagnosis().addTo(message)), fault.diagnosis()))
-                .orElse(error);
+        Diagnoser.Fault fault = diagnoser.diagnose(DIAGNOSIS_MAX_AGE, wait).orElse(null);
+        if (fault == null) {
+            return error;
+        }
+        Supplier<KafkaException> explained =
+                () -> DiagnosisMark.addTo(withMessage(error, fault.diagnosis().addTo(message)), fault.diagnosis());
+        if (error instanceof SaslAuthenticationException
+                && fault.definite()
+                && fault.error().apply(message) instanceof SaslAuthenticationException) {
+            loginBackoff.begin(explained);
+        }
+        return explained.get();
     }
 
     private static KafkaException withMessage(KafkaException error, String message) {

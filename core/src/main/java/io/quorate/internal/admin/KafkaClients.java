@@ -9,9 +9,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ForwardingAdmin;
@@ -71,12 +76,56 @@ public final class KafkaClients {
     public static Admin createAdmin(String purpose, Map<String, ?> settings) {
         ClientContext context = ClientContext.of(settings);
         Map<String, Object> given = context.addTo(withoutApplicationKeys(settings));
-        return new AdminConnection(context, () -> resolveAndCheck(given), new ProvidedAddresses(given), overrides -> {
-                    Map<String, Object> clientSettings = new HashMap<>(given);
-                    clientSettings.putAll(overrides);
-                    return create(purpose, clientSettings, AppInfoGuardedAdmin::new);
-                })
+        return new AdminConnection(
+                        context,
+                        () -> resolveAndCheck(given),
+                        new ProvidedAddresses(given),
+                        adminFactory(purpose, given))
                 .asAdmin();
+    }
+
+    private static Function<Map<String, Object>, Admin> adminFactory(String purpose, Map<String, Object> given) {
+        return overrides -> {
+            Map<String, Object> clientSettings = new HashMap<>(given);
+            clientSettings.putAll(overrides);
+            return create(purpose, clientSettings, AppInfoGuardedAdmin::new);
+        };
+    }
+
+    /**
+     * Throws the rejected login while a {@link LoginBackoff} forbids new clients with these settings. It is for code that creates a
+     * producer or consumer again and again, and may take up to five seconds for a test login.
+     */
+    public static void requireNoLoginBackoff(Map<String, ?> settings) {
+        LoginBackoff backoff = ClientContext.of(settings).loginBackoff;
+        if (backoff.isRunning()) {
+            Map<String, Object> given = ClientSettings.of(settings).forAdmin(TestLogins.TIMEOUT);
+            TestLogins.rejectionOfNewClient(
+                            backoff, () -> resolveAndCheck(given), adminFactory("login", given), TestLogins.TIMEOUT)
+                    .ifPresent(rejection -> {
+                        throw rejection;
+                    });
+        }
+    }
+
+    /**
+     * Sends a record and waits for its acknowledgement, but only until the producer has failed two logins. It would otherwise repeat them
+     * for its whole delivery timeout. The caller must then close the producer, which still holds the record.
+     */
+    public static <T> RecordMetadata sendUnlessLoginFails(Producer<T, T> producer, ProducerRecord<T, T> record)
+            throws ExecutionException, InterruptedException {
+        LongSupplier failedLogins = WatchedAdmin.failedLogins(producer.metrics());
+        long failedBefore = failedLogins.getAsLong();
+        Future<RecordMetadata> sent = producer.send(record);
+        while (true) {
+            try {
+                return sent.get(WatchedAdmin.FAILED_LOGIN_POLL_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException _) {
+                if (failedLogins.getAsLong() - failedBefore >= WatchedAdmin.FAILED_LOGINS_UNTIL_GIVING_UP) {
+                    throw WatchedAdmin.rejectedLogin();
+                }
+            }
+        }
     }
 
     public static <T> Consumer<T, T> createConsumer(String purpose, Map<String, ?> settings, Deserializer<T> format) {

@@ -97,6 +97,14 @@ public final class PollingAdmin {
                         .isPresent();
     }
 
+    /** Whether there is a client in a {@link LoginBackoff}, which a new client would know nothing of. */
+    public boolean isInLoginBackoff() {
+        return admin != null
+                && AdminConnection.of(admin)
+                        .filter(connection -> connection.context.loginBackoff.isRunning())
+                        .isPresent();
+    }
+
     /** Closes the client. The next use creates another, which looks up the addresses again. */
     public void close(Duration atMost) {
         Admin current = admin;

@@ -397,8 +397,10 @@ public final class Replies<K, V> {
             try {
                 value = future.isDone() ? future.get() : awaitValue(future);
             } catch (ExecutionException e) {
+                KafkaException error =
+                        e.getCause() instanceof KafkaException cause ? cause : new KafkaException(e.getCause());
                 failure = call.explainError(
-                        key, e.getCause() instanceof KafkaException cause ? cause : new KafkaException(e.getCause()));
+                        key, connection.map(own -> own.causeOfFailedCall(error)).orElse(error));
             } catch (java.util.concurrent.TimeoutException e) {
                 waitHasRunOut = true;
                 failure = overallDeadline.hasPassed()

@@ -19,7 +19,8 @@
  *   <li><b>Marked as down.</b> {@link WatchedAdmin} polls the client's metrics every 150 ms. It marks a client without an open socket as
  *       down in three cases: its attempts to connect have failed in three polls; a login has failed since the library's last successful
  *       call, and the client is idle (see 5) and uses no OAuth token; or a login has failed, a config provider has a new value, and no
- *       earlier client is still open.
+ *       earlier client is still open. A client whose password has worked is also marked as down, and closed at once, when two logins
+ *       have failed and it has no session left. That fails the library's pending calls, but waits for those of the application.
  *   <li><b>Kept.</b> Every other client stays: one with an open socket, however slow or frozen its broker is, and a busy or OAuth client
  *       whose login fails with unchanged settings. A client that does not rebootstrap (kafka-clients before 4.0, or
  *       {@code metadata.recovery.strategy=none}) is not polled, so an outage does not replace it.
@@ -31,14 +32,17 @@
  *       replacing. A direct call of the application gets a new client after one check of up to 2 s, unless every address speaks another
  *       protocol. Each new client asks the config providers again, and the checks follow their addresses
  *       ({@link ProvidedAddresses}).
+ *   <li><b>Backed off.</b> Once every bootstrap server rejects a password that has worked, the {@link LoginBackoff} of the
+ *       {@link ClientContext} fails the library's calls instead of replacing the client, until one of its rare {@link TestLogins} is not
+ *       rejected. Claims ask it too before they create a producer or consumer.
  *   <li><b>Pinned.</b> While a run holds a {@link ClusterPin}, {@link ClusterIdGuard} fails the library's requests to another cluster, and
  *       marks that client as down. A new client, and a write after a lost connection, first wait for the cluster's id. A
  *       producer closes itself at another cluster ({@link PinningSerializer}).
  *   <li><b>Closed for good.</b> The owner closes the proxy, and {@link AdminConnection} closes all its clients.
  * </ol>
  *
- * <p>A connection also has temporary clients: that of {@link ProbeClient} for one ZooKeeper probe, and one for each test login of
- * {@link AdminClients}. Above a connection, {@link PollingAdmin} closes the whole connection of a monitor or broker probe when a poll has
+ * <p>A connection also has temporary clients: that of {@link ProbeClient} for one ZooKeeper probe, and one for each of the
+ * {@link TestLogins}. Above a connection, {@link PollingAdmin} closes the whole connection of a monitor or broker probe when a poll has
  * failed, the client has no open socket and every bootstrap address refuses. It opens a new one at the first poll at which an address no
  * longer refuses.
  *
@@ -113,6 +117,8 @@
  * <ul>
  *   <li>A wrong password costs at most twice the failed logins of a plain {@code Admin}, clients do not pile up, and a rotated password
  *       arrives: {@code BesideAPlainAdminIT.aWrongPasswordFailsAtMostTwiceAsOftenAndItsRotationArrives} (full).
+ *   <li>A password that stops working costs a move, a restart or a monitor only a few failed logins after the first seconds, and they go on when
+ *       it works again: {@code RotatedPasswordIT} (full), {@code LoginBackoffTest}.
  *   <li>A silent token endpoint blocks no call, no cancellation and no other client of the JVM:
  *       {@code BesideAPlainAdminIT.aSilentTokenEndpointBlocksNoCallNoCancelAndNoOtherClient} (full).
  *   <li>A slow broker is not taken for a dead one: {@code BesideAPlainAdminIT.aSlowBrokerLeavesTheApplicationReady} and

@@ -138,6 +138,8 @@ public final class ClaimLog implements AutoCloseable {
      * a failed renewal, because the consumer leaves a frozen broker sooner than a producer does.
      */
     synchronized void refreshOnlineBrokers() {
+        // A consumer that is still open would log in too.
+        KafkaClients.requireNoLoginBackoff(settings);
         catchUp(0);
         preferBrokers(getOrCreateConsumer().partitionsFor(partition.topic(), callTimeout).stream()
                 .flatMap(info -> Arrays.stream(info.inSyncReplicas()))
@@ -247,6 +249,7 @@ public final class ClaimLog implements AutoCloseable {
      * frozen leader early enough to try the new one before the claim expires.
      */
     Producer<String, String> newProducer(Duration expiry) {
+        KafkaClients.requireNoLoginBackoff(settings);
         Duration requestTimeout = Collections.min(List.of(callTimeout, expiry.dividedBy(6)));
         Map<String, Object> config = ClientSettings.of(CompactedTopic.withBootstrapServers(onlineBrokers, settings))
                 .forSingleRecordProducer(callTimeout, requestTimeout);
@@ -258,8 +261,7 @@ public final class ClaimLog implements AutoCloseable {
     /** Appends a record, and waits for its acknowledgement. A null value is a tombstone, which removes the key. */
     RecordMetadata sendAndWait(Producer<String, String> producer, String key, @Nullable String value) {
         try {
-            return producer.send(new ProducerRecord<>(partition.topic(), 0, key, value))
-                    .get();
+            return KafkaClients.sendUnlessLoginFails(producer, new ProducerRecord<>(partition.topic(), 0, key, value));
         } catch (ExecutionException e) {
             throw e.getCause() instanceof KafkaException known ? known : new KafkaException(e.getCause());
         } catch (InterruptedException | InterruptException _) {
@@ -381,6 +383,7 @@ public final class ClaimLog implements AutoCloseable {
         }
         Consumer<String, String> reader = consumer;
         if (reader == null) {
+            KafkaClients.requireNoLoginBackoff(settings);
             // Claims are never part of a transaction. They are read uncommitted, so that a journal's open transaction
             // in the same partition does not hold them back.
             Map<String, Object> config = ClientSettings.of(CompactedTopic.withBootstrapServers(nextBootstrap, settings))
