@@ -53,6 +53,10 @@ class GeneratedSecretsTest {
             sasl.jaas.config | Login required clientId="app" clientSecret='hunter2';
             sasl.jaas.config | Login required oauth.refresh.token="hunter2";
             sasl.jaas.config | Login required password "hunter2";
+            sasl.jaas.config | Login required user_müller="hunter2";
+            sasl.jaas.config | Login required user_host$="hunter2";
+            sasl.jaas.config | Login required "user_app@example.com"="hunter2";
+            sasl.jaas.config | Login required "user_first last"="hunter2";
             sasl.jaas.config | hunter2
             config.providers.vault.param.token | hunter2
             """)
@@ -84,6 +88,7 @@ class GeneratedSecretsTest {
             sasl.jaas.config | software.amazon.msk.auth.iam.IAMLoginModule required awsProfileName="mirror" ;
             sasl.jaas.config | Login required oauth.token.endpoint.uri="https://login.invalid/token" passwordFile="/s/p";
             listener.name.client.plain.sasl.jaas.config | Login required username="app" password="${dir:/s:a}" user_app="${dir:/s:a}";
+            listener.name.client.plain.sasl.jaas.config | Login required "user_app@example.com"="${dir:/s:a}" user_müller="${dir:/s:m}";
             config.providers.secrets.param.allowed.paths | /etc/secrets
             config.providers.aws.param.secret.prefix | kafka/
             """)

@@ -10,16 +10,19 @@ import java.util.regex.Pattern;
  * and of MirrorMaker's file refuse such a setting, because generated files are meant for version control and ConfigMaps.
  */
 public final class LiteralSecrets {
+    /** Matches the name of a user. A JAAS config must put an option in quotes if it has a name such as {@code app@example.com}. */
+    private static final String USER_NAME = "[\\p{L}\\w.@$+-]{1,200}+";
+
     /** Matches the end of a name whose value is a secret. In a JAAS config, {@code user_NAME} has the password of that user. */
     private static final String SECRET_NAME = "(?:pass?w(?:or)?d|pwd|passphrase|secret|token"
-            + "|(?:account|access|api|secret|private|keystore|master)[._-]?key|(?<![\\w.-])user_[\\w.@-]{1,200}+)";
+            + "|(?:account|access|api|secret|private|keystore|master)[._-]?key|(?<![\\w.-])user_" + USER_NAME + ")";
 
     private static final String OPTION_VALUE = "\"(?:[^\"\\\\]++|\\\\.)*+\"|'[^']*+'|[^\\s;]++";
 
     /** Each of these three patterns matches a secret inside a longer text. The secret is its only group. */
     static final List<Pattern> EMBEDDED = List.of(
             Pattern.compile("(?s)(-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----.*?(?:-----END [A-Z ]*-----|\\z))"),
-            Pattern.compile("(?i)" + SECRET_NAME + "\\s*+=\\s*+(" + OPTION_VALUE + ")"),
+            Pattern.compile("(?i)" + SECRET_NAME + "[\"']?+\\s*+=\\s*+(" + OPTION_VALUE + ")"),
             Pattern.compile("://[^/\\s:@]*+:([^/\\s]+)@"));
 
     /** A shell's {@code ${NAME:-default}} is no reference, because the default is written out. */
@@ -33,8 +36,9 @@ public final class LiteralSecrets {
     private static final Pattern LISTENER_PREFIX = Pattern.compile("^listener\\.name\\.[^.]+\\.");
 
     /** Matches each part of a well-formed JAAS config: an option, a login module with its flag, a reference, or a separator. */
-    private static final Pattern JAAS_PART = Pattern.compile("(?i)[^\\s=;\"']++\\s*+=\\s*+(?:" + OPTION_VALUE + ")"
-            + "|[^\\s=;\"']++\\s++(?:required|requisite|sufficient|optional)\\b|\\$\\{}|[\\s;]");
+    private static final Pattern JAAS_PART =
+            Pattern.compile("(?i)(?:[^\\s=;\"']++|[\"']user_" + USER_NAME + "[\"'])\\s*+=\\s*+(?:" + OPTION_VALUE + ")"
+                    + "|[^\\s=;\"']++\\s++(?:required|requisite|sufficient|optional)\\b|\\$\\{}|[\\s;]");
 
     private LiteralSecrets() {}
 
