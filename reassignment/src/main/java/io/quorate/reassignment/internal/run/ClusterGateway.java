@@ -59,6 +59,9 @@ public interface ClusterGateway {
     /** Throws if a claim that the caller works under is lost. */
     default void requireParentClaims() {}
 
+    /** Has the next call test the login, even if a recent one was rejected. It sends nothing, and any thread may call it. */
+    default void requireFreshLoginAnswer() {}
+
     /** Returns a gateway that first runs a check, which may throw: one for each poll, and one for each change. */
     default ClusterGateway guarded(Runnable beforePoll, Runnable beforeWrite) {
         return this;

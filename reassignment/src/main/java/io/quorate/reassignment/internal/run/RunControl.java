@@ -141,6 +141,7 @@ public final class RunControl {
     private volatile @Nullable Stop requested;
     private volatile boolean paused;
     private volatile boolean cancelled;
+    private volatile Runnable requireFreshLoginAnswer = () -> {};
 
     private final long began;
     private boolean copying;
@@ -168,6 +169,8 @@ public final class RunControl {
             }
             requested = stop;
         }
+        // The login may have been repaired since its last test, and an old rejection would leave the copies running.
+        requireFreshLoginAnswer.run();
         // A rollback may take as long as the move, so it waits out later failures.
         if (stop == Stop.CANCEL ? logins.isWaiting() : stop != Stop.DRAIN) {
             logins.endWaiting();
@@ -205,6 +208,7 @@ public final class RunControl {
 
     /** The gateway that waits out a failed login. After a write that rests on a poll, the whole poll is repeated instead. */
     public ClusterGateway withLoginWaits(ClusterGateway gateway) {
+        requireFreshLoginAnswer = gateway::requireFreshLoginAnswer;
         return logins.repeatingProxy(
                 ClusterGateway.class, NOT_REPEATED, (method, arguments) -> method.invoke(gateway, arguments));
     }
