@@ -45,7 +45,7 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
  * GroupChanges groups = quorate.groupChanges();
  * ResetPlan plan = groups.plan(ResetRequest.builder("billing", new ResetTarget.Earliest()).build());
  * LOGGER.info(plan.describe());
- * groups.apply(plan).throwIfIncomplete();
+ * groups.apply(plan).requireSuccess();
  * }</pre>
  *
  * <p>A change can time out, for example while {@code __consumer_offsets} does not accept writes. The change is then reported as a failure,
