@@ -242,8 +242,10 @@ abstract class AddedPartitionsCases {
     private static RealGroup groupThatHasRead(TestCluster cluster, GroupType type, String topic, Path state)
             throws Exception {
         RealGroup group = new RealGroup(cluster, type, topic, topic, state);
-        group.startAtZero(new TopicPartition(topic, 0));
+        // A broker lists a new topic before it creates the log, and tells its coordinators only after that. So write
+        // first.
         write(cluster, topic, 0, 0, 3);
+        group.startAtZero(new TopicPartition(topic, 0));
         group.receives(0, 3);
         return group;
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment;
 
-import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.ClusterState;
@@ -12,6 +11,7 @@ import io.quorate.reassignment.plan.States;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
@@ -37,8 +37,10 @@ class ReplicaSelectionTest {
                 .extracting(move -> move.partition().topic())
                 .containsExactlyInAnyOrder("fits", "small");
         assertThat(selected.refused()).containsOnlyKeys("large", "strict", "gone", "wide");
-        assertThat(Objects.requireNonNull(selected.refused().get("large")).message()).contains("too little free space");
-        assertThat(Objects.requireNonNull(selected.refused().get("strict")).message()).contains("min.insync.replicas is 3");
+        assertThat(Objects.requireNonNull(selected.refused().get("large")).message())
+                .contains("too little free space");
+        assertThat(Objects.requireNonNull(selected.refused().get("strict")).message())
+                .contains("min.insync.replicas is 3");
     }
 
     @Test

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.records;
 
-import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.Gap;
@@ -9,6 +8,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
@@ -53,7 +53,9 @@ class TruncationSearchTest {
         if (row.get(5) == null) {
             assertThat(objections).as(story).isEmpty();
         } else {
-            assertThat(Objects.requireNonNull(objections.get(ORDERS)).message()).as(story).contains(row.getString(5));
+            assertThat(Objects.requireNonNull(objections.get(ORDERS)).message())
+                    .as(story)
+                    .contains(row.getString(5));
         }
     }
 

@@ -65,7 +65,9 @@ class DeletionTruncationTest {
 
         assertThat(PLAN.findTruncations(search, Map.of(ORDERS, 0))).isEmpty();
         assertThat(UNMARKED.findTruncations(search, Map.of(ORDERS, 1))).isEmpty();
-        assertThat(Objects.requireNonNull(PLAN.findTruncations(search, Map.of(ORDERS, 1)).get(ORDERS)).message())
+        assertThat(Objects.requireNonNull(
+                                PLAN.findTruncations(search, Map.of(ORDERS, 1)).get(ORDERS))
+                        .message())
                 .contains("could not be checked");
         assertThat(PLAN.facts()).isEqualTo(UNMARKED.facts());
     }
