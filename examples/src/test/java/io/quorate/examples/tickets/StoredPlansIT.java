@@ -162,7 +162,7 @@ class StoredPlansIT {
         assertThat(JsonEdits.unnoticed(
                         Files.readString(directory.resolve(topic + ".json")),
                         json -> reader.apply(json).requireSameAs(json)))
-                .isSubsetOf("text", "steps", "leftOut", "kept", "topics", "access", "checksums");
+                .isSubsetOf("text", "steps", "leftOut", "kept", "topics", "access", "typedProblems", "checksums");
     }
 
     @Order(1)
