@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.plan;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.quorate.cluster.Gap;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
@@ -122,6 +123,7 @@ public record Observation(
      *
      * @param affectedTopics their names
      */
+    @CheckReturnValue
     public Observation affecting(Collection<String> affectedTopics) {
         return new Observation(type, text, List.copyOf(affectedTopics), lossCause, readFailure);
     }
@@ -131,6 +133,7 @@ public record Observation(
      *
      * @param failure the problem of that read. Its message is replaced by the {@link #line()}
      */
+    @CheckReturnValue
     public Observation causedBy(Problem failure) {
         return new Observation(type, text, topics, lossCause, Optional.of(failure.withMessage(line())));
     }
