@@ -9,6 +9,7 @@ import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.topic.ConfigRisk;
+import io.quorate.topic.Risk;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -175,6 +176,11 @@ public record InheritedChange(
                                 .max()
                                 .orElse(Long.MAX_VALUE)
                         > bytes);
+    }
+
+    /** Returns whether this change can delete records. {@link RecordLoss} judges whether a log has such records. */
+    public boolean risksDataLoss() {
+        return risks.stream().anyMatch(risk -> risk.risk() == Risk.DATA_LOSS);
     }
 
     /** Returns whether this change concerns the size limit of a tiered log, whose total size is unknown. */
