@@ -4,6 +4,7 @@ package io.quorate.health;
 import io.quorate.cluster.LogDir;
 import io.quorate.health.LogDirFinding.Filling.Explanation;
 import io.quorate.internal.text.Text;
+import io.quorate.internal.topic.ReplicaIntake;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,7 +86,7 @@ final class FillingDisk {
         for (int broker : brokers) {
             List<LogDir> dirs = logDirsByBroker.getOrDefault(broker, List.of());
             var rooms = dirs.stream()
-                    .filter(other -> !other.cordoned() && other.problem().isEmpty())
+                    .filter(ReplicaIntake::isOpen)
                     .mapToLong(other -> Math.max(0, room(other, targetUsage)))
                     .summaryStatistics();
             Map<TopicPartition, Long> fitting = new HashMap<>(dir.sizes());

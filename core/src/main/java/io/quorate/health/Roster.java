@@ -3,8 +3,8 @@ package io.quorate.health;
 
 import io.quorate.cluster.Broker;
 import io.quorate.cluster.ClusterState;
-import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.topic.ReplicaIntake;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -50,12 +50,9 @@ final class Roster {
         this.receiversByRack = new int[racks];
         this.replicasByRack = new int[racks];
         this.freeReceiversByRack = new int[racks];
-        Map<Integer, List<LogDir>> dirs = state.logDirs().orElse(Map.of());
+
         for (int i = 0; i < nodeIds.length; i++) {
-            boolean hasOpenDir = dirs.getOrDefault(nodeIds[i], List.of()).stream()
-                    .anyMatch(dir -> dir.problem().isEmpty() && !dir.cordoned());
-            // If no broker's log dirs were read, all are assumed to be usable.
-            if (rackOf[i] != NO_RACK && online.contains(nodeIds[i]) && (hasOpenDir || dirs.isEmpty())) {
+            if (rackOf[i] != NO_RACK && ReplicaIntake.of(state, nodeIds[i]).mayBeChosen()) {
                 canReceive[i] = true;
                 receiversByRack[rackOf[i]]++;
             }

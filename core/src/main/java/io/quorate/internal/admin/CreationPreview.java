@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.admin;
 
+import io.quorate.internal.topic.ReplicaIntake;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicReference;
@@ -12,6 +14,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 
 /**
@@ -27,11 +30,33 @@ import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 public record CreationPreview(Optional<KafkaException> error, OptionalInt replicationFactor, Optional<Config> configs) {
     /** Validates the creation of a topic with one partition, and waits for the answer. A factor of -1 asks for the cluster's default. */
     public static CreationPreview askController(AdminCalls calls, String topic, int replicationFactor) {
+        return askController(calls, new NewTopic(topic, 1, (short) replicationFactor));
+    }
+
+    /**
+     * Whether the controller rejects replica lists that name the broker, because it is cordoned; see {@link ReplicaIntake}. This also works for
+     * a dead broker, and creates nothing. The answer is empty if the controller did not say, as without CREATE on the topic.
+     *
+     * @param topic a name that no topic has
+     */
+    public static Optional<Boolean> refusesBroker(AdminCalls calls, String topic, int nodeId) {
+        Optional<KafkaException> error = askController(calls, new NewTopic(topic, Map.of(0, List.of(nodeId))))
+                .error();
+        // The controller looks for a cordon first, and then rejects a list whose only broker is fenced.
+        return error.isEmpty() || error.get() instanceof InvalidReplicaAssignmentException
+                ? Optional.of(error.filter(
+                                found -> ReplicaIntake.cordonedBrokerIn(found).isPresent())
+                        .isPresent())
+                : Optional.empty();
+    }
+
+    private static CreationPreview askController(AdminCalls calls, NewTopic creation) {
+        String topic = creation.name();
         AtomicReference<CreateTopicsResult> lastResult = new AtomicReference<>();
         Call<String, Void> call = Call.withoutKeys("CreateTopics", timeoutMs -> {
                     CreateTopicsResult result = calls.admin()
                             .createTopics(
-                                    List.of(new NewTopic(topic, 1, (short) replicationFactor)),
+                                    List.of(creation),
                                     new CreateTopicsOptions()
                                             .timeoutMs(timeoutMs)
                                             .retryOnQuotaViolation(false)

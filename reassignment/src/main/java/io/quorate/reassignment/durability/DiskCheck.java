@@ -3,6 +3,7 @@ package io.quorate.reassignment.durability;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.LogDir;
+import io.quorate.internal.topic.ReplicaIntake;
 import io.quorate.reassignment.internal.disk.DiskSpace;
 import io.quorate.reassignment.plan.PartitionMove;
 import java.util.ArrayList;
@@ -38,9 +39,8 @@ final class DiskCheck {
         }
         List<DurabilityProblem> problems = new ArrayList<>();
         incoming.forEach((node, replicas) -> {
-            // A broker puts no new replica into a cordoned log dir (LogManager.nextLogDirs of 4.3.1).
             List<LogDir> dirs = state.logDirs().orElse(Map.of()).getOrDefault(node, List.of()).stream()
-                    .filter(dir -> dir.problem().isEmpty() && !dir.cordoned())
+                    .filter(ReplicaIntake::isOpen)
                     .toList();
             replicas.sort(Collections.reverseOrder());
             for (LogDir dir : dirs) {

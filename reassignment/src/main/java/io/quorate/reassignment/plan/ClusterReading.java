@@ -12,6 +12,7 @@ import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.planning.ClaimWarning;
 import io.quorate.internal.remedy.DiskRemedies;
 import io.quorate.internal.text.Text;
+import io.quorate.internal.topic.ReplicaIntake;
 import io.quorate.problem.HasProblems;
 import io.quorate.problem.Problem;
 import io.quorate.reassignment.plan.internal.bugs.KafkaBugWarnings;
@@ -300,7 +301,7 @@ final class ClusterReading {
 
     private PlacementBroker toPlacementBroker(Broker broker) {
         List<LogDir> healthy = healthyLogDirs(broker.nodeId());
-        boolean mayReceive = hasNoLogDirData(state) || healthy.stream().anyMatch(dir -> !dir.cordoned());
+        boolean mayReceive = ReplicaIntake.of(state, broker.nodeId()).mayBeChosen();
         PlacementBroker.Status status = broker.fenced()
                 ? PlacementBroker.Status.OFFLINE
                 : mayReceive ? PlacementBroker.Status.AVAILABLE : PlacementBroker.Status.NOT_RECEIVING;

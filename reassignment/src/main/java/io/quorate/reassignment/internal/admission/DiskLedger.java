@@ -3,6 +3,7 @@ package io.quorate.reassignment.internal.admission;
 
 import io.quorate.cluster.LogDir;
 import io.quorate.internal.text.Text;
+import io.quorate.internal.topic.ReplicaIntake;
 import io.quorate.reassignment.internal.disk.DiskSpace;
 import io.quorate.reassignment.internal.moves.ProgressMeter;
 import java.util.Comparator;
@@ -68,7 +69,7 @@ public final class DiskLedger {
     /** Whether a log dir is known to accept no new replica. */
     public static boolean isClosed(Map<Integer, List<LogDir>> dirs, int broker, String path) {
         return dirs.getOrDefault(broker, List.of()).stream()
-                .anyMatch(dir -> dir.path().equals(path) && (dir.problem().isPresent() || dir.cordoned()));
+                .anyMatch(dir -> dir.path().equals(path) && !ReplicaIntake.isOpen(dir));
     }
 
     /** Returns a copy from another broker: in the log dir that has it, or else in the {@code chosen} one if that accepts replicas. */
@@ -100,7 +101,7 @@ public final class DiskLedger {
         }
         Function<LogDir, Place> place = dir -> new Place(broker, Optional.of(dir.path()));
         return dirs.getOrDefault(broker, List.of()).stream()
-                .filter(dir -> dir.problem().isEmpty() && !dir.cordoned())
+                .filter(ReplicaIntake::isOpen)
                 .sorted(Comparator.comparingLong(dir -> toCome.getOrDefault(place.apply(dir), 0L)
                         - spaceOf.apply(dir).free()))
                 .map(dir -> new Copy(place.apply(dir), copy.size(), 0))

@@ -2,6 +2,7 @@
 package io.quorate.reassignment.internal.run;
 
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.topic.ReplicaIntake;
 import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.journal.JournalRecord;
 import io.quorate.reassignment.journal.JournalSession;
@@ -17,7 +18,6 @@ import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
-import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 
 /**
  * The cordons of a run (KIP-1066), which need Kafka 4.3 and its {@code metadata.version}. They keep new partitions off brokers that are
@@ -159,9 +159,8 @@ public final class Cordons {
         }
     }
 
-    /** Whether the controller rejected a reassignment because of a cordon. Its error code is that of any invalid assignment. */
+    /** Whether the controller rejected a reassignment because of a cordon.  */
     static boolean rejected(KafkaException error) {
-        return error instanceof InvalidReplicaAssignmentException
-                && String.valueOf(error.getMessage()).contains("cordoned");
+        return ReplicaIntake.cordonedBrokerIn(error).isPresent();
     }
 }
