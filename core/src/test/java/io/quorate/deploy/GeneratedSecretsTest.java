@@ -52,6 +52,7 @@ class GeneratedSecretsTest {
             sasl.jaas.config | Login required password="${dir:/s:admin}" user_app=hunter2;
             sasl.jaas.config | Login required clientId="app" clientSecret='hunter2';
             sasl.jaas.config | Login required oauth.refresh.token="hunter2";
+            sasl.jaas.config | Login required bindDn="cn=kafka" bindCredential="hunter2";
             sasl.jaas.config | Login required password "hunter2";
             sasl.jaas.config | Login required user_müller="hunter2";
             sasl.jaas.config | Login required user_host$="hunter2";

@@ -14,7 +14,7 @@ public final class LiteralSecrets {
     private static final String USER_NAME = "[\\p{L}\\w.@$+-]{1,200}+";
 
     /** Matches the end of a name whose value is a secret. In a JAAS config, {@code user_NAME} has the password of that user. */
-    private static final String SECRET_NAME = "(?:pass?w(?:or)?d|pwd|passphrase|secret|token"
+    private static final String SECRET_NAME = "(?:pass?w(?:or)?d|pwd|passphrase|secret|token|credential"
             + "|(?:account|access|api|secret|private|keystore|master)[._-]?key|(?<![\\w.-])user_" + USER_NAME + ")";
 
     private static final String OPTION_VALUE = "\"(?:[^\"\\\\]++|\\\\.)*+\"|'[^']*+'|[^\\s;]++";
