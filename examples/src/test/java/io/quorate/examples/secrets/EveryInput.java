@@ -246,17 +246,12 @@ final class EveryInput {
         print(
                 "config update with a key twice",
                 () -> ConfigUpdate.of(Configs.broker(1)).set(key, value).setUnchecked(key, value));
-        // The text of a ConfigChange is part of stored tickets and journals, so it cannot hide more than earlier
-        // releases did. It shows
-        // keys, references, and a private key that is given as a path.
-        if (!key.contains("=") && !value.startsWith("${") && !key.endsWith(".location")) {
-            print("ConfigChange", () -> ConfigChange.setting(key, value));
-            print(
-                    "restart",
-                    () -> UpgradeRequest.restart()
-                            .change(1, ConfigChange.setting(key, value))
-                            .build());
-        }
+        print("ConfigChange", () -> ConfigChange.setting(key, value));
+        print(
+                "restart",
+                () -> UpgradeRequest.restart()
+                        .change(1, ConfigChange.setting(key, value))
+                        .build());
         print(
                 "migration",
                 () -> MigrationRequest.to(Map.of(9, new Endpoint("controller.invalid", 9093)))

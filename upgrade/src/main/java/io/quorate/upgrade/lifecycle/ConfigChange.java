@@ -55,8 +55,11 @@ public record ConfigChange(SortedMap<String, String> set, SortedSet<String> unse
      * @param key the key
      * @param value its new value
      * @return the change
+     * @throws IllegalArgumentException if a mistake has put a secret where plans and journals would store it: in the key, in the default of a
+     *     shell variable, or in the place of a path
      */
     public static ConfigChange setting(String key, String value) {
+        Secrets.requireNoMisplacedSecret(key, value);
         return of(Map.of(key, value), Set.of());
     }
 

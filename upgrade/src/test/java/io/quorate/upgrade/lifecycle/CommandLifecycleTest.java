@@ -168,7 +168,8 @@ class CommandLifecycleTest {
                 .withMessageContaining("a.password=[hidden]")
                 .withMessageNotContaining("hunter2");
         assertThatExceptionOfType(LifecycleException.class)
-                .isThrownBy(() -> lifecycle.applyConfig(FENCE, 1, ConfigChange.setting("a.password=hunter2", "")))
+                .isThrownBy(() ->
+                        lifecycle.applyConfig(FENCE, 1, ConfigChange.of(Map.of("a.password=hunter2", ""), Set.of())))
                 .withMessageNotContaining("hunter2");
     }
 

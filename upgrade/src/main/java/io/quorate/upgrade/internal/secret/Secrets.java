@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.upgrade.internal.secret;
 
+import io.quorate.internal.config.LiteralSecrets;
 import io.quorate.internal.config.Redaction;
 import io.quorate.internal.config.SecretKeys;
 import io.quorate.internal.text.Text;
@@ -52,6 +53,31 @@ public final class Secrets {
                 values.put(key, value);
             }
         });
+    }
+
+    /**
+     * Refuses a malformed setting whose secret {@link #hide} would not recognize. The message quotes neither the value nor a malformed key.
+     *
+     * @throws IllegalArgumentException if the setting is one of those
+     */
+    public static void requireNoMisplacedSecret(String key, String value) {
+        if (key.contains("=")) {
+            throw new IllegalArgumentException("Invalid config change: the key that begins with "
+                    + key.substring(0, key.indexOf('=')) + " contains \"=\". Give the key and the value separately.");
+        }
+        if (isSecret(key, value) || !LiteralSecrets.isIn(key, value)) {
+            return;
+        }
+        if (value.startsWith("${")) {
+            throw new IllegalArgumentException("Invalid config change: the value of " + key
+                    + " is a shell variable with a default, which Kafka would take as the secret itself."
+                    + " Give the secret, or a config provider reference such as ${file:PATH:KEY}.");
+        }
+        if (key.endsWith(".location")) {
+            throw new IllegalArgumentException(
+                    "Invalid config change: " + key
+                            + " takes the path of a file, but the value is a secret. A private key belongs in ssl.keystore.key.");
+        }
     }
 
     /** Whether a setting may hold a secret. The key may have the prefix of a role or a node, such as {@code broker/} or {@code 2/}. */
