@@ -3,7 +3,6 @@ package io.quorate.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.Quorate;
 import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import java.io.BufferedReader;
@@ -106,9 +105,7 @@ class OneToThreeIT {
             assertThat(unanswered.out()).contains("Apply this plan? [y/N]", "Nothing was changed.");
             assertThat(unanswered.exitCode()).isEqualTo(1);
 
-            try (Quorate quorate = Quorate.connect(servers)) {
-                ReadmeExample.makeDurable(quorate);
-            }
+            ReadmeExample.makeDurable(servers);
 
             Examples.Ended again = Examples.run("one-to-three", "--bootstrap-servers", servers, "--yes");
             assertThat(again.out()).contains("Nothing to do", "Checklist").doesNotContain("[FAIL]");

@@ -28,12 +28,21 @@ class ReadmeTest {
 
     @Test
     void showsTheJobThatIsRun() throws IOException {
-        assertThat(readme).contains(example("README").replace("target/", ""));
+        assertThat(readme)
+                .contains(block("java", example("README"))
+                        .replace("target/", "")
+                        .replace("bootstrapServers", "\"kafka-1:9092\""));
     }
 
     @Test
-    void showsTheOtherToolsAsTheyAreCompiled() throws IOException {
-        assertThat(readme).contains(example("README entry"), example("README upgrade"));
+    void thePageOfFirstStepsShowsItsToolAsItIsCompiled() throws IOException {
+        assertThat(Files.readString(Path.of("../docs/first-steps.md")))
+                .contains("main(String[] args) throws Exception {\n" + example("tool") + "    }\n}\n```");
+    }
+
+    @Test
+    void theStartUpGuideShowsItsCheckAsItIsCompiled() throws IOException {
+        assertThat(Files.readString(Path.of("../docs/start-up.md"))).contains(block("java", example("start-up")));
     }
 
     @Test
@@ -77,8 +86,8 @@ class ReadmeTest {
     }
 
     @Test
-    void thePageOfOtherFrameworksShowsTheirSamples() throws IOException {
-        String page = Files.readString(Path.of("../docs/quarkus-micronaut.md"));
+    void theStartUpGuideShowsTheSamplesOfOtherFrameworks() throws IOException {
+        String page = Files.readString(Path.of("../docs/start-up.md"));
 
         for (String framework : List.of("quarkus", "micronaut")) {
             String source = Files.readString(Path.of("frameworks", framework, "src/main/java/shop/Topics.java"));
@@ -108,7 +117,6 @@ class ReadmeTest {
                 .allMatch(source.replaceAll("\\s|target/", "")::contains);
     }
 
-    /** The part of {@link ReadmeExample} between two comments. */
     @Test
     void theServiceGuideShowsTheStatusCodesThatAreTested() throws IOException {
         String source = Files.readString(Path.of("src/test/java/io/quorate/examples/OutcomesIT.java"));
@@ -118,13 +126,11 @@ class ReadmeTest {
                         "java", source.substring(source.indexOf("    static int status("), source.lastIndexOf('}'))));
     }
 
+    /** The part of {@link ReadmeExample} between two comments. */
     private static String example(String name) throws IOException {
         String source = Files.readString(Path.of("src/test/java/io/quorate/examples/ReadmeExample.java"));
         String begin = "// " + name + " begin\n";
-        return block(
-                "java",
-                source.substring(
-                        source.indexOf(begin) + begin.length(), source.indexOf("        // " + name + " end")));
+        return source.substring(source.indexOf(begin) + begin.length(), source.indexOf("        // " + name + " end"));
     }
 
     private static String block(String language, String code) {
