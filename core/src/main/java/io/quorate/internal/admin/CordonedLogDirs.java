@@ -3,6 +3,7 @@ package io.quorate.internal.admin;
 
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.LogDir;
+import io.quorate.internal.bugs.StaleCordon;
 import io.quorate.internal.client.ClientFeature;
 import io.quorate.internal.config.ConfigType;
 import io.quorate.problem.Subject;
@@ -19,7 +20,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
  * the same way as in the broker ({@code LogManager} of Kafka 4.3.1).
  */
 final class CordonedLogDirs {
-    private static final String CORDONED_LOG_DIRS_KEY = "cordoned.log.dirs";
+
     private static final String ALL_DIRS = "*";
 
     private final Replies<Integer, Set<String>> pathsByBroker;
@@ -36,7 +37,7 @@ final class CordonedLogDirs {
 
     /** Brokers before 4.3 do not have this config, and cordon nothing. */
     private static Set<String> cordonedPaths(Config config) {
-        ConfigEntry entry = config.get(CORDONED_LOG_DIRS_KEY);
+        ConfigEntry entry = config.get(StaleCordon.KEY);
         return entry == null || entry.value() == null ? Set.of() : Set.copyOf(ConfigType.listEntries(entry.value()));
     }
 

@@ -4,6 +4,7 @@ package io.quorate.upgrade.plan;
 import io.quorate.cluster.ClusterFeatures;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.internal.bugs.StaleCordon;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Subject;
@@ -66,7 +67,7 @@ final class NextStartChecks {
     /** Whether a node that the run stops would start with a release that cannot read the cluster's metadata. */
     private boolean hasUnusableRelease;
 
-    private boolean hasUnparsableValue;
+    private boolean hasRejectedValue;
 
     /** Takes the settings that include the pending edits. */
     NextStartChecks(UpgradeSurvey survey, UpgradeRequest request, RestartedSettings settings) {
@@ -102,10 +103,20 @@ final class NextStartChecks {
                     requestedSettings.changeFor(node),
                     request.target(),
                     survey.versions().get(node))) {
-                hasUnparsableValue = true;
+                hasRejectedValue = true;
                 addUnrequestedChange(node, text, PendingEdits.UNPARSABLE_REMEDY);
             }
         });
+        // CONFIGS fails for a directory that the request removes, but only warns of a pending edit.
+        for (int node : settings.pendingEdits().keySet()) {
+            if (requestedSettings.removedCordonedDirs(node).isEmpty()) {
+                for (String dir : settings.removedCordonedDirs(node)) {
+                    hasRejectedValue = true;
+                    addUnrequestedChange(
+                            node, EffectChecks.describeRemovalOfCordonedDir(dir), StaleCordon.REMEDY + ".");
+                }
+            }
+        }
         storage.discardedDirectories()
                 .forEach(
                         (node, dirs) -> addUnrequestedChange(
@@ -125,11 +136,12 @@ final class NextStartChecks {
             advice.add(
                     "The run notices such an edit only after the broker has started with it, which can be too late for its records.");
         }
-        // An unusable release cannot be overridden. An unparsable value can, because a start script may replace it.
+        // An unusable release cannot be overridden. A value that Kafka rejects can, because a start script may replace
+        // it.
         // While a node is down, both only warn.
         if (hasUnusableRelease && stoppedNodes.isEmpty()) {
             findings.addImpossible(PreflightCheck.NEXT_START, lines, String.join(" ", advice));
-        } else if (hasUnparsableValue && stoppedNodes.isEmpty()) {
+        } else if (hasRejectedValue && stoppedNodes.isEmpty()) {
             findings.addFailed(PreflightCheck.NEXT_START, lines, String.join(" ", advice));
         } else if (!unrequestedChanges.isEmpty()) {
             findings.addWarning(PreflightCheck.NEXT_START, lines, String.join(" ", advice));

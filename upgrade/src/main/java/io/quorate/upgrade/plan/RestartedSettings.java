@@ -3,6 +3,7 @@ package io.quorate.upgrade.plan;
 
 import io.quorate.cluster.Observed;
 import io.quorate.internal.bugs.RetentionReset;
+import io.quorate.internal.bugs.StaleCordon;
 import io.quorate.internal.bugs.StartSettings;
 import io.quorate.internal.bugs.ThreadCounts;
 import io.quorate.internal.config.BrokerKeys;
@@ -229,6 +230,10 @@ final class RestartedSettings {
         }
         Optional<ReleaseLine> line =
                 nextRelease.map(KafkaVersion::line).or(() -> running.flatMap(DetectedVersion::line));
+        if (!removedCordonedDirs(node).isEmpty()) {
+            startBugs.add(StaleCordon.KEY);
+            return StartSettings.worstCaseAfterRejection(broker.after());
+        }
         // A rejected thread count can cost the broker all its dynamic configs.
         if (line.flatMap(release -> StartHazards.threadCountAtRiskOnEveryStart(broker.after(), release))
                 .isPresent()) {
@@ -246,6 +251,17 @@ final class RestartedSettings {
             return StartSettings.withSevenDayRetention(broker.after());
         }
         return broker.after();
+    }
+
+    /** Returns the directories that a broker's dynamic cordon names, and that its next start takes out of its log dirs. */
+    List<String> removedCordonedDirs(int node) {
+        Broker broker = brokers.get(node);
+        if (broker == null) {
+            return List.of();
+        }
+        List<String> removed = StaleCordon.missingDirs(broker.after());
+        // A broker whose cordon is stale already loses nothing more.
+        return StaleCordon.missingDirs(broker.before()).isEmpty() ? removed : List.of();
     }
 
     /** Returns the changes of pins that the run has to make. */

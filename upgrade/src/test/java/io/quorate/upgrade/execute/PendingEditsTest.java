@@ -488,4 +488,44 @@ class PendingEditsTest {
         assertThat(plan().describe()).contains("next-start WARNING");
         simulation.start(plan()).requireSuccess();
     }
+
+    @ParameterizedTest
+    @CsvSource({"/b, false", "/a, true", "*, true"})
+    void noRestartRemovesALogDirThatTheCordonNames(String cordon, boolean isExecutable) {
+        runWith(Map.of(HOURS, "720", "log.dirs", "/a,/b"));
+        storeAllIn("/a");
+        cluster.dynamic.put("1/cordoned.log.dirs", cordon);
+
+        assertThat(plan().isExecutable()).isTrue();
+        assertThat(plan(setting("log.dirs", "/a")).isExecutable()).isEqualTo(isExecutable);
+        edit("log.dirs", "/a");
+        assertThat(plan().isExecutable()).isEqualTo(isExecutable);
+        assertThat(plan().describe().contains("Take it out of cordoned.log.dirs"))
+                .isEqualTo(!isExecutable);
+
+        cluster.dynamic.clear();
+        assertThat(plan().isExecutable()).isTrue();
+    }
+
+    @Test
+    void aCordonThatIsStaleAlreadyBlocksNoRestart() {
+        runWith(Map.of(HOURS, "720", "log.dirs", "/a"));
+        storeAllIn("/a");
+        cluster.dynamic.put("1/cordoned.log.dirs", "/b");
+
+        assertThat(plan().isExecutable()).isTrue();
+    }
+
+    @Test
+    void theRunStopsNoBrokerThatWouldLoseItsRetentionWithItsCordonedLogDir() {
+        runWith(Map.of(HOURS, "168", "log.dirs", "/a,/b"));
+        storeAllIn("/a");
+        cluster.dynamic.putAll(Map.of("1/cordoned.log.dirs", "/b", "1/log.retention.ms", "-1"));
+        UpgradePlan plan = plan();
+        String process = cluster.node(1).startId();
+        cluster.node(1).files.put("log.dirs", "/a");
+
+        assertThat(simulation.start(plan).describe()).contains("BLOCKED", "cordoned.log.dirs");
+        assertThat(cluster.node(1).startId()).isEqualTo(process);
+    }
 }
