@@ -40,6 +40,7 @@ public final class ClusterState {
     private final Observed<Map<String, ConfigSet>> topicConfigs;
     private final Observed<Map<Integer, ConfigSet>> brokerConfigs;
     private final Map<Integer, ConfigSet> staticLogDefaults;
+    private final Map<Integer, List<String>> ignoredBrokerConfigs;
     private final Map<Integer, ConfigSet> describedTopicDefaults;
     private final Observed<ConfigSet> clusterDefaults;
     private final Observed<List<OngoingReassignment>> reassignments;
@@ -59,6 +60,7 @@ public final class ClusterState {
         this.topicConfigs = builder.topicConfigs;
         this.brokerConfigs = builder.brokerConfigs;
         this.staticLogDefaults = builder.staticLogDefaults;
+        this.ignoredBrokerConfigs = builder.ignoredBrokerConfigs;
         this.describedTopicDefaults = builder.describedTopicDefaults;
         this.clusterDefaults = builder.clusterDefaults;
         this.reassignments = builder.reassignments;
@@ -148,6 +150,14 @@ public final class ClusterState {
      */
     public Map<Integer, ConfigSet> staticLogDefaults() {
         return staticLogDefaults;
+    }
+
+    /**
+     * {@return the keys of the dynamic configs that are set on a broker but that it does not use, by node id} Only brokers that ignore any are
+     * listed, and only those in {@link #brokerConfigs()} are judged. These keys are not part of {@link #toJson()}.
+     */
+    public Map<Integer, List<String>> ignoredBrokerConfigs() {
+        return ignoredBrokerConfigs;
     }
 
     /**
@@ -281,6 +291,7 @@ public final class ClusterState {
         builder.topicConfigs = topicConfigs;
         builder.brokerConfigs = brokerConfigs;
         builder.staticLogDefaults = staticLogDefaults;
+        builder.ignoredBrokerConfigs = ignoredBrokerConfigs;
         builder.describedTopicDefaults = describedTopicDefaults;
         builder.clusterDefaults = clusterDefaults;
         builder.reassignments = reassignments;
@@ -317,6 +328,7 @@ public final class ClusterState {
         private Observed<Map<String, ConfigSet>> topicConfigs = notAsked("topic configs");
         private Observed<Map<Integer, ConfigSet>> brokerConfigs = notAsked("broker configs");
         private Map<Integer, ConfigSet> staticLogDefaults = Map.of();
+        private Map<Integer, List<String>> ignoredBrokerConfigs = Map.of();
         private Map<Integer, ConfigSet> describedTopicDefaults = Map.of();
         private Observed<ConfigSet> clusterDefaults = notAsked("cluster-wide defaults");
         private Observed<List<OngoingReassignment>> reassignments = notAsked("reassignments");
@@ -408,6 +420,17 @@ public final class ClusterState {
          */
         public Builder staticLogDefaults(Map<Integer, ConfigSet> configs) {
             this.staticLogDefaults = Sorted.copyOf(configs);
+            return this;
+        }
+
+        /**
+         * Sets the dynamic configs of single brokers that these do not use. If not set, there are none.
+         *
+         * @param keys the keys by node id; the builder sorts the brokers
+         * @return this builder
+         */
+        public Builder ignoredBrokerConfigs(Map<Integer, List<String>> keys) {
+            this.ignoredBrokerConfigs = Sorted.copyOf(keys, List::copyOf);
             return this;
         }
 

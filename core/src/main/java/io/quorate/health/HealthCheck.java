@@ -93,6 +93,7 @@ public final class HealthCheck {
         RetentionOverridden.find(now).ifPresent(findings::add);
         RetentionDiffers.find(now).ifPresent(findings::add);
         DefaultsIgnored.find(now).ifPresent(findings::add);
+        BrokerConfigsIgnored.find(now).ifPresent(findings::add);
         InternalTopicsUncreatable.find(now, partitions.holders()).ifPresent(findings::add);
         // Unreadable topics have a finding of their own.
         if (now.topics().value().isPresent() && !now.claims().equals(Observed.present(List.of()))) {

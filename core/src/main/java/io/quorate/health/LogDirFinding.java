@@ -176,7 +176,7 @@ public sealed interface LogDirFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            return "Remove them from cordoned.log.dirs when the maintenance is done.";
+            return "Remove them from cordoned.log.dirs when the maintenance is done, and before you remove one from log.dirs.";
         }
     }
 }

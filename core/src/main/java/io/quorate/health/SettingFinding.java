@@ -8,7 +8,8 @@ import java.util.List;
 
 /** Health findings about leftover or possibly ineffective settings, and about unfinished operations. */
 public sealed interface SettingFinding extends HealthFinding
-        permits DefaultsIgnored,
+        permits BrokerConfigsIgnored,
+                DefaultsIgnored,
                 ExpiringCertificates,
                 InternalTopicsUncreatable,
                 UnreadCertificates,

@@ -10,6 +10,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ConfigCalls;
 import io.quorate.internal.admin.Replies;
+import io.quorate.internal.bugs.IgnoredDefaults;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.gap.GapSubjects;
@@ -107,22 +108,25 @@ final class ConfigReader {
         };
     }
 
-    record BrokerConfigs(ConfigSet effective, ConfigSet staticLogDefaults) {}
+    record BrokerConfigs(ConfigSet effective, ConfigSet staticLogDefaults, List<String> ignoredOwnKeys) {}
 
     /** Requests the configs of online brokers only, because a request to a dead broker would wait for its timeout. */
     Supplier<Observed<Map<Integer, BrokerConfigs>>> askBrokers(Collection<Integer> online) {
-        Replies<Integer, BrokerConfigs> replies = calls.configs()
-                .describeBrokersWithSynonyms(
-                        online,
-                        config -> new BrokerConfigs(
-                                ConfigCalls.withReleaseKeys(
-                                        config, relevant(config, BROKER_KEYS).values()),
-                                staticLogDefaults(config)));
+        Replies<Integer, BrokerConfigs> replies =
+                calls.configs().describeBrokersWithSynonyms(online, ConfigReader::brokerConfigs);
         return () -> replies.observed(GapSubjects::brokerConfigsSubject);
     }
 
-    private static ConfigSet staticLogDefaults(Config config) {
-        BrokerSettings broker = new BrokerSettings(ConfigCalls.valuesByPrecedence(config));
+    private static BrokerConfigs brokerConfigs(Config config) {
+        BrokerSettings configured = new BrokerSettings(ConfigCalls.valuesByPrecedence(config));
+        return new BrokerConfigs(
+                ConfigCalls.withReleaseKeys(
+                        config, relevant(config, BROKER_KEYS).values()),
+                staticLogDefaults(configured),
+                IgnoredDefaults.ignoredOwnKeys(ConfigCalls.valuesInUse(config, configured::isDynamic), configured));
+    }
+
+    private static ConfigSet staticLogDefaults(BrokerSettings broker) {
         Map<String, ConfigValue> values = new HashMap<>();
         for (String key : InheritedConfigs.brokerKeys()) {
             broker.valueFrom(ConfigValue.Source.STATIC_BROKER, key).ifPresent(value -> values.put(key, value));
@@ -134,15 +138,20 @@ final class ConfigReader {
     static ClusterState.Builder addTo(ClusterState.Builder state, Observed<Map<Integer, BrokerConfigs>> read) {
         Map<Integer, ConfigSet> effective = new HashMap<>();
         Map<Integer, ConfigSet> files = new HashMap<>();
+        Map<Integer, List<String>> ignored = new HashMap<>();
         read.orElse(Map.of()).forEach((nodeId, broker) -> {
             effective.put(nodeId, broker.effective());
             files.put(nodeId, broker.staticLogDefaults());
+            if (!broker.ignoredOwnKeys().isEmpty()) {
+                ignored.put(nodeId, broker.ignoredOwnKeys());
+            }
         });
         return state.brokerConfigs(
                         read.value().isPresent()
                                 ? Observed.of(effective, read.gaps())
                                 : Observed.unavailable(read.gaps().getFirst()))
-                .staticLogDefaults(files);
+                .staticLogDefaults(files)
+                .ignoredBrokerConfigs(ignored);
     }
 
     Supplier<Observed<ConfigSet>> askClusterDefaults() {

@@ -8,6 +8,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue.Source;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -141,5 +142,13 @@ class BrokerSettingsFindingsTest {
         assertThat(RetentionAtRisk.find(state, Set.of(), accepting).map(HealthFinding::status))
                 .contains(HealthStatus.HEALTHY);
         assertThat(accepting).isNotEqualTo(HealthPolicy.defaults());
+    }
+
+    @Test
+    void aBrokerThatIgnoresItsOwnConfigsDegradesTheCluster() {
+        ClusterHealth health = Seen.check(Seen.healthy().toBuilder().ignoredBrokerConfigs(Map.of(1, List.of(MS))));
+
+        assertThat(health.status()).isEqualTo(HealthStatus.DEGRADED);
+        assertThat(health.findingIds()).contains("broker-configs-ignored");
     }
 }

@@ -88,6 +88,7 @@ class FindingsDocumentedTest {
                     List.of(1, 2))),
             new RetentionDiffers(new TreeMap<>(Map.of(604_800_000L, List.of(1), 2_592_000_000L, List.of(2, 3)))),
             new DefaultsIgnored(Map.of(2, List.of("log.retention.ms", "num.replica.fetchers"))),
+            new BrokerConfigsIgnored(Map.of(2, List.of("cordoned.log.dirs", "log.retention.ms"))),
             new InternalTopicsUncreatable(
                     new TreeMap<>(Map.of(InternalTopic.OFFSETS, 3, InternalTopic.TRANSACTIONS, 3)), 1),
             new ExpiringCertificates(

@@ -50,6 +50,9 @@ final class SectionCache {
     /** By broker id, the topic defaults from the broker's properties file. They are read with the broker configs. */
     private final Map<Integer, ConfigSet> staticLogDefaults = new HashMap<>();
 
+    /** By broker id, the dynamic configs that the broker ignored at the last read of its configs. */
+    private final Map<Integer, List<String>> ignoredBrokerConfigs = new HashMap<>();
+
     /**
      * By name, the id of each topic whose configs are cached, or were refused with one of {@link CachedSection#LASTING_GAP_KINDS}. The id reveals a topic that
      * was deleted and created again, whose configs must be read again.
@@ -138,6 +141,10 @@ final class SectionCache {
             brokersAskedForConfigs.addAll(observed.onlineBrokers());
             brokerConfigs.recordRead(observed.brokerConfigs(), at);
             staticLogDefaults.putAll(observed.staticLogDefaults());
+            ignoredBrokerConfigs
+                    .keySet()
+                    .removeAll(observed.brokerConfigs().orElse(Map.of()).keySet());
+            ignoredBrokerConfigs.putAll(observed.ignoredBrokerConfigs());
             clusterDefaults.recordRead(observed.clusterDefaults(), at);
         }
         if (requested.contains(Section.LOG_DIRS)) {
@@ -229,6 +236,8 @@ final class SectionCache {
         brokersAskedForConfigs.retainAll(online);
         staticLogDefaults.keySet().retainAll(online);
         state.staticLogDefaults(staticLogDefaults);
+        ignoredBrokerConfigs.keySet().retainAll(online);
+        state.ignoredBrokerConfigs(ignoredBrokerConfigs);
         state.brokerConfigs(restrictToKeys(
                 online, cachedOrObserved(Section.BROKER_CONFIGS, brokerConfigs, observed.brokerConfigs(), now)));
         state.logDirs(restrictToKeys(online, cachedOrObserved(Section.LOG_DIRS, logDirs, observed.logDirs(), now)));

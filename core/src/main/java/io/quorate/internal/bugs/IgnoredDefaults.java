@@ -18,7 +18,7 @@ import java.util.TreeSet;
 
 /**
  * Finds the dynamic configs that a running broker does not use, by comparing what is set with the values that the broker reports as in use.
- * It finds them whatever the cause; {@link ThreadCounts} describes a known one.
+ * It finds them whatever the cause; {@link ThreadCounts} and {@link StaleCordon} describe known ones.
  *
  * <p>Health checks, reassignment plans and a roll's check of a restarted broker use it. Otherwise a broker could run unnoticed with the
  * retention or {@code min.insync.replicas} of its file instead of the cluster's.
@@ -28,7 +28,8 @@ import java.util.TreeSet;
 public final class IgnoredDefaults {
     public static final String REMEDY = "look for a rejected config in the broker's log. If it is a thread count ("
             + ThreadCounts.BUG + "), set it dynamically to between half and twice the value in the broker's file, which"
-            + " needs no restart, or put the count into that file and restart the broker";
+            + " needs no restart, or put the count into that file and restart the broker. If " + StaleCordon.KEY
+            + " names a directory that the broker no longer has, take it out of that config";
 
     private IgnoredDefaults() {}
 
@@ -72,6 +73,13 @@ public final class IgnoredDefaults {
     public static List<String> ignoredDefaultAndOwnKeys(
             ConfigSet defaults, ConfigSet inUse, BrokerSettings configured) {
         SortedSet<String> keys = new TreeSet<>(ignoredDefaultKeys(defaults, inUse));
+        keys.addAll(ignoredOwnKeys(inUse, configured));
+        return List.copyOf(keys);
+    }
+
+    /** Returns only the sorted keys of the broker's own dynamic values that it ignores; see {@link #ignoredDefaultAndOwnKeys}. */
+    public static List<String> ignoredOwnKeys(ConfigSet inUse, BrokerSettings configured) {
+        SortedSet<String> keys = new TreeSet<>();
         for (String key : configured.values().keySet()) {
             ConfigValue valueInUse = inUse.values().get(key);
             configured
