@@ -56,7 +56,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 @CanIgnoreReturnValue
 final class ControllerModel implements ModelGateway {
     final Set<TopicPartition> unknownAges = new HashSet<>();
-    final Map<String, String> brokerFile = new HashMap<>();
+    final Map<String, String> brokerFile = new HashMap<>(Map.of("log.dirs", "/other,/data"));
     static final String CLUSTER = "cluster";
 
     /** Partitions are larger than what takes no slot. */

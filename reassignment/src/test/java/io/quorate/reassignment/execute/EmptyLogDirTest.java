@@ -30,13 +30,14 @@ class EmptyLogDirTest {
     private final LogDirModel disks = cluster.logDirs;
 
     @Test
-    void thePlanAndTheResultWarnOfAMetadataLogThatMayStay() {
+    void aRunThatCannotTellWhereTheMetadataLogIsDoesNotSucceed() {
+        cluster.brokerFile.clear();
         ReassignmentPlan plan = plan();
 
         assertThat(plan.warnings()).extracting(PlanWarning::kind).contains(PlanWarning.Kind.METADATA_LOG);
         assertThat(rig.run(cluster, plan).describe())
-                .startsWith("COMPLETED")
-                .contains("may hold the node's metadata log");
+                .startsWith("INCOMPLETE")
+                .contains("may hold the node's metadata log", "Do not remove its disk");
     }
 
     @ParameterizedTest
@@ -46,6 +47,9 @@ class EmptyLogDirTest {
                 "broker,controller | /data,/other | false | INCOMPLETE",
                 "broker,controller | /data,/other | true | COMPLETED",
                 "broker,controller | /other,/data | false | COMPLETED",
+                "broker,controller | other,data | false | INCOMPLETE",
+                "broker,controller | other,data | true | COMPLETED",
+                "broker | other,data | false | COMPLETED",
                 "broker | /data,/other | false | COMPLETED"
             })
     void theMetadataLogOfAControllerIsNotLeftOnADiskThatGoes(

@@ -50,7 +50,7 @@ public record LogDirDrain(
 
     /**
      * Returns whether no replica in scope is left or on its way into the log dir, and adds what it found to {@code facts}. A controller's
-     * metadata log counts as left, unless the request keeps the disk.
+     * metadata log counts as left, also if it only may be there, unless the request keeps the disk.
      */
     public boolean run(List<String> facts) {
         Map<Integer, BrokerSettings> settings = context.gateway().brokerSettings(Set.of(goal.broker()));
@@ -64,6 +64,14 @@ public record LogDirDrain(
         if (!context.plan().request().keepsDisk() && MetadataLogWarning.holdsLogOfController(goal, settings)) {
             facts.add("log dir " + goal.logDir() + " still holds the metadata log of controller " + goal.broker()
                     + ". Do not remove its disk before you have moved that log (\"Removing a disk\" in docs/reassignment.md)."
+                    + " If the disk stays, add keepDisk() to the request.");
+            return false;
+        }
+        if (!context.plan().request().keepsDisk() && MetadataLogWarning.mayHoldLogOfController(goal, settings)) {
+            facts.add("it is not known whether log dir " + goal.logDir() + " holds the metadata log of node "
+                    + goal.broker()
+                    + ". Do not remove its disk unless you have seen that it has no __cluster_metadata-0, or run this again with"
+                    + " DESCRIBE_CONFIGS on the cluster and absolute paths in log.dirs and metadata.log.dir."
                     + " If the disk stays, add keepDisk() to the request.");
             return false;
         }
@@ -114,7 +122,7 @@ public record LogDirDrain(
                     true,
                     List.of(hosts
                             + (dir.cordoned()
-                                    ? ""
+                                    ? "; take it out of cordoned.log.dirs before you remove it from log.dirs, or the broker will ignore its dynamic configs"
                                     : "; it is not cordoned, so it can receive new ones until it is removed")));
         }
 

@@ -53,6 +53,16 @@ public final class MetadataLogWarning {
                 && metadataDir(settings).equals(Optional.of(normalize(goal.logDir())));
     }
 
+    /** Whether the log dir may hold a controller's metadata log, because the configs show neither that it is elsewhere nor that the node is only a broker. */
+    public static boolean mayHoldLogOfController(
+            ReassignmentGoal.EmptyLogDir goal, Map<Integer, BrokerSettings> brokers) {
+        boolean isOnlyBroker = Optional.ofNullable(brokers.get(goal.broker()))
+                .flatMap(settings -> value(settings, "process.roles"))
+                .filter(roles -> !roles.contains("controller"))
+                .isPresent();
+        return !isOnlyBroker && describe(goal, brokers).isPresent();
+    }
+
     private static List<String> logDirs(BrokerSettings settings) {
         return value(settings, "log.dirs").or(() -> value(settings, "log.dir")).stream()
                 .flatMap(paths -> Arrays.stream(paths.split(",")))
