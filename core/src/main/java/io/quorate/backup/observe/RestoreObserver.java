@@ -12,6 +12,7 @@ import io.quorate.backup.plan.RestoreTarget;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.LogDirReader;
 import io.quorate.internal.admin.TopicDefaultsReader;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.context.FeatureContext;
@@ -89,7 +90,7 @@ public final class RestoreObserver {
                 ? calls.configs().readBrokerValuesInto(seen.state(), key -> true)
                 : seen.state();
         return new RestoreTarget(
-                withDescribedDefaults(state, backup, options),
+                withLogDirs(withDescribedDefaults(state, backup, options), backup, options),
                 seen.backup(),
                 ranges,
                 options.offsets() == OffsetRestore.BY_TIMESTAMP ? times.find(logs, offsets, ranges) : Map.of(),
@@ -146,5 +147,19 @@ public final class RestoreObserver {
             });
         }
         return offsets;
+    }
+
+    /** Reads the log dirs, which show the cordoned brokers, if a topic is to be created. If the read is denied, the controller has the last word. */
+    private ClusterState withLogDirs(ClusterState state, ClusterBackup backup, RestoreOptions options) {
+        boolean createsTopics = options.sections().contains(RestoreSection.TOPICS)
+                && backup.topics().orElse(Map.of()).keySet().stream()
+                        .anyMatch(name -> state.topic(name).isEmpty());
+        return createsTopics
+                ? state.toBuilder()
+                        .logDirs(new LogDirReader(calls)
+                                .request(state.onlineBrokers())
+                                .get())
+                        .build()
+                : state;
     }
 }

@@ -12,6 +12,7 @@ import io.quorate.internal.bugs.LogDefaultNotes;
 import io.quorate.internal.bugs.MinIsrReplay;
 import io.quorate.internal.bugs.RetentionPins;
 import io.quorate.internal.bugs.RetentionReset;
+import io.quorate.internal.bugs.StaleCordon;
 import io.quorate.internal.bugs.ThreadCounts;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.text.Text;
@@ -208,7 +209,8 @@ final class ConfigRestoreRules {
                         Observed<Map<String, ConfigBackup>> seen =
                                 target.cluster().configs(scope);
                         if (steps.observedOrRefuse(SECTION, seen).isPresent()) {
-                            saved.forEach((name, configs) -> planResource(scope, name, configs, steps));
+                            saved.forEach((name, configs) ->
+                                    planResource(scope, name, withoutCordon(scope, name, configs, steps), steps));
                         }
                     });
         }
@@ -333,5 +335,26 @@ final class ConfigRestoreRules {
     private static boolean hasSameValue(Map.Entry<String, String> saved, ConfigBackup there) {
         String now = there.values().get(saved.getKey());
         return now != null && ConfigRisk.isSame(saved.getKey(), now, saved.getValue());
+    }
+
+    /**
+     * Leaves out a broker's cordon. It belongs to the maintenance that was under way at the time of the backup: restored, it would close a
+     * broker that is back in use, or name a disk that is gone.
+     */
+    private ConfigBackup withoutCordon(ConfigScope scope, String name, ConfigBackup saved, Steps steps) {
+        Map<String, String> values = new TreeMap<>(saved.values());
+        String cordon = scope == ConfigScope.BROKER ? values.remove(StaleCordon.KEY) : null;
+        if (cordon == null) {
+            return saved;
+        }
+        ConfigBackup there = target.cluster().configs(scope).orElse(Map.of()).getOrDefault(name, ConfigBackup.NONE);
+        if (hasSameValue(Map.entry(StaleCordon.KEY, cordon), there)) {
+            return saved;
+        }
+        steps.warn(
+                item(scope, name, Optional.of(StaleCordon.KEY)),
+                "the backup has the cordon " + cordon
+                        + ", which is not restored; set it with configs() if it is still wanted");
+        return new ConfigBackup(values, saved.redacted());
     }
 }

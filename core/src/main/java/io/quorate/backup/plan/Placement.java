@@ -5,6 +5,6 @@ package io.quorate.backup.plan;
 public enum Placement {
     /** The cluster assigns the replicas, using its rack-aware placement. */
     BROKERS_CHOOSE,
-    /** The replicas go to the same node ids as in the backup. Restoring the topic is refused if one of those brokers is not online. */
+    /** The replicas go to the same node ids as in the backup. Restoring the topic is refused if one of those brokers is not online, or is cordoned. */
     AS_IN_BACKUP
 }

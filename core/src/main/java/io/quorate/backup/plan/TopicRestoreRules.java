@@ -12,11 +12,13 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.gap.GapSubjects;
 import io.quorate.internal.text.Text;
+import io.quorate.internal.topic.ReplicaIntake;
 import io.quorate.internal.topic.ReplicationFactorEvidence;
 import io.quorate.internal.topic.StreamsApplications;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Subject;
 import io.quorate.topic.Risk;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,6 +95,10 @@ final class TopicRestoreRules {
         Set<Integer> factors = topic.replicas().stream().map(List::size).collect(Collectors.toCollection(TreeSet::new));
         Set<Integer> unavailableBrokers = new TreeSet<>();
         topic.replicas().forEach(unavailableBrokers::addAll);
+        Set<Integer> closed = new TreeSet<>(online);
+        closed.removeAll(ReplicaIntake.brokers(target.state(), ReplicaIntake::isPossible));
+        boolean namesClosedBroker = !Collections.disjoint(unavailableBrokers, closed);
+        String whyClosed = "the log dirs of " + Text.named("broker", closed) + " are cordoned or have failed";
         unavailableBrokers.removeAll(online);
         if (configs == null) {
             steps.refuse(
@@ -120,6 +126,19 @@ final class TopicRestoreRules {
                     "its replication factor is " + Text.and(factors) + ", but only "
                             + Text.count(online.size(), "broker is", "brokers are") + " online",
                     "start more brokers, or create it with fewer replicas" + " and raise the replication factor later");
+        } else if (factors.stream().anyMatch(factor -> factor > online.size() - closed.size())) {
+            steps.refuse(
+                    item,
+                    Problem.Kind.INVALID,
+                    "its replication factor is " + Text.and(factors) + ", but " + whyClosed + ", which leaves "
+                            + Text.count(online.size() - closed.size(), "broker"),
+                    "remove cordoned.log.dirs or repair the disks, or create it with fewer replicas and raise the replication factor later");
+        } else if (options.placement() == Placement.AS_IN_BACKUP && namesClosedBroker) {
+            steps.refuse(
+                    item,
+                    Problem.Kind.INVALID,
+                    whyClosed + ", and it had replicas there",
+                    "remove cordoned.log.dirs or repair the disks, or let the brokers choose (Placement.BROKERS_CHOOSE)");
         } else if (factors.size() != 1) {
             steps.refuse(
                     item,

@@ -8,15 +8,19 @@ import io.quorate.availability.ElrImpact;
 import io.quorate.backup.ConfigScope;
 import io.quorate.backup.plan.SimulatedCluster.SimulatedTopic;
 import io.quorate.cluster.ClusterFeatures;
+import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
+import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.topic.Risk;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -185,5 +189,47 @@ class RestoredConfigsTest {
 
     private static void set(SimulatedCluster cluster, ConfigScope scope, String name, Map<String, String> values) {
         Objects.requireNonNull(cluster.configs.get(scope)).put(name, new HashMap<>(values));
+    }
+
+    @Test
+    void aCordonIsNotRestoredButTheBrokersOtherConfigsAre() {
+        set(source, ConfigScope.BROKER, "1", Map.of("cordoned.log.dirs", "*", "num.io.threads", "8"));
+
+        assertThat(plan().writes())
+                .containsExactly(
+                        new RestoreStep.SetConfigs(ConfigScope.BROKER, "1", Map.of("num.io.threads", "8"), Map.of()));
+        assertThat(plan().describe()).contains("the backup has the cordon *");
+
+        set(target, ConfigScope.BROKER, "1", Map.of("cordoned.log.dirs", "*", "num.io.threads", "8"));
+        assertThat(plan().writes()).isEmpty();
+        assertThat(plan().describe()).doesNotContain("cordon");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1 2 3, BROKERS_CHOOSE, true",
+        "2 3, AS_IN_BACKUP, true",
+        "2 3, BROKERS_CHOOSE, false",
+        "1 2, AS_IN_BACKUP, false"
+    })
+    void noTopicIsRestoredOntoACordonedBroker(String replicas, Placement placement, boolean refused) {
+        SimulatedCluster before = new SimulatedCluster("one", 3);
+        before.topics.put(
+                "orders",
+                SimulatedTopic.of(List.of(
+                        Stream.of(replicas.split(" ")).map(Integer::valueOf).toList())));
+        RestoreTarget seen = new SimulatedCluster("one", 3).target(before.backup());
+        LogDir cordoned = new LogDir("/data", Optional.empty(), Optional.empty(), true, Map.of());
+        ClusterState state = seen.state().toBuilder()
+                .logDirs(Observed.present(Map.of(3, List.of(cordoned))))
+                .build();
+
+        RestorePlan plan = RestorePlanner.plan(
+                before.backup(),
+                new RestoreTarget(state, seen.cluster(), seen.logs(), seen.byTime()),
+                RestoreOptions.builder().placement(placement).build());
+
+        assertThat(plan.writes()).hasSize(refused ? 0 : 1);
+        assertThat(plan.describe().contains("broker 3 are cordoned")).isEqualTo(refused);
     }
 }
