@@ -73,7 +73,8 @@ public final class BrokerProbe implements AutoCloseable {
 
     /**
      * Creates the probe topic, or adds partitions for new brokers. Changes nothing if the topic already has a partition for each online
-     * broker. Call it once, and again after you add brokers.
+     * broker. Call it once, and again after you add brokers or lift a cordon: a cordoned broker gets no new replica, and so is not probed
+     * unless it has a partition already.
      *
      * @return a human-readable summary of the changes
      * @throws KafkaOperationException if the topic could not be created
@@ -178,7 +179,9 @@ public final class BrokerProbe implements AutoCloseable {
                         seen.topicPartition(own.index()) + " is "
                                 + (own.isOffline() ? "offline" : "currently led by broker " + own.leader())))
                 .orElseGet(() -> new BrokerAnswer.LeadsNothing(
-                        nodeId, "topic " + topic + " has no partition for it; call prepareTopic()"));
+                        nodeId,
+                        "topic " + topic
+                                + " has no partition for it; call prepareTopic(), which skips a cordoned broker"));
     }
 
     /** Reads the brokers and the probe topic. Once after the topic was created or grown, first waits until its partitions have leaders. */

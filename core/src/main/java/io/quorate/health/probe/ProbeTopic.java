@@ -7,10 +7,12 @@ import io.quorate.cluster.Topic;
 import io.quorate.error.KafkaOperationException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.LogDirReader;
 import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.admin.TopicCalls;
 import io.quorate.internal.admin.WriteMode;
 import io.quorate.internal.text.Text;
+import io.quorate.internal.topic.ReplicaIntake;
 import io.quorate.internal.topic.ReplicationFactorEvidence;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
@@ -23,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
@@ -30,8 +33,9 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 
-/** Creates or grows the topic of a {@link BrokerProbe}, so that each online broker is the preferred leader of one partition. */
+/** Creates or grows the topic of a {@link BrokerProbe}, so that each broker that may take a replica is the preferred leader of one partition. */
 final class ProbeTopic {
     private static final int REPLICAS = 3;
 
@@ -51,16 +55,57 @@ final class ProbeTopic {
 
     String prepare(Admin admin) {
         ClusterState state = observe(admin);
-        List<Integer> brokers = List.copyOf(state.onlineBrokers());
         Optional<Topic> seen = state.topic(name);
         if (seen.flatMap(Topic::replicaGap).isPresent()) {
             return "Topic " + name
                     + " exists. The cluster does not report replicas, so only its current leaders are probed.";
         }
+        List<Integer> online = List.copyOf(state.onlineBrokers());
+        if (missingAssignments(online, seen, 1).isEmpty()) {
+            return "Topic " + name + " has a partition for each of the brokers " + online + ".";
+        }
+        // The principal of a probe need not be allowed to read log dirs. It then learns of a cordon from the
+        // controller's rejection.
+        var logDirs =
+                new LogDirReader(new AdminCalls(admin, timeout)).request(online).get();
+        Set<Integer> brokers =
+                ReplicaIntake.brokers(state.toBuilder().logDirs(logDirs).build(), ReplicaIntake::isPossible);
+        while (true) {
+            try {
+                List<Integer> closed = online.stream()
+                        .filter(nodeId -> !brokers.contains(nodeId))
+                        .toList();
+                return createOrGrow(admin, seen, List.copyOf(brokers))
+                        + (closed.isEmpty()
+                                ? ""
+                                : " It gets no new replica on " + Text.named("broker", closed)
+                                        + ", whose log dirs are cordoned or have failed.");
+            } catch (KafkaOperationException e) {
+                OptionalInt cordoned =
+                        e.getCause() == null ? OptionalInt.empty() : ReplicaIntake.cordonedBrokerIn(e.getCause());
+                if (cordoned.isEmpty() || !brokers.remove(cordoned.getAsInt())) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private String createOrGrow(Admin admin, Optional<Topic> seen, List<Integer> brokers) {
+        requestedPartitions = 0;
         int replicas = seen.map(topic -> topic.replicationFactor(0)).orElse(Math.min(REPLICAS, brokers.size()));
         List<List<Integer>> missing = missingAssignments(brokers, seen, replicas);
-        if (missing.isEmpty()) {
+        if (seen.isPresent() && missing.isEmpty()) {
             return "Topic " + name + " has a partition for each of the brokers " + brokers + ".";
+        }
+        if (brokers.isEmpty() || brokers.size() < replicas) {
+            String message = "Could not prepare the probe topic " + name + ": its partitions need "
+                    + Text.count(Math.max(1, replicas), "broker") + ", but "
+                    + Text.count(brokers.size(), "broker takes", "brokers take")
+                    + " new replicas. Start a broker, or remove its cordoned.log.dirs.";
+            throw new KafkaOperationException(
+                    message,
+                    List.of(Reason.of(InvalidReplicationFactorException.class, new Subject.Topic(name), message)),
+                    null);
         }
         Optional<Reason> objection = seen.flatMap(topic -> ReplicationFactorEvidence.findObjectionToAddingPartitions(
                 topic, new AdminCalls(admin, timeout).replicas().observeReassignments(List.of(topic))));
@@ -83,7 +128,10 @@ final class ProbeTopic {
             Reason problem = AdminErrors.writeProblem(new Subject.Topic(name), e);
             String message = "Could not create the probe topic " + name + ": "
                     + e.getClass().getSimpleName() + ": " + e.getMessage()
-                    + ". The principal needs CREATE and DESCRIBE on the topic.";
+                    + (AdminErrors.classify(e) != AdminErrors.Kind.DENIED
+                            ? ""
+                            : ". The principal needs " + (seen.isEmpty() ? "CREATE" : "ALTER")
+                                    + " and DESCRIBE on the topic.");
             throw new KafkaOperationException(message, List.of(problem.withMessage(message)), e);
         }
     }

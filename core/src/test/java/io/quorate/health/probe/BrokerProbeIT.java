@@ -3,18 +3,28 @@ package io.quorate.health.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.internal.admin.AdminCalls;
+import io.quorate.internal.admin.CreationPreview;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.observe.Live;
 import io.quorate.testkit.cluster.Layout;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -74,6 +84,40 @@ class BrokerProbeIT {
             leadBack(live, new TopicPartition("quorate-probe", 1));
             until(probe, report -> answered(report, 1) && answered(report, 2));
         }
+    }
+
+    @Test
+    void aPrincipalThatCannotReadLogDirsLearnsOfACordonFromTheController() throws Exception {
+        Admin admin = cluster.admin();
+        Admin withoutLogDirs = (Admin) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Admin.class}, (_, method, arguments) -> {
+                    if (method.getName().equals("describeLogDirs")) {
+                        throw new ClusterAuthorizationException("no DESCRIBE on the cluster");
+                    }
+                    return method.invoke(admin, arguments);
+                });
+        try (Live live = new Live(cluster)) {
+            live.awaitEverywhere(ClusterConditions.brokersOnline(Set.of(1, 2)));
+            changeCordonOfBrokerTwo(admin, AlterConfigOp.OpType.SET);
+            try {
+                assertThat(new ProbeTopic("beside-a-cordon", Live.LONG_ENOUGH).prepare(withoutLogDirs))
+                        .contains("each of the brokers [1]", "no new replica on broker 2");
+            } finally {
+                changeCordonOfBrokerTwo(admin, AlterConfigOp.OpType.DELETE);
+            }
+        }
+    }
+
+    /** Also waits until the broker's heartbeat has told the controller. */
+    private static void changeCordonOfBrokerTwo(Admin admin, AlterConfigOp.OpType change) throws Exception {
+        admin.incrementalAlterConfigs(Map.of(
+                        new ConfigResource(ConfigResource.Type.BROKER, "2"),
+                        List.of(new AlterConfigOp(new ConfigEntry("cordoned.log.dirs", "*"), change))))
+                .all()
+                .get();
+        Live.until(
+                () -> CreationPreview.refusesBroker(new AdminCalls(admin, Live.LONG_ENOUGH), "absent", 2),
+                Optional.of(change == AlterConfigOp.OpType.SET)::equals);
     }
 
     /**
