@@ -338,7 +338,8 @@ final class ChangePlanning {
                                         policy.usesDefaultReplicationFactor()
                                                 ? TopicStep.Create.CLUSTER_DEFAULT
                                                 : TopicStep.Create.CHOSEN),
-                        policy.configs()));
+                        policy.configs(),
+                        missing.minReplicationFactor()));
             }
             case TopicDrift.TooFewPartitions few -> {
                 Topic topic = observedTopic(drift.topic());

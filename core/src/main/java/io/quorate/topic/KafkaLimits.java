@@ -7,6 +7,7 @@ import io.quorate.internal.config.BrokerRelease;
 import io.quorate.internal.config.ConfigType;
 import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.TopicOverrides;
+import io.quorate.internal.topic.ReplicaIntake;
 import io.quorate.problem.Reason;
 import io.quorate.problem.Subject;
 import java.util.ArrayList;
@@ -94,9 +95,11 @@ final class KafkaLimits {
 
     /** The controller also places replicas on stopped brokers, which clients cannot list before Kafka 4.0. */
     private Optional<String> tooFewBrokersProblem(int factor) {
-        int brokers = state.brokers().orElse(List.of()).size();
+        int brokers = ReplicaIntake.brokers(state, ReplicaIntake::isCountedByController)
+                .size();
         return state.brokers().isComplete() && factor > brokers
-                ? Optional.of("replication factor " + factor + " needs " + factor + " brokers, found " + brokers)
+                ? Optional.of("replication factor " + factor + " needs " + factor + " brokers, found " + brokers
+                        + (brokers < state.brokers().orElse(List.of()).size() ? " without a cordon" : ""))
                 : Optional.empty();
     }
 

@@ -2,7 +2,7 @@
 package io.quorate.topic;
 
 import io.quorate.cluster.ClusterState;
-import java.util.List;
+import io.quorate.internal.topic.ReplicaIntake;
 import java.util.OptionalInt;
 import java.util.function.Function;
 
@@ -25,14 +25,15 @@ final class NewTopicPolicy {
                         ? OptionalInt.empty()
                         : CoPartitioning.countFor(name, policies, state);
         // Write the rules' minimums (0 if there are none) into the policy only if they exceed the usual choice.
-        int replicas = required(policies, name, TopicRules::minReplicationFactor);
+        int replicas = minReplicationFactor(policies, name);
         int minIsr = required(policies, name, TopicRules::minInSyncReplicas);
         boolean needsReplicas = declared.replicationFactor().isEmpty()
                 && !declared.usesDefaultReplicationFactor()
                 && replicas
                         > Math.min(
                                 USUAL_REPLICAS,
-                                state.brokers().orElse(List.of()).size());
+                                ReplicaIntake.brokers(state, ReplicaIntake::isCountedByController)
+                                        .size());
         boolean needsMinIsr =
                 !declared.configs().containsKey(TopicPolicy.MIN_INSYNC_REPLICAS) && minIsr > USUAL_MIN_ISR;
         if (partitions.isEmpty() && !needsReplicas && !needsMinIsr) {
@@ -52,6 +53,10 @@ final class NewTopicPolicy {
         } catch (IllegalArgumentException _) {
             return declared; // the rule contradicts the policy, and is reported once the topic exists
         }
+    }
+
+    static int minReplicationFactor(TopicPolicies policies, String topic) {
+        return required(policies, topic, TopicRules::minReplicationFactor);
     }
 
     private static int required(TopicPolicies policies, String topic, Function<TopicRules, OptionalInt> rule) {

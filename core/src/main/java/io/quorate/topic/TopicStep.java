@@ -30,8 +30,11 @@ public sealed interface TopicStep {
      * @param partitions the partition count
      * @param replicationFactor the replication factor, or {@link #CHOSEN} or {@link #CLUSTER_DEFAULT}
      * @param configs the topic configs
+     * @param minReplicationFactor the fewest replicas that a {@link #CHOSEN} factor may fall to if the cluster rejects the first choice; 0 if
+     *     no rule has a minimum
      */
-    record Create(String topic, int partitions, int replicationFactor, Map<String, String> configs)
+    record Create(
+            String topic, int partitions, int replicationFactor, Map<String, String> configs, int minReplicationFactor)
             implements TopicStep {
         /**
          * Quorate chooses the replication factor when it creates the topic. It chooses {@code max(3, min.insync.replicas + 1)}, capped at
@@ -46,6 +49,18 @@ public sealed interface TopicStep {
         /** Copies the configs. */
         public Create {
             configs = Map.copyOf(configs);
+        }
+
+        /**
+         * Creates the step for a topic whose rules have no minimum of replicas.
+         *
+         * @param topic the topic name
+         * @param partitions the partition count
+         * @param replicationFactor the replication factor, or {@link #CHOSEN} or {@link #CLUSTER_DEFAULT}
+         * @param configs the topic configs
+         */
+        public Create(String topic, int partitions, int replicationFactor, Map<String, String> configs) {
+            this(topic, partitions, replicationFactor, configs, 0);
         }
 
         @Override

@@ -136,7 +136,7 @@ final class TopicValidation {
             return;
         }
         TopicPolicy toCreate = NewTopicPolicy.complete(policy, policies, state);
-        drifts.add(new TopicDrift.Missing(toCreate));
+        drifts.add(new TopicDrift.Missing(toCreate, NewTopicPolicy.minReplicationFactor(policies, toCreate.subject())));
         drifts.addAll(CoPartitioning.checkNew(toCreate, policies, state));
         collidingTopics.forEach(existing -> drifts.add(new TopicDrift.NameCollision(name, existing)));
     }

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.LogDir;
+import io.quorate.cluster.Observed;
 import io.quorate.topic.TopicStep.Create;
 import io.quorate.topic.yaml.TopicPolicyFile;
 import io.quorate.topic.yaml.TopicPolicyFileException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,9 +37,9 @@ class NewTopicsTest {
     void aRuleThatAsksForMoreThanUsualIsMet() {
         assertThat(creations(
                         "rules: {minReplicationFactor: 4, minInSyncReplicas: 3}\ntopics: {a: {partitions: 1}}", EMPTY))
-                .containsExactly(new Create("a", 1, 4, Map.of("min.insync.replicas", "3")));
+                .containsExactly(new Create("a", 1, 4, Map.of("min.insync.replicas", "3"), 4));
         assertThat(creations("rules: highly-available\ntopics: {a: {partitions: 1}}", EMPTY))
-                .containsExactly(new Create("a", 1, Create.CHOSEN, Map.of()));
+                .containsExactly(new Create("a", 1, Create.CHOSEN, Map.of(), 3));
     }
 
     @Test
@@ -133,5 +136,29 @@ class NewTopicsTest {
         return parse(file).validate(state).plan(Mode.CREATE_MISSING, Set.of()).steps().stream()
                 .map(Create.class::cast)
                 .toList();
+    }
+
+    @Test
+    void aCordonedBrokerIsNotCounted() {
+        LogDir cordoned = new LogDir("/data", Optional.empty(), Optional.empty(), true, Map.of());
+        int first = EMPTY.onlineBrokers().iterator().next();
+        ClusterState threeBrokers = EMPTY.toBuilder()
+                .brokers(Observed.present(EMPTY.brokers().orElse(List.of()).subList(0, 3)))
+                .build();
+        ClusterState state = threeBrokers.toBuilder()
+                .logDirs(Observed.present(Map.of(first, List.of(cordoned))))
+                .build();
+        TopicPolicies policies = parse("rules: highly-available\ntopics: {a: {partitions: 1}}");
+        Create step = new Create("a", 1, 3, Map.of());
+
+        assertThat(policies.validate(state).drifts())
+                .filteredOn(TopicDrift.Missing.class::isInstance)
+                .singleElement()
+                .satisfies(drift -> assertThat(
+                                ((TopicDrift.Missing) drift).policy().replicationFactor())
+                        .hasValue(3));
+        assertThat(policies.validate(threeBrokers).rejection(step)).isEmpty();
+        assertThat(policies.validate(state).rejection(step).orElseThrow().message())
+                .contains("found 2 without a cordon");
     }
 }

@@ -99,4 +99,9 @@ public enum ReplicaIntake {
     public boolean isPossible() {
         return mayBeChosen() || this == UNANSWERED;
     }
+
+    /** Whether the controller may place a replica of a new topic on the broker, which it does even if the broker is stopped. */
+    public boolean isCountedByController() {
+        return this != CORDONED;
+    }
 }

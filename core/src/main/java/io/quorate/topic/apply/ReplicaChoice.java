@@ -41,7 +41,7 @@ record ReplicaChoice(int replicationFactor, OptionalInt minIsr) {
 
     /**
      * Returns the preferred choice, followed by those to try if the cluster rejects it. A value that nobody declared must not prevent the
-     * creation of the topic.
+     * creation of the topic, but no fallback has fewer replicas than the rules allow.
      */
     static List<ReplicaChoice> inOrder(Create step, Defaults cluster) {
         boolean choosesFactor = step.replicationFactor() == Create.CHOSEN;
@@ -59,10 +59,14 @@ record ReplicaChoice(int replicationFactor, OptionalInt minIsr) {
         if (choosesFactor && factor != Create.CLUSTER_DEFAULT) {
             // The controller places no replica on a cordoned broker, so it may accept fewer than there are brokers. The
             // default comes after every factor that may exceed it.
-            for (int fewer = factor - 1; fewer > cluster.replicationFactor().orElse(1); fewer--) {
+            for (int fewer = factor - 1;
+                    fewer > cluster.replicationFactor().orElse(1) && fewer >= step.minReplicationFactor();
+                    fewer--) {
                 choices.add(new ReplicaChoice(fewer, OptionalInt.empty()));
             }
-            choices.add(new ReplicaChoice(Create.CLUSTER_DEFAULT, OptionalInt.empty()));
+            if (cluster.replicationFactor().orElse(1) >= step.minReplicationFactor()) {
+                choices.add(new ReplicaChoice(Create.CLUSTER_DEFAULT, OptionalInt.empty()));
+            }
         } else if (choosesFactor && cluster.replicationFactor().isEmpty()) {
             // Brokers before 2.4 do not accept a request for the default replication factor.
             choices.add(new ReplicaChoice(REPLICAS, OptionalInt.empty()));

@@ -89,12 +89,9 @@ final class ValidatedPlan {
     private List<Create> validateSamples(TopicCreation creation, List<Create> steps) {
         Map<Create, List<Create>> bySample = new LinkedHashMap<>();
         steps.stream()
-                .collect(Collectors.groupingBy(
-                        step -> Map.entry(step.replicationFactor(), step.configs()),
-                        LinkedHashMap::new,
-                        Collectors.toList()))
+                .collect(Collectors.groupingBy(step -> sampleOf(step, ""), LinkedHashMap::new, Collectors.toList()))
                 .forEach((shape, alike) ->
-                        bySample.put(new Create(alike.getFirst().topic(), 1, shape.getKey(), shape.getValue()), alike));
+                        bySample.put(sampleOf(shape, alike.getFirst().topic()), alike));
         Map<TopicStep, KafkaException> errors = creation.create(List.copyOf(bySample.keySet()));
         List<Create> withRejectedSample = new ArrayList<>();
         bySample.forEach((sample, alike) -> {
@@ -111,6 +108,10 @@ final class ValidatedPlan {
             }
         });
         return withRejectedSample;
+    }
+
+    private static Create sampleOf(Create step, String name) {
+        return new Create(name, 1, step.replicationFactor(), step.configs(), step.minReplicationFactor());
     }
 
     /**

@@ -60,4 +60,14 @@ class ReplicaChoiceTest {
     private static OptionalInt known(Integer value) {
         return value == null ? OptionalInt.empty() : OptionalInt.of(value);
     }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1, 3 3 2 -1", "2, 1, 3 3 2", "3, 1, 3 3", "2, 2, 3 3 -1", "3, 2, 3 3"})
+    void noFallbackHasFewerReplicasThanTheRulesAllow(int minimum, int byDefault, String factors) {
+        Create step = new Create("orders", 1, Create.CHOSEN, Map.of(), minimum);
+
+        assertThat(ReplicaChoice.inOrder(step, new Defaults(known(byDefault), known(1), 3)))
+                .extracting(choice -> String.valueOf(choice.replicationFactor()))
+                .containsExactly(factors.split(" ", -1));
+    }
 }
