@@ -10,12 +10,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Describes how the metadata quorum is affected if a set of nodes stops.
  *
  * @param outcome whether the quorum keeps a majority
- * @param left the node ids of the remaining caught-up voters
+ * @param left the node ids of the remaining caught-up voters. If the stop leaves voters at fewer addresses than before, this has only
+ *     one voter for each {@linkplain MetadataQuorum#groupByAddress address}
  * @param voters the number of voters
  * @param majority the number of voters that form a majority
  */
@@ -55,15 +57,39 @@ public record QuorumImpact(Outcome outcome, List<Integer> left, int voters, int 
         if (quorum == null || quorum.leadership().leaderId() < 0) {
             return new QuorumImpact(Outcome.UNKNOWN, List.of(), 0, 0);
         }
-        List<Integer> left = quorum.voters().stream()
-                .filter(voter -> !nodes.contains(voter.nodeId()))
-                .filter(voter -> quorum.isCaughtUp(voter, TOLERANCE))
-                .map(QuorumReplica::nodeId)
-                .sorted()
-                .toList();
-        boolean touched = nodes.stream().anyMatch(quorum::isVoter);
+        List<Integer> left = votersLeft(quorum, nodes);
+        boolean touched = includesVoter(quorum, nodes);
         Outcome outcome = left.size() < quorum.majority() ? Outcome.LOST : touched ? Outcome.KEPT : Outcome.UNTOUCHED;
         return new QuorumImpact(outcome, left, quorum.voters().size(), quorum.majority());
+    }
+
+    /** If two nodes have a voter's id, the one that stops may be the voter. */
+    static boolean includesVoter(MetadataQuorum quorum, Set<Integer> nodes) {
+        return nodes.stream().anyMatch(node -> quorum.isVoter(node) || quorum.isIdInUseTwice(node));
+    }
+
+    /** Returns the caught-up voters, grouped by their addresses. */
+    static List<List<Integer>> caughtUpByAddress(MetadataQuorum quorum) {
+        return quorum.groupByAddress(quorum.voters().stream()
+                .filter(voter -> quorum.isCaughtUp(voter, TOLERANCE))
+                .map(QuorumReplica::nodeId)
+                .toList());
+    }
+
+    private static List<Integer> votersLeft(MetadataQuorum quorum, Set<Integer> nodes) {
+        int leader = quorum.leadership().leaderId();
+        List<List<Integer>> addresses = caughtUpByAddress(quorum);
+        List<Integer> onePerAddress = addresses.stream()
+                // The others fetch from the leader, so it is the node that listens at its address.
+                .filter(group -> !(group.contains(leader) && nodes.contains(leader)))
+                .flatMap(group ->
+                        group.stream().filter(node -> !nodes.contains(node)).limit(1))
+                .toList();
+        // A stop that costs no address is judged by the voters that fetch, or no restart could correct an address.
+        Stream<Integer> left = onePerAddress.size() < addresses.size()
+                ? onePerAddress.stream()
+                : addresses.stream().flatMap(List::stream).filter(node -> !nodes.contains(node));
+        return left.sorted().toList();
     }
 
     /** {@return whether the quorum is known to keep a majority, that is, the outcome is {@code UNTOUCHED} or {@code KEPT}} */

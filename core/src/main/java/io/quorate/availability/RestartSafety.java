@@ -26,7 +26,8 @@ import java.util.stream.Stream;
  * directly.
  *
  * <p>For a stop to be safe, every partition with a replica on the nodes to be stopped must keep a leader and at least
- * {@code min.insync.replicas} in-sync replicas. A majority of the voters must stay caught up. If a voter is to be stopped and the quorum
+ * {@code min.insync.replicas} in-sync replicas. A majority of the voters must stay caught up. Voters that advertise the same address
+ * count as one, except for a stop that costs no address, such as the restart that corrects one. If a voter is to be stopped and the quorum
  * has five or more voters, a majority plus one must stay caught up (for example, four of five). The active controller must not be stopped
  * together with another voter. All other nodes must be running. No other tool may hold a {@link io.quorate.cluster.Claim} (an expiring
  * lock) on the cluster or on any node. The stop is unsafe if any of these conditions could not be checked. If a set of running nodes is
@@ -227,19 +228,28 @@ public final class RestartSafety {
         }
         QuorumImpact impact = QuorumImpact.of(state, meantToBeDown);
         int leader = quorum.leadership().leaderId();
-        boolean stopsVoter = nodes.stream().anyMatch(quorum::isVoter);
+        boolean stopsVoter = QuorumImpact.includesVoter(quorum, nodes);
         if (stopsVoter && rule == QuorumRule.MAY_BE_LOST && impact.outcome() != QuorumImpact.Outcome.UNKNOWN) {
             return;
         } else if (!impact.isKept()) {
             reasons.add(new UnsafeReason.QuorumNotKept(impact));
+            addSharedAddresses(quorum, reasons);
         } else if (stopsVoter
                 && rule == QuorumRule.MAJORITY_AND_ONE_MORE
                 && impact.left().size() < Math.min(impact.majority() + 1, impact.voters() - 1)) {
             reasons.add(new UnsafeReason.NoVoterToSpare(impact));
+            addSharedAddresses(quorum, reasons);
         } else if (nodes.contains(leader)
                 && meantToBeDown.stream().filter(quorum::isVoter).count() > 1) {
             reasons.add(new UnsafeReason.ActiveController(leader));
         }
+    }
+
+    /** Explains why fewer voters may count than are caught up. */
+    private static void addSharedAddresses(MetadataQuorum quorum, List<UnsafeReason> reasons) {
+        QuorumImpact.caughtUpByAddress(quorum).stream()
+                .filter(group -> group.size() > 1)
+                .forEach(group -> reasons.add(new UnsafeReason.VotersAtOneAddress(group)));
     }
 
     /** Adds a reason for each gap of the section, except for gaps of the ignored kind. */

@@ -222,4 +222,24 @@ public sealed interface UnsafeReason extends Finding {
                     "Wait for it, or break the claim (Claims.breakClaim). If it is yours, observe with quorate.under(claim).");
         }
     }
+
+    /**
+     * Several voters advertise the same address, so they count as one. This accompanies {@link QuorumNotKept} or {@link NoVoterToSpare}.
+     *
+     * @param nodeIds the node ids of these voters
+     */
+    record VotersAtOneAddress(List<Integer> nodeIds) implements UnsafeReason {
+        /** Copies the ids. */
+        public VotersAtOneAddress {
+            nodeIds = List.copyOf(nodeIds);
+        }
+
+        @Override
+        public Explanation explain() {
+            return new Explanation(
+                    "voters " + nodeIds,
+                    "advertise the same address, so only one of them can be reached in an election.",
+                    LostNodeRemedies.CORRECT_SHARED_ADDRESS);
+        }
+    }
 }

@@ -9,6 +9,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
+import io.quorate.internal.admin.Quorums;
 import io.quorate.internal.admin.Reply;
 import io.quorate.internal.claim.ClaimLog;
 import io.quorate.internal.claim.CompactedTopic;
@@ -49,8 +50,9 @@ import org.slf4j.LoggerFactory;
  * nodes can be stopped) respect the claims of other holders.
  *
  * <p>Claims are records in the topic {@value Claim#TOPIC}. A holder renews its claim six times per expiry period, and at least every 5 s.
- * When you take a claim, the clock of the topic's leader determines whether other claims have expired. When you only read claims, the local
- * clock is used.
+ * When you take a claim, the clock of the topic's leader determines whether other claims have expired. When you only read claims,
+ * a claim has expired once both the local clock and that of the active controller say so. With ZooKeeper, or if the quorum cannot be
+ * read, the local clock decides.
  *
  * <p>To use claims, connect with {@code Quorate.connect}. The principal needs {@code READ} on the topic. Taking or revoking a claim also
  * needs {@code WRITE}.
@@ -183,13 +185,21 @@ public final class Claims implements AutoCloseable {
      * disabled. If Quorate cannot determine whether claims are enabled, the result is unavailable (it has no list).
      */
     public Observed<List<Claim>> observe() {
+        return observe(Time.system(), this::readControllerTime);
+    }
+
+    /** Takes the clocks, so that a test can let them differ. */
+    Observed<List<Claim>> observe(Time local, Supplier<Optional<Instant>> controllerTime) {
         try {
             // If it is unknown whether the topic exists, runs proceed, so that they need no ACL. This method reports a
             // gap instead, because "unknown" must not be read as "no claims".
             var found = describeClaimsTopic(
                     state -> state.usesClaims() || state.topicVisibility().status() == TopicVisibility.Status.UNKNOWN);
             return Observed.present(
-                    found.map(topic -> followClaimLog(topic).readLiveClaims()).orElse(List.of()).stream()
+                    found
+                            .map(topic -> readLiveClaims(followClaimLog(topic), local, controllerTime))
+                            .orElse(List.of())
+                            .stream()
                             .filter(this::isForeign)
                             .toList());
         } catch (KafkaException e) {
@@ -204,7 +214,36 @@ public final class Claims implements AutoCloseable {
      * @param state the observed cluster state
      */
     public ClusterState addTo(ClusterState state) {
-        return state.usesClaims() ? state.toBuilder().claims(observe()).build() : state;
+        if (!state.usesClaims()) {
+            return state;
+        }
+        // A quorum that has just failed to answer would cost another timeout.
+        boolean mayAnswer = state.quorum().gaps().stream().allMatch(gap -> gap.category() == Gap.Category.NOT_ASKED);
+        return state.toBuilder()
+                .claims(mayAnswer ? observe() : observe(Time.system(), Optional::empty))
+                .build();
+    }
+
+    /**
+     * The brokers' clocks set the expiry, and the local one may be ahead of them. A reader cannot ask a broker for its time without a write,
+     * so it asks the active controller, but only if a claim seems to have expired.
+     */
+    private static List<Claim> readLiveClaims(ClaimLog log, Time local, Supplier<Optional<Instant>> controllerTime) {
+        Instant now = local.now();
+        List<Claim> unreleased = log.readClaimsLiveAt(Instant.MIN);
+        if (unreleased.stream().allMatch(claim -> claim.expires().isAfter(now))) {
+            return unreleased;
+        }
+        // The log is read again, because a claim may have been renewed while the controller was asked.
+        return log.readClaimsLiveAt(controllerTime.get().filter(now::isAfter).orElse(now));
+    }
+
+    Optional<Instant> readControllerTime() {
+        return calls.cluster()
+                .describeQuorum()
+                .observed("quorum")
+                .value()
+                .flatMap(info -> Quorums.toMetadataQuorum(info, Map.of()).leaderTime());
     }
 
     /**
@@ -260,7 +299,10 @@ public final class Claims implements AutoCloseable {
         return callOrThrowClaimException(
                 "break claim " + id,
                 () -> describeClaimsTopic()
-                        .map(topic -> followClaimLog(topic).breakClaim(id))
+                        .map(this::followClaimLog)
+                        .filter(found -> readLiveClaims(found, Time.system(), this::readControllerTime).stream()
+                                .anyMatch(claim -> claim.id().equals(id)))
+                        .map(found -> found.breakClaim(id))
                         .orElse(false));
     }
 

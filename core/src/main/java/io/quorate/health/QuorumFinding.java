@@ -182,6 +182,98 @@ public sealed interface QuorumFinding extends HealthFinding {
     }
 
     /**
+     * Several voters advertise the same address. They fetch and look healthy, but an election reaches only the one that listens there.
+     *
+     * @param groups the node ids of the voters at each shared address
+     * @param spare how many more addresses have a caught-up voter than a majority needs; negative if no leader could be elected now
+     */
+    record SharedAddress(List<List<Integer>> groups, int spare) implements QuorumFinding {
+        /** Copies the lists. */
+        public SharedAddress {
+            groups = groups.stream().map(List::copyOf).toList();
+        }
+
+        @Override
+        public String id() {
+            return "quorum-shared-address";
+        }
+
+        @Override
+        public HealthSeverity severity() {
+            return spare > 0 ? HealthSeverity.WARNING : HealthSeverity.CRITICAL;
+        }
+
+        @Override
+        public String message() {
+            return groups.stream()
+                            .map(group -> "Voters " + Text.list(group)
+                                    + " advertise the same address, so they count as one. ")
+                            .collect(Collectors.joining())
+                    + (spare > 0
+                            ? "The quorum tolerates " + Text.count(spare, "more failure") + "."
+                            : "One failure can end the quorum.");
+        }
+
+        @Override
+        public String producerImpact() {
+            return FindingPhrases.NOT_YET_AFFECTED;
+        }
+
+        @Override
+        public String consumerImpact() {
+            return FindingPhrases.NOT_YET_AFFECTED;
+        }
+
+        @Override
+        public String remedy() {
+            return LostNodeRemedies.CORRECT_SHARED_ADDRESS;
+        }
+    }
+
+    /**
+     * Within the last 5 s, a second metadata directory has fetched with the id of a voter that also fetched.
+     *
+     * @param nodeIds the node ids of these voters
+     */
+    record SharedId(List<Integer> nodeIds) implements QuorumFinding {
+        /** Copies the ids. */
+        public SharedId {
+            nodeIds = List.copyOf(nodeIds);
+        }
+
+        @Override
+        public String id() {
+            return "quorum-shared-id";
+        }
+
+        @Override
+        public HealthSeverity severity() {
+            return HealthSeverity.WARNING;
+        }
+
+        @Override
+        public String message() {
+            return "A second node runs with the id of " + Text.named("voter", nodeIds)
+                    + ", unless that controller got a new disk seconds ago.";
+        }
+
+        @Override
+        public String producerImpact() {
+            return FindingPhrases.NOT_YET_AFFECTED;
+        }
+
+        @Override
+        public String consumerImpact() {
+            return FindingPhrases.NOT_YET_AFFECTED;
+        }
+
+        @Override
+        public String remedy() {
+            return "Stop the node that was added, and format it with a node.id of its own. Do not remove the voter.";
+        }
+    }
+
+    /**
      * The quorum is too small to tolerate the loss of a voter.
      *
      * @param voters the number of voters: 1 or 2

@@ -164,7 +164,7 @@ final class ChangeSteps {
                 Set.of(id),
                 "While the other voters are up, stop node " + id + " for good, and remove it with a durability plan: "
                         + durabilityPolicySource() + ".retire(Set.of(" + id
-                        + ")). Kafka keeps a former controller's registration, which blocks"
+                        + ")). Before metadata.version 4.4, Kafka keeps a former controller's registration, which blocks"
                         + " the finalization of the next upgrade until you renew it, as that upgrade's plan describes."
                         + (after.release().isAtLeast(4, 2)
                                 ? " With " + NodeProperties.AUTO_JOIN

@@ -19,6 +19,7 @@ import io.quorate.testkit.cluster.NodeSpec;
 import io.quorate.testkit.cluster.TestCluster;
 import io.quorate.testkit.junit.TestClusterExtension;
 import io.quorate.testkit.security.Security;
+import io.quorate.time.ManualTime;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Queue;
 import java.util.Set;
@@ -119,6 +121,22 @@ class ClaimsIT {
         }
         two.claims().takeCluster("all").close();
         assertThat(one.claims().observe()).isEqualTo(Observed.present(List.of()));
+    }
+
+    @Test
+    void aClockThatIsAheadHidesNoLiveClaim() {
+        Instant later = Instant.now().plus(Duration.ofHours(1));
+        Claims claims = two.claims();
+        try (HeldClaim held = one.claims().takeNodes(Set.of(7), "new disks")) {
+            assertThat(claims.observe(ManualTime.startingAt(later), claims::readControllerTime)
+                            .orElseThrow())
+                    .extracting(Claim::id)
+                    .contains(held.id());
+            assertThat(claims.observe(ManualTime.startingAt(later), () -> Optional.of(later))
+                            .orElseThrow())
+                    .as("once it has expired by both clocks")
+                    .isEmpty();
+        }
     }
 
     @Test

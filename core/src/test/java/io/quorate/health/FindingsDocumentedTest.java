@@ -51,6 +51,8 @@ class FindingsDocumentedTest {
             new QuorumFinding.Unreadable(Clusters.gap("quorum")),
             new QuorumFinding.WithoutLeader(1, List.of(1, 2, 3)),
             new QuorumFinding.Degraded(List.of(3), 3, 0, List.of()),
+            new QuorumFinding.SharedAddress(List.of(List.of(1, 2)), 0),
+            new QuorumFinding.SharedId(List.of(2)),
             new QuorumFinding.WithoutSpare(1),
             new BrokerFinding.BrokersMissing(
                     Seen.check(DEAD)

@@ -102,7 +102,7 @@ class QuietClustersIT {
                         "(health|monitor) INFO: Not available on this cluster: quorum: ZooKeeper itself[^,]*, fenced brokers[^,]*$",
                         "Kafka reports neither"),
                 new Expected(
-                        "durability WARNING: zookeeper.connect lists only 1 server",
+                        "durability WARNING: Check the ZooKeeper ensemble manually: zookeeper.connect lists only 1 server",
                         "the test cluster has a single ZooKeeper server"),
                 new Expected(
                         "durability WARNING: The default min.insync.replicas is not raised yet",

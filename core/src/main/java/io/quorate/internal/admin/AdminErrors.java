@@ -2,6 +2,7 @@
 package io.quorate.internal.admin;
 
 import io.quorate.cluster.Gap;
+import io.quorate.internal.client.ClientFeature;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
@@ -22,6 +23,7 @@ import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.ControllerIdNotRegisteredException;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.DuplicateVoterException;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
@@ -90,6 +92,8 @@ public final class AdminErrors {
                 || error instanceof GroupIdNotFoundException
                 || error instanceof TransactionalIdNotFoundException
                 || error instanceof BrokerIdNotRegisteredException
+                || (ClientFeature.UNREGISTER_CONTROLLER.isAvailable()
+                        && error instanceof ControllerIdNotRegisteredException)
                 || error instanceof VoterNotFoundException) {
             return Kind.NOT_FOUND;
         }

@@ -21,6 +21,7 @@ import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.clients.admin.RemoveRaftVoterOptions;
 import org.apache.kafka.clients.admin.UnregisterBrokerOptions;
+import org.apache.kafka.clients.admin.UnregisterControllerOptions;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
@@ -195,6 +196,17 @@ public final class ClusterCalls {
                         "UnregisterBroker",
                         timeoutMs -> admin.unregisterBroker(
                                         brokerId, new UnregisterBrokerOptions().timeoutMs(timeoutMs))
+                                .all())
+                .needsClusterAcl(AclOperation.ALTER));
+    }
+
+    /** Needs Kafka 4.4 in the client and in {@code metadata.version}. Kafka 4.4.0 also unregisters a voter, unless that is the leader. */
+    public void unregisterController(int controllerId) {
+        ClientFeature.UNREGISTER_CONTROLLER.require();
+        calls.write(Call.withoutKeys(
+                        "UnregisterController",
+                        timeoutMs -> admin.unregisterController(
+                                        controllerId, new UnregisterControllerOptions().timeoutMs(timeoutMs))
                                 .all())
                 .needsClusterAcl(AclOperation.ALTER));
     }

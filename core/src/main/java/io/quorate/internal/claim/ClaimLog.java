@@ -159,11 +159,14 @@ public final class ClaimLog implements AutoCloseable {
     }
 
     /** Reads the log to its end, and returns the claims that are neither broken nor expired by this machine's clock, oldest first. */
-    public synchronized List<Claim> readLiveClaims() {
+    public List<Claim> readLiveClaims() {
+        return readClaimsLiveAt(Time.system().now());
+    }
+
+    /** Like {@link #readLiveClaims}, but for the given time. {@link Instant#MIN} gives every claim that is neither released nor broken. */
+    public synchronized List<Claim> readClaimsLiveAt(Instant at) {
         catchUp(0);
-        return liveRecordsAt(Time.system().now()).stream()
-                .map(ClaimRecord::claim)
-                .toList();
+        return liveRecordsAt(at).stream().map(ClaimRecord::claim).toList();
     }
 
     private List<ClaimRecord> liveRecordsAt(Instant at) {
@@ -204,19 +207,19 @@ public final class ClaimLog implements AutoCloseable {
         }
     }
 
-    private synchronized Optional<ClaimRecord> readLiveRecord(String id) {
-        return readLiveClaims().stream()
+    private synchronized Optional<ClaimRecord> readUnbrokenRecord(String id) {
+        return readClaimsLiveAt(Instant.MIN).stream()
                 .filter(claim -> claim.id().equals(id))
                 .findFirst()
                 .map(claim -> recordsByKey.get(claimKey(id)));
     }
 
     /**
-     * Revokes a claim by writing its break mark. The holder finds the mark at its next renewal. Returns false if there is no such live
-     * claim.
+     * Revokes a claim by writing its break mark. The holder finds the mark at its next renewal. Returns false if the claim is unknown,
+     * released or already broken. The caller judges whether it has expired.
      */
     public boolean breakClaim(String id) {
-        Optional<ClaimRecord> found = readLiveRecord(id);
+        Optional<ClaimRecord> found = readUnbrokenRecord(id);
         if (found.isPresent()) {
             Producer<String, String> producer = newProducer(callTimeout);
             try {

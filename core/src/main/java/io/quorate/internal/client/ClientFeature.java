@@ -18,6 +18,7 @@ import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.admin.StreamsGroupDescription;
+import org.apache.kafka.clients.admin.UnregisterControllerOptions;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
@@ -57,7 +58,9 @@ public enum ClientFeature {
     /** Asking a chosen node for its features, instead of any node. */
     NODE_FEATURES("4.2", () -> new DescribeFeaturesOptions().nodeId(0)),
     /** Whether a log dir is cordoned. */
-    CORDONED_LOG_DIRS("4.3", () -> methodReference(LogDirDescription::isCordoned));
+    CORDONED_LOG_DIRS("4.3", () -> methodReference(LogDirDescription::isCordoned)),
+    /** Removing the registration of a controller. */
+    UNREGISTER_CONTROLLER("4.4", () -> UnregisterControllerOptions.class);
 
     private final String sinceVersion;
     private final boolean available;

@@ -40,5 +40,10 @@ public final class LostNodeRemedies {
     /** The reason why a setting of a broker could not be changed. Reassignment runs compare a reason with this text. */
     public static final String BROKER_OFFLINE = "the broker is offline";
 
+    /** The way out for voters that advertise the same address. */
+    public static final String CORRECT_SHARED_ADDRESS =
+            "Correct advertised.listeners on the voters that do not listen at"
+                    + " that address, and restart them one at a time. Stop no other voter until then.";
+
     private LostNodeRemedies() {}
 }

@@ -243,7 +243,11 @@ class OwnBrokerGrowthIT extends GrowthFixture {
 
         DurabilityPlan last = plan();
         assertThat(last.steps()).as(last.describe()).isEmpty();
-        assertThat(last.advice()).as(last.describe()).isEmpty();
+        // The only advice is that a single ZooKeeper server remains.
+        assertThat(last.advice())
+                .as(last.describe())
+                .hasSize(broker.isKRaft() ? 0 : 1)
+                .hasSameSizeAs(last.unverified());
         assertThreeNodesWork();
     }
 

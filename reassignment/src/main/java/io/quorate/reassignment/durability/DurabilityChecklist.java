@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.durability;
 
-import io.quorate.availability.QuorumImpact;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
@@ -9,6 +8,7 @@ import io.quorate.cluster.Observed;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.gap.ZooKeeperMode;
+import io.quorate.internal.remedy.LostNodeRemedies;
 import io.quorate.internal.text.Text;
 import io.quorate.reassignment.durability.internal.VoterStatus;
 import java.util.ArrayList;
@@ -29,6 +29,8 @@ import java.util.stream.Collectors;
  *
  * <p>The quorum is judged by the failures that it tolerates now, so a voter that is not caught up does not count. Five voters of which one
  * is down meet a policy of three controllers; three voters of which one is down do not.
+ * Voters that advertise the same address count as one. ZooKeeper's ensemble is not judged, because Kafka does not report it. If the brokers
+ * name too few of its servers, the plan and the result list that as {@code unverified()}.
  *
  * <p>Before Kafka 3.7, a topic with fewer replicas than {@code min.insync.replicas} rejects {@code acks=all} writes. Raising the
  * cluster-wide default of {@code min.insync.replicas} would therefore block writes to new topics if the brokers create them with too few
@@ -167,6 +169,13 @@ public record DurabilityChecklist(List<Line> lines) {
         if (leader < 0) {
             return seen;
         }
+        if (!status.idsInUseTwice().isEmpty()) {
+            return seen + "; a second node seems to have the id of " + Text.named("voter", status.idsInUseTwice());
+        }
+        if (!status.sharingAnAddress().isEmpty()) {
+            return seen + "; voters at one address count as one: " + Text.list(status.sharingAnAddress()) + ". "
+                    + LostNodeRemedies.CORRECT_SHARED_ADDRESS;
+        }
         if (!status.isProgressReported()) {
             return seen + "; the brokers do not report whether the voters are caught up";
         }
@@ -193,7 +202,7 @@ public record DurabilityChecklist(List<Line> lines) {
                 .value()
                 .ifPresent(quorum -> quorum.voters().forEach(voter -> {
                     voting.add(voter.nodeId());
-                    if (quorum.isCaughtUp(voter, QuorumImpact.TOLERANCE)) {
+                    if (new VoterStatus(quorum).runs(voter)) {
                         running.add(voter.nodeId());
                     }
                 }));

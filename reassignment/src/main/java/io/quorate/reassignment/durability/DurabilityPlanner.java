@@ -167,6 +167,8 @@ public final class DurabilityPlanner {
         steps.addAll(leaderSteps(state, growth));
 
         List<DurabilityAdvice> advice = new ArrayList<>(quorum.advice());
+        QuorumNotes.tooFewZooKeeperServers(policy, state)
+                .ifPresent(gap -> advice.add(new DurabilityAdvice.NotChecked(gap)));
         advice.addAll(minIsr.advice());
         advice.addAll(ConfigAdvice.of(policy, state));
         ClaimWarning.describeClaimObstacle(state, claim -> true, "The run is refused")

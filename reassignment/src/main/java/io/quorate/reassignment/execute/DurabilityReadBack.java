@@ -86,12 +86,14 @@ final class DurabilityReadBack {
                 .value()
                 .map(VoterStatus::new)
                 .filter(status -> !status.isAsTolerantAs(plan.policy().controllers()));
-        boolean hasVoterBehind =
-                weakQuorum.filter(status -> !status.behind().isEmpty()).isPresent();
+        boolean needsRepair = weakQuorum
+                .filter(status ->
+                        !status.behind().isEmpty() || !status.sharingAnAddress().isEmpty())
+                .isPresent();
         return refused
                 || !missedTopics(state).isEmpty()
                 || DurabilityChecklist.of(plan.policy(), state).isMet()
-                || ((!plan.advice().isEmpty() || state.topicVisibility().gap().isPresent() || hasVoterBehind)
+                || ((!plan.advice().isEmpty() || state.topicVisibility().gap().isPresent() || needsRepair)
                         && weakQuorum.filter(this::mayCatchUp).isEmpty()
                         && isNoStepLeft(state));
     }

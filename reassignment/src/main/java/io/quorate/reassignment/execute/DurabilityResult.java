@@ -16,6 +16,7 @@ import io.quorate.result.OperationResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The result of a run, in which a {@link DurabilityExecutor} executes a plan to make a cluster meet a policy. The policy specifies the
@@ -26,7 +27,7 @@ import java.util.Optional;
  * @param failure why the run failed; empty unless the outcome is {@link Outcome#FAILED}
  * @param took how long the run took
  * @param changed whether the run has changed the cluster, including what it did before it was resumed
- * @param unverified what the run could not check or confirm
+ * @param unverified what the plan or the run could not check or confirm, such as ZooKeeper's ensemble, or a controller that stays registered
  */
 public record DurabilityResult(
         Outcome outcome,
@@ -90,6 +91,9 @@ public record DurabilityResult(
                 + checklist
                         .map(list -> "\n" + list.describe())
                         .orElse("\nThe final state of the cluster could not be read.")
+                + unverified.stream()
+                        .map(problem -> "\nNot verified: " + problem.subject().text() + ": " + problem.message())
+                        .collect(Collectors.joining())
                 + (outcome == Outcome.DETACHED
                         ? "\nMoves in flight continue in Kafka. To finish the run, call resumeDurability() with the same"
                                 + " journal. If that finds no run, plan again."

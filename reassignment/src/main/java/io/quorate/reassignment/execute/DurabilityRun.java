@@ -104,6 +104,7 @@ final class DurabilityRun {
         this.gateway = control.withLoginWaits(executor.leftovers().gateway());
         this.control = control;
         this.listener = listener;
+        this.unverified.addAll(plan.unverified());
         this.executor = executor;
         this.replicas = new ReplicaSteps(gateway, control, plan.policy().dataLossAllowedOn());
     }
@@ -394,7 +395,7 @@ final class DurabilityRun {
             }
             case AwaitBrokers _, AwaitFullIsr _, AddVoter _, ReplaceVoter _, ForgetNode _, MinIsrChange _ -> {
                 var later = plan.steps().subList(first.number(), plan.steps().size());
-                var poll = new ClusterSteps(plan.clusterId(), gateway, writes).pollFor(steps, later);
+                var poll = new ClusterSteps(plan.clusterId(), gateway, writes, unverified::add).pollFor(steps, later);
                 return control.until(
                         ReplicaSteps.activity(step), why -> report(new DurabilityEvent.StepWaiting(first, why)), poll);
             }

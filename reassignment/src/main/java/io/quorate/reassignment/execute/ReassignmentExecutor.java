@@ -316,9 +316,12 @@ public final class ReassignmentExecutor {
      * Unregisters a broker that was emptied ({@link io.quorate.reassignment.plan.ReassignmentGoal.Decommission})
      * and stopped. Does nothing if it is already unregistered. Needs KRaft.
      *
+     * <p>If the node is a controller that no longer votes, that registration is removed too. This needs {@code metadata.version} 4.4 and
+     * kafka-clients 4.4. Otherwise it stays, and the call logs that.
+     *
      * @param broker its node id
      * @throws io.quorate.error.KafkaOperationException if the broker is running or hosts replicas, the principal might not be authorized to describe all
-     *     topics, or Kafka refused the request. Nothing was changed
+     *     topics, or Kafka refused a request. The call can be repeated
      * @throws io.quorate.claim.ClaimException if another tool has claimed (locked) the broker, or the claims cannot be read
      * @throws io.quorate.observe.ClusterObservationException if the cluster cannot be reached
      */

@@ -47,17 +47,23 @@ class QuorumNotesTest {
                 .quorum(Observed.unavailable(unsupported))
                 .build();
 
-        DurabilityPlan plan =
-                plan(onEachBroker(onEachBroker(cluster, "process.roles", ""), "zookeeper.connect", connect));
+        ClusterState zooKeeper = onEachBroker(onEachBroker(cluster, "process.roles", ""), "zookeeper.connect", connect);
+
+        DurabilityPlan plan = plan(zooKeeper);
 
         assertThat(plan.isExecutable()).isTrue();
-        assertThat(plan.advice()).isEmpty();
+        assertThat(plan.unverified()).hasSize(note == null ? 0 : 1).hasSameSizeAs(plan.advice());
         assertThat(plan.describe()).doesNotContain("controller");
         if (note == null) {
             assertThat(plan.describe()).doesNotContain("zookeeper.connect");
         } else {
-            assertThat(plan.describe()).contains("Note: zookeeper.connect " + note);
+            assertThat(plan.describe()).contains("zookeeper.connect " + note).doesNotContain("already meets");
         }
+        assertThat(DurabilityPlanner.targeting(
+                                DurabilityPolicy.builder().controllers(1).build())
+                        .plan(zooKeeper)
+                        .unverified())
+                .isEmpty();
     }
 
     private static ClusterState onEachBroker(ClusterState cluster, String key, String value) {

@@ -10,9 +10,11 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ControllerEndpoint;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Partition;
+import io.quorate.internal.client.ClientFeature;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.ClusterWatch;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.Brokers;
 import io.quorate.reassignment.Everywhere;
 import io.quorate.reassignment.Reassignments;
@@ -146,6 +148,16 @@ class DurabilityExecutorIT {
             DurabilityResult shrunk = run(cluster, fewer);
             assertThat(shrunk.failure()).isEmpty();
             assertThat(shrunk.describe()).contains("2 voters");
+            if (Brokers.areAtLeast("4.4") && ClientFeature.UNREGISTER_CONTROLLER.isAvailable()) {
+                assertThat(shrunk.unverified()).isEmpty();
+                assertThatThrownBy(() -> cluster.admin()
+                                .unregisterController(retired)
+                                .all()
+                                .get())
+                        .hasMessageContaining("ControllerIdNotRegisteredException");
+            } else {
+                assertThat(shrunk.unverified()).extracting(Problem::kind).contains(Problem.Kind.UNSUPPORTED);
+            }
         }
     }
 

@@ -67,4 +67,7 @@ interface ModelGateway extends ClusterGateway {
     default TopicVisibility topicVisibility() {
         return observe(Set.of(), name -> false).topicVisibility();
     }
+
+    @Override
+    default void unregisterController(int node) {}
 }

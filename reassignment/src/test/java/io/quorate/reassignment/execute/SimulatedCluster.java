@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
  * A small cluster in memory. With every look one replica catches up. Controllers answer at once; what brokers answer
@@ -45,6 +47,9 @@ import org.apache.kafka.common.config.ConfigResource;
  */
 @CanIgnoreReturnValue
 final class SimulatedCluster implements ModelGateway {
+    final Set<Integer> unregisteredControllers = new HashSet<>();
+    boolean unregistersControllers = true;
+
     /** Nothing is throttled here, so nothing is read and nothing changed. */
     static final ThrottleGateway NO_THROTTLES = new ThrottleGateway() {
         @Override
@@ -273,6 +278,17 @@ final class SimulatedCluster implements ModelGateway {
             List<Broker> brokers = new ArrayList<>(truth.brokers().orElse(List.of()));
             brokers.removeIf(found -> found.nodeId() == broker);
             truth = truth.toBuilder().brokers(Observed.present(brokers)).build();
+            return Map.of();
+        });
+    }
+
+    @Override
+    public void unregisterController(int node) {
+        write(Set.of(), () -> {
+            if (!unregistersControllers) {
+                throw new UnsupportedVersionException("The current MetadataVersion is too old");
+            }
+            unregisteredControllers.add(node);
             return Map.of();
         });
     }

@@ -6,17 +6,23 @@ import static io.quorate.reassignment.plan.States.caughtUp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.ControllerEndpoint;
+import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.QuorumReplica;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.durability.DurabilityAdvice;
 import io.quorate.reassignment.durability.DurabilityChecklist;
 import io.quorate.reassignment.durability.DurabilityPlan;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
+import io.quorate.reassignment.durability.ForgetNode;
+import io.quorate.reassignment.durability.ReplaceVoter;
 import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.plan.States;
 import io.quorate.reassignment.progress.DurabilityEvent;
 import io.quorate.reassignment.progress.DurabilityListener;
+import io.quorate.result.OperationResult;
 import io.quorate.time.ManualTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,9 +30,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plans, runs and checklists neither hide a weak quorum nor make one. Nodes 1 to 5 are combined, and the others dedicated controllers. */
 class VoterSafetyTest {
@@ -208,6 +218,110 @@ class VoterSafetyTest {
         assertThat(result.describe()).contains("controller 2 keeps its vote");
     }
 
+    @Test
+    void aSecondNodeWithAVotersIdTakesNoVoteAndRetiresNobody() {
+        ClusterState copied = withSecond102(silentFor(1));
+
+        assertThat(plan(policy(3), copied).steps()).noneMatch(ReplaceVoter.class::isInstance);
+        assertThat(plan(policy(3), copied).advice()).containsExactly(new DurabilityAdvice.VoterIdInUseTwice(102));
+        assertThat(said(policy(3), copied))
+                .contains("Two nodes", "[FAIL] quorum")
+                .doesNotContain("Start voter");
+        assertThat(plan(policy(1, 102), copied).steps()).noneMatch(ForgetNode.class::isInstance);
+        assertThat(plan(policy(3), withSecond102(silentFor(6))).steps()).hasAtLeastOneElementOfType(ReplaceVoter.class);
+    }
+
+    @Test
+    void aVoterThatFetchesAgainAfterThePlanKeepsItsVote() {
+        SimulatedCluster cluster = new SimulatedCluster(withSecond102(silentFor(60)));
+
+        DurabilityResult result = run(cluster, policy(3), event -> {
+            if (event instanceof DurabilityEvent.StepStarted) {
+                cluster.change(withSecond102(silentFor(1)));
+            }
+        });
+
+        assertThat(cluster.truth().quorum().orElseThrow().voters()).contains(silentFor(1));
+        assertThat(result.decisiveProblem().orElseThrow().kind()).isEqualTo(Problem.Kind.OUTDATED);
+        assertThat(result.changed()).isEqualTo(OperationResult.Changed.NOTHING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, true", "6, false"})
+    void aVoterThatANewLeaderHasNotHeardFromIsWatchedFirst(int secondsWatched, boolean keepsVote) {
+        var unheard = new QuorumReplica(
+                102, new Uuid(9, 102), new QuorumReplica.Progress(-1, Optional.empty(), Optional.empty()));
+        Optional<Instant> later = Optional.of(NOW.plusSeconds(secondsWatched));
+        var progress = new QuorumReplica.Progress(100, later, later);
+        SimulatedCluster cluster = new SimulatedCluster(withSecond102(unheard));
+        AtomicBoolean hasWaited = new AtomicBoolean();
+
+        var _ = run(cluster, policy(3), event -> {
+            if (event instanceof DurabilityEvent.StepWaiting && !hasWaited.getAndSet(true)) {
+                cluster.change(state(
+                        List.of(
+                                new QuorumReplica(1, new Uuid(9, 1), progress),
+                                unheard,
+                                new QuorumReplica(3, new Uuid(9, 3), progress)),
+                        List.of(new QuorumReplica(102, new Uuid(7, 102), progress))));
+            }
+        });
+
+        assertThat(cluster.truth().quorum().orElseThrow().voters().contains(unheard))
+                .isEqualTo(keepsVote);
+    }
+
+    @Test
+    void votersAtOneAddressDoNotMeetThePolicy() {
+        List<ControllerEndpoint> address = List.of(new ControllerEndpoint("CONTROLLER", new Endpoint("host1", 9093)));
+        MetadataQuorum three = States.quorum(List.of(1, 2, 3), List.of());
+        ClusterState copied = States.withQuorum(
+                States.cluster(1, 2, 3),
+                new MetadataQuorum(three.leadership(), three.voters(), List.of(), Map.of(1, address, 2, address)));
+
+        assertThat(said(policy(3), copied))
+                .contains("[FAIL] quorum", "count as one")
+                .doesNotContain("already meets");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRetiredControllerIsUnregisteredOrTheResultSaysThatItStays(boolean isSupported) {
+        SimulatedCluster cluster = new SimulatedCluster(voting(caughtUp(1), caughtUp(2), caughtUp(3), dead(103)));
+        cluster.unregistersControllers = isSupported;
+
+        DurabilityResult result = run(cluster, policy(3, 103), event -> {});
+
+        assertThat(result.isSuccess()).as(result.describe()).isTrue();
+        assertThat(cluster.unregisteredControllers).isEqualTo(isSupported ? Set.of(103) : Set.of());
+        assertThat(result.unverified())
+                .extracting(Problem::kind)
+                .isEqualTo(isSupported ? List.of() : List.of(Problem.Kind.UNSUPPORTED));
+        assertThat(result.describe().contains("it stays so")).isEqualTo(!isSupported);
+    }
+
+    @Test
+    void unregisteringByHandSparesAVoter() {
+        SimulatedCluster cluster = new SimulatedCluster(voting(caughtUp(1), caughtUp(2), dead(103)));
+        ReassignmentExecutor executor = cluster.executor(ManualTime.startingAt(NOW));
+
+        executor.unregister(103);
+        executor.unregister(104);
+
+        assertThat(cluster.unregisteredControllers).containsExactly(104);
+    }
+
+    private static ClusterState withSecond102(QuorumReplica voter) {
+        return state(
+                List.of(caughtUp(1), voter, caughtUp(3)),
+                List.of(new QuorumReplica(102, new Uuid(7, 102), caughtUp(102).progress())));
+    }
+
+    private static QuorumReplica silentFor(int seconds) {
+        Optional<Instant> then = Optional.of(NOW.minusSeconds(seconds));
+        return new QuorumReplica(102, new Uuid(9, 102), new QuorumReplica.Progress(100, then, then));
+    }
+
     private static DurabilityResult run(
             SimulatedCluster cluster, DurabilityPolicy policy, DurabilityListener listener) {
         var control = new RunControl(ManualTime.startingAt(NOW), Duration.ofMinutes(1), Duration.ofMillis(250));
@@ -248,7 +362,11 @@ class VoterSafetyTest {
     private static ClusterState state(List<QuorumReplica> voters, List<QuorumReplica> observers) {
         return States.withQuorum(
                 States.cluster(1, 2, 3, 4, 5),
-                new MetadataQuorum(new MetadataQuorum.Leadership(1, 1, 100), voters, observers, Map.of()));
+                new MetadataQuorum(
+                        new MetadataQuorum.Leadership(1, 1, 100),
+                        voters,
+                        observers,
+                        Map.of(102, List.of(new ControllerEndpoint("CONTROLLER", new Endpoint("host102", 9093))))));
     }
 
     private static QuorumReplica catchingUp(int node) {

@@ -14,7 +14,8 @@ public final class FormerControllers {
     public static final int FIRST_LEVEL_WITH_REGISTRATIONS = 15;
 
     public static final String REMEDY = "Kafka keeps the registration of a former controller, and refuses feature"
-            + " levels that its last release does not support. To renew it, start a temporary controller with that"
+            + " levels that its last release does not support. From metadata.version 4.4, remove it with"
+            + " Reassignments.unregister. Before that, renew it: start a temporary controller with that"
             + " node.id on the target release (at least 3.9), with newly formatted storage. In a static quorum, give"
             + " it the current controller.quorum.voters plus itself; do not change the other nodes. Stop it once it"
             + " has logged its registration.";

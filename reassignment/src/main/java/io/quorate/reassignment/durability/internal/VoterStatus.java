@@ -6,6 +6,7 @@ import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.QuorumReplica;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -33,14 +34,38 @@ public record VoterStatus(MetadataQuorum quorum) {
         return nodeIds(this::isBehind);
     }
 
-    /** How many more voters may fail without ending the quorum; negative if too few are caught up already. */
-    public int toleratedFailures() {
-        return quorum.voters().size() - behind().size() - quorum.majority();
+    /** Whether the voter is caught up, or fetches beside a second node with its id. */
+    public boolean runs(QuorumReplica voter) {
+        return quorum.isCaughtUp(voter, QuorumImpact.TOLERANCE) || quorum.isIdInUseTwice(voter.nodeId());
     }
 
-    /** Whether the quorum now tolerates as many failures as a healthy one of this size. */
+    /** The voters whose id a second node seems to use. */
+    public Set<Integer> idsInUseTwice() {
+        return nodeIds(voter -> quorum.isIdInUseTwice(voter.nodeId()));
+    }
+
+    /** The groups of voters that are not behind, but advertise the same address. */
+    public List<List<Integer>> sharingAnAddress() {
+        return addresses().stream().filter(group -> group.size() > 1).toList();
+    }
+
+    private List<List<Integer>> addresses() {
+        return quorum.groupByAddress(nodeIds(voter -> !isBehind(voter)));
+    }
+
+    /** How many more voters may fail without ending the quorum; negative if too few are caught up already. Voters at one address are one. */
+    public int toleratedFailures() {
+        return addresses().size() - quorum.majority();
+    }
+
+    /**
+     * Whether the quorum now tolerates as many failures as a healthy one of this size. That is unknown while an id is in use twice, because
+     * the voter may have lost its disk seconds ago.
+     */
     public boolean isAsTolerantAs(int controllers) {
-        return quorum.leadership().leaderId() >= 0 && toleratedFailures() >= (controllers - 1) / 2;
+        return quorum.leadership().leaderId() >= 0
+                && idsInUseTwice().isEmpty()
+                && toleratedFailures() >= (controllers - 1) / 2;
     }
 
     /** The voters that are behind, but still fetch. */

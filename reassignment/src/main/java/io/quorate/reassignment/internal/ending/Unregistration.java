@@ -2,6 +2,8 @@
 package io.quorate.reassignment.internal.ending;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.MetadataQuorum;
+import io.quorate.cluster.Observed;
 import io.quorate.cluster.Topic;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.admin.AdminErrors;
@@ -14,17 +16,23 @@ import io.quorate.reassignment.internal.run.CallErrors;
 import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.internal.run.HaltException;
 import io.quorate.reassignment.internal.run.RunControl;
+import io.quorate.reassignment.internal.run.Writes;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Unregisters a broker, after checking that it is stopped and hosts no replica, and that no topic is hidden. {@code ReassignmentExecutor}
- * and {@code ClusterSteps} call it.
+ * Unregisters a broker, after checking that it is stopped and hosts no replica, and that no topic is hidden. Unregisters a
+ * controller that no longer votes. {@code ReassignmentExecutor} and {@code ClusterSteps} call it.
  */
 public final class Unregistration {
+    private static final Logger LOGGER = LoggerFactory.getLogger(Unregistration.class);
+
     private Unregistration() {}
 
     public static void runRetrying(ClusterGateway gateway, RunControl control, int broker) {
@@ -32,6 +40,50 @@ public final class Unregistration {
             run(gateway, broker);
             return broker;
         });
+        control.retryOnce(() -> runForController(gateway, broker, new Writes()))
+                .ifPresent(stays -> LOGGER.info("{}", stays.message()));
+    }
+
+    /**
+     * Removes the node's registration as a controller, if it has one. Brokers do not tell whether it has. A controller that still runs
+     * registers again by itself.
+     *
+     * @return why a registration would stay; empty if the node has none now
+     */
+    public static Optional<Problem> runForController(ClusterGateway gateway, int node, Writes writes) {
+        Observed<MetadataQuorum> quorum =
+                gateway.observe(Set.of(Section.QUORUM), _ -> false).quorum();
+        if (quorum.value().isEmpty()) {
+            return stays(
+                    Problem.Kind.UNREACHABLE,
+                    node,
+                    "the quorum could not be read. Call Reassignments.unregister again");
+        }
+        if (quorum.value().get().voters().stream().anyMatch(voter -> voter.nodeId() == node)) {
+            return stays(Problem.Kind.CONFLICT, node, "it is still a voter");
+        }
+        try {
+            writes.run(() -> gateway.unregisterController(node));
+            return Optional.empty();
+        } catch (KafkaException e) {
+            if (AdminErrors.classify(e) != AdminErrors.Kind.UNSUPPORTED) {
+                throw e;
+            }
+            return stays(
+                    Problem.Kind.UNSUPPORTED,
+                    node,
+                    "unregistering a controller needs metadata.version 4.4 and kafka-clients 4.4."
+                            + " With both, call Reassignments.unregister");
+        }
+    }
+
+    private static Optional<Problem> stays(Problem.Kind kind, int node, String why) {
+        return Optional.of(Reason.of(
+                kind,
+                new Subject.Broker(node),
+                "If node " + node
+                        + " is registered as a controller, it stays so, which can block the finalization of an upgrade: "
+                        + why + "."));
     }
 
     public static void run(ClusterGateway gateway, int broker) {

@@ -121,4 +121,7 @@ public interface ClusterGateway {
 
     /** Unregisters a broker. One that still runs would be shut out. */
     void unregister(int broker);
+
+    /** Unregisters a controller, which needs Kafka 4.4. Does nothing if it is not registered. */
+    void unregisterController(int node);
 }

@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RunControl {
     /** The gateway methods that are not repeated after a wait for a login, because the check that they rest on is then out of date. */
-    static final Set<String> NOT_REPEATED = Set.of("reassign", "addVoter", "removeVoter", "setMinIsr", "unregister");
+    static final Set<String> NOT_REPEATED =
+            Set.of("reassign", "addVoter", "removeVoter", "setMinIsr", "unregister", "unregisterController");
 
     /** A throttled copy comes in bursts, which are up to Kafka's quota window of 11 s apart. */
     static final Duration THROTTLE_PAUSE = Duration.ofSeconds(15);

@@ -13,6 +13,7 @@ import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.ClusterConditions;
 import io.quorate.observe.Section;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.durability.DurabilityStep.AddVoter;
 import io.quorate.reassignment.durability.DurabilityStep.AwaitBrokers;
@@ -42,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
@@ -52,7 +54,7 @@ import org.apache.kafka.common.errors.TimeoutException;
  * Carries out the steps of a durability plan that move no replica: waits, changes of the controller quorum, and changes of
  * {@code min.insync.replicas}. Each poll makes the change that is still needed, and returns what is missing. Used by {@code DurabilityRun}.
  */
-public record ClusterSteps(String clusterId, ClusterGateway gateway, Writes writes) {
+public record ClusterSteps(String clusterId, ClusterGateway gateway, Writes writes, Consumer<Problem> unverified) {
 
     private static final String MIN_ISR = ElrImpact.CONFIG;
     private static final Set<Section> MIN_ISR_SECTIONS =
@@ -77,8 +79,10 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway, Writes writ
                             : PollResult.ofGaps(state.topics());
                 };
             case AddVoter voter -> () -> addVoter(voter, Optional.empty(), later);
-            case ReplaceVoter replace ->
-                () -> addVoter(replace.successor(), Optional.of(replace.replaced()), List.of());
+            case ReplaceVoter replace -> {
+                var replaced = new ReplacedDirectory(replace.replaced());
+                yield () -> addVoter(replace.successor(), Optional.of(replaced), List.of());
+            }
             case ForgetNode gone -> () -> forgetNode(gone);
             case MinIsrChange _ -> {
                 List<MinIsrChange> changes =
@@ -95,7 +99,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway, Writes writ
      * Adds a voter once it has caught up as an observer. If it has a new disk, the voter with the {@code replaced} directory is removed
      * first. The first voter of a pair also waits for the second, which is among the {@code later} steps.
      */
-    private PollResult addVoter(AddVoter step, Optional<Uuid> replaced, List<DurabilityStep> later) {
+    private PollResult addVoter(AddVoter step, Optional<ReplacedDirectory> replaced, List<DurabilityStep> later) {
         ClusterState state = gateway.observe(Set.of(Section.QUORUM), name -> false);
         Optional<MetadataQuorum> quorum = state.quorum().value();
         if (quorum.isEmpty()) {
@@ -105,7 +109,8 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway, Writes writ
                 .filter(voter -> voter.nodeId() == step.nodeId())
                 .toList();
         boolean votesWithReplacedDirectory = !voters.isEmpty()
-                && replaced.equals(Optional.of(voters.getFirst().directoryId()));
+                && replaced.map(ReplacedDirectory::id)
+                        .equals(Optional.of(voters.getFirst().directoryId()));
         // The step is done: the node votes, and not with the directory that is to be replaced.
         if (!voters.isEmpty() && !votesWithReplacedDirectory) {
             return new PollResult(List.of());
@@ -120,7 +125,8 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway, Writes writ
         }
         // The new one has caught up, so the quorum lacks a voter for a moment only.
         if (votesWithReplacedDirectory) {
-            Optional<String> needed = whyVoteMustStay(quorum.get(), step.nodeId());
+            Optional<String> needed = whyVoteMustStay(quorum.get(), step.nodeId())
+                    .or(() -> replaced.orElseThrow().whyNotKnownToBeGone(quorum.get(), voters.getFirst()));
             if (needed.isPresent()) {
                 return new PollResult(List.of(needed.get()));
             }
@@ -195,7 +201,7 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway, Writes writ
             return PollResult.ofGaps(quorum);
         }
         boolean votes = quorum.value().stream()
-                .flatMap(seen -> seen.voters().stream().filter(voter -> seen.isCaughtUp(voter, QuorumImpact.TOLERANCE)))
+                .flatMap(seen -> seen.voters().stream().filter(new VoterStatus(seen)::runs))
                 .anyMatch(voter -> voter.nodeId() == gone.nodeId());
         if (votes) {
             throw HaltException.stalePlan(List.of("controller " + gone.nodeId() + " is running and voting again"));
@@ -208,6 +214,14 @@ public record ClusterSteps(String clusterId, ClusterGateway gateway, Writes writ
         }
         writes.run(() -> Unregistration.run(gateway, gone.nodeId()));
         gone.voter().ifPresent(directory -> writes.run(() -> gateway.removeVoter(clusterId, gone.nodeId(), directory)));
+        // Only a voter is known to be a controller, so nothing is reported for what is most likely a mere broker.
+        boolean isController = gone.voter().isPresent()
+                || quorum.value().stream()
+                        .flatMap(seen -> seen.voters().stream())
+                        .anyMatch(voter -> voter.nodeId() == gone.nodeId());
+        Unregistration.runForController(gateway, gone.nodeId(), writes)
+                .filter(_ -> isController)
+                .ifPresent(unverified);
         return new PollResult(List.of());
     }
 
