@@ -7,17 +7,19 @@ import java.util.Set;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * One throttle rate of a broker: for sending, for receiving, or for copying between its log dirs. A value counts as the lease's own if it
- * equals any rate that the plan has journaled.
+ * One throttle rate of a broker: for sending, for receiving, or for copying between its log dirs. While the config is owed, a value counts as the
+ * lease's own if it equals any rate that the plan has journaled. Before the first write and after the restore, any value is somebody else's.
  */
 final class HeldRate extends HeldConfig {
     private final Rates rates;
     private boolean needed;
+    private boolean wasRestored;
 
     /** The rates that a plan has ever set, shared by all brokers. */
     static final class Rates {
         private final Set<Long> ever = new HashSet<>();
         private DataRate current;
+        private boolean mayOutlastRestore;
 
         Rates(DataRate current) {
             this.current = current;
@@ -40,6 +42,10 @@ final class HeldRate extends HeldConfig {
             ever.add(bytesPerSecond);
         }
 
+        void noteUnconfirmedWrite() {
+            mayOutlastRestore = true;
+        }
+
         boolean isOurs(String value) {
             return ever.stream().anyMatch(rate -> value.equals(String.valueOf(rate)));
         }
@@ -53,7 +59,8 @@ final class HeldRate extends HeldConfig {
     @Override
     Optional<String> baseValueIn(Optional<String> before, Optional<String> current) {
         // The lease's own rate hides the base value, so the previous one stands. Anything else is the new base value.
-        return current.filter(rates::isOurs).isPresent() ? before : current;
+        boolean mayShowOwnRate = isOwed() || (wasRestored && rates.mayOutlastRestore);
+        return mayShowOwnRate && current.filter(rates::isOurs).isPresent() ? before : current;
     }
 
     /** Marks the rate as needed for a copy. It then stays set until the lease restores it. */
@@ -65,6 +72,7 @@ final class HeldRate extends HeldConfig {
     void markRestored() {
         super.markRestored();
         needed = false;
+        wasRestored = true;
     }
 
     @Override

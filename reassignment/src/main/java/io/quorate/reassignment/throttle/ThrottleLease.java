@@ -253,6 +253,14 @@ public final class ThrottleLease {
     }
 
     /**
+     * Notes that a broker has not confirmed a write. Such a broker may still report the lease's rate after the restore, so the lease does
+     * not take that rate for another client's from now on.
+     */
+    public synchronized void noteUnconfirmedWrite() {
+        rates.noteUnconfirmedWrite();
+    }
+
+    /**
      * Restores everything that the lease changed. A config that cannot be restored, for example because its broker is down, stays in the
      * journal as pending cleanup. When the broker is back, call this method again, or call {@link #restore} in another process. Kafka
      * applies a restored rate at once.

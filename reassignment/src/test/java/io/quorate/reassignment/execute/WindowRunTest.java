@@ -111,6 +111,35 @@ class WindowRunTest {
         assertThat(cluster.throttles.set()).isEmpty();
     }
 
+    /** A broker that has not confirmed the restore may still show the run's own rate, which must not stay for good. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anEqualRateBetweenTwoWindowsIsAnOperatorsUnlessTheBrokerLags(boolean lags) {
+        var broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
+        if (lags) {
+            cluster.restrictions.lagging.add(1);
+        }
+        // The second copy outlasts its window too, so the run has to overwrite the rate.
+        rig.on(event -> {
+            if (event instanceof ReassignmentEvent.MovesStarted) {
+                closeWindow();
+            }
+        });
+        AtomicBoolean isSet = new AtomicBoolean();
+        cluster.under(() -> {
+            if (!isOpen() && cluster.submitted() == 1 && cluster.throttles.set().isEmpty() && !isSet.getAndSet(true)) {
+                cluster.throttles.set(broker, ThrottleGateway.LEADER_RATE, "10000000");
+            }
+            return CallFault.none();
+        });
+
+        assertThat(rig.run(cluster, plan).isSuccess()).isTrue();
+
+        assertThat(isSet).isTrue();
+        assertThat(cluster.throttles.set())
+                .isEqualTo(lags ? Map.of() : Map.of(broker, Map.of(ThrottleGateway.LEADER_RATE, "10000000")));
+    }
+
     @Test
     void aRunThatIsResumedOutsideItsWindowSlowsDownItsCopies() {
         cluster.copying(0);

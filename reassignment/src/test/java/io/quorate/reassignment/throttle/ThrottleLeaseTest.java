@@ -365,6 +365,33 @@ class ThrottleLeaseTest {
         assertThat(configs.snapshot()).isEqualTo(Map.of(broker(1), Map.of(LEADER_RATE, "1000")));
     }
 
+    @Test
+    void keepsAnEqualRateThatSomebodySetsAfterARelease() {
+        List<InFlightMove> moves = List.of(move(0, List.of(1), List.of(2)));
+        lease.renew(moves, ALL);
+        lease.release(ALL);
+        configs.set(broker(1), LEADER_RATE, RATE_TEXT);
+
+        lease.renew(moves, ALL);
+        lease.changeRate(DataRate.ofMegabytesPerSecond(80));
+        lease.release(ALL);
+
+        assertThat(configs.snapshot()).isEqualTo(Map.of(broker(1), Map.of(LEADER_RATE, RATE_TEXT)));
+    }
+
+    @Test
+    void keepsAnEqualRateInAConfigThatItHasNeverWritten() {
+        List<InFlightMove> moves = List.of(move(0, List.of(1), List.of(2)));
+        lease.renew(moves, ALL);
+        lease.noteUnconfirmedWrite();
+        configs.set(broker(1), ThrottleGateway.LOG_DIR_RATE, RATE_TEXT);
+
+        lease.renew(moves, ALL);
+        lease.release(ALL);
+
+        assertThat(configs.snapshot()).isEqualTo(Map.of(broker(1), Map.of(ThrottleGateway.LOG_DIR_RATE, RATE_TEXT)));
+    }
+
     private static InFlightMove move(int partition, List<Integer> from, List<Integer> to) {
         return InFlightMove.of(new PartitionMove(new TopicPartition("t", partition), from, to));
     }

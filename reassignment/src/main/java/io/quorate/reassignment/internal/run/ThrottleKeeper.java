@@ -82,7 +82,7 @@ public final class ThrottleKeeper {
     /** Takes no throttle yet; without a rate, only outside the time window. */
     public ThrottleKeeper(
             ThrottleGateway gateway, JournalSession journal, RunRates rates, RunControl control, RunReporter reporter) {
-        this.gateway = new RecordingGateway(gateway.reportingTo(reporter::warnUnconfirmed));
+        this.gateway = new RecordingGateway(gateway.reportingTo(this::reportUnconfirmed));
         this.journal = journal;
         this.lowest = rates.lowest();
         this.wanted = rates;
@@ -199,6 +199,13 @@ public final class ThrottleKeeper {
             suspended = reportAndThrowIfFatal(lease(lowest).release(online)).isComplete();
         }
         releaseClaim();
+    }
+
+    private void reportUnconfirmed(String warning) {
+        reporter.warnUnconfirmed(warning);
+        if (lease != null) {
+            lease.noteUnconfirmedWrite();
+        }
     }
 
     private ThrottleLease lease(DataRate firstRate) {
