@@ -7,6 +7,7 @@ import io.quorate.internal.text.Text;
 import io.quorate.reassignment.plan.internal.placement.BrokerRoles;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -40,7 +41,34 @@ final class InFlightNotes {
                     "Replicas are still being moved off " + Text.named("broker", List.copyOf(stillHosting))
                             + ". Do not stop a broker before its reassignments have completed."));
         }
+        describeCopiesToOfflineBrokers(plan, state)
+                .ifPresent(text -> warnings.add(new PlanWarning(PlanWarning.Kind.IN_FLIGHT, text)));
         return warnings;
+    }
+
+    /** This is no refusal, because the broker may be restarting, and a run cancels such copies itself if its journal has them. */
+    private static Optional<String> describeCopiesToOfflineBrokers(ReassignmentPlan plan, ClusterState state) {
+        Set<Integer> online = state.onlineBrokers();
+        List<OngoingReassignment> stuck = inFlightInScope(plan, state).stream()
+                .filter(found -> !online.containsAll(found.adding()))
+                .toList();
+        if (stuck.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> partitions = stuck.stream()
+                .map(found -> found.partition().toString())
+                .sorted()
+                .toList();
+        List<Integer> offline = stuck.stream()
+                .flatMap(found -> found.adding().stream())
+                .filter(broker -> !online.contains(broker))
+                .distinct()
+                .sorted()
+                .toList();
+        return Optional.of(
+                "Copies of " + Text.list(partitions, 5) + " wait for offline " + Text.named("broker", offline)
+                        + ". A run does not cancel the copies of another client, and gives up on them after its stall timeout. If a broker"
+                        + " is lost, cancel the copies to it (Reassignments.list and cancel), and plan again.");
     }
 
     /** Replaces the planner's reason for an empty plan, which may describe a placement that the cluster has not reached yet. */

@@ -37,6 +37,15 @@ class InFlightNotesTest {
                 .doesNotContain("in flight");
     }
 
+    @Test
+    void aCopyToAnOfflineBrokerIsNamedWithItsWayOut() {
+        ReassignmentPlan plan = decommission(States.fence(DRAINING, 2), 2);
+
+        assertThat(plan.isExecutable()).isTrue();
+        assertThat(plan.describe()).contains("Copies of orders-0 wait for offline broker 2", "cancel the copies to it");
+        assertThat(decommission(DRAINING, 2).describe()).doesNotContain("wait for offline");
+    }
+
     private static ReassignmentPlan decommission(ClusterState state, int broker) {
         return ReassignmentPlanner.plan(state, ReassignmentRequest.of(ReassignmentGoal.decommission(broker)));
     }

@@ -4,8 +4,10 @@ package io.quorate.reassignment.internal.ending;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.OngoingReassignment;
+import io.quorate.internal.text.Text;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.internal.moves.ProgressMeter;
+import io.quorate.reassignment.internal.moves.Route;
 import io.quorate.reassignment.internal.run.RunContext;
 import io.quorate.reassignment.internal.run.RunControl;
 import java.time.Duration;
@@ -53,7 +55,13 @@ final class OtherReassignments {
         long bytes = 0;
         for (OngoingReassignment found : state.reassignments().orElse(List.of())) {
             if (relevant.test(found)) {
-                missing.add(found.partition() + " is being reassigned to " + found.target() + " by another client");
+                List<Integer> offline = Route.without(found.adding(), state.onlineBrokers());
+                missing.add(
+                        found.partition() + " is being reassigned to " + found.target() + " by another client"
+                                + (offline.isEmpty()
+                                        ? ""
+                                        : ", and waits for offline " + Text.named("broker", offline)
+                                                + ": if that is lost, cancel the reassignment (Reassignments.cancel), and plan again"));
                 bytes += found.adding().stream()
                         .mapToLong(node -> ProgressMeter.replicaSize(logDirs, node, found.partition()))
                         .sum();

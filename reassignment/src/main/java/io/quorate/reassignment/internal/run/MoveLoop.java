@@ -251,10 +251,10 @@ public final class MoveLoop {
             order.resetWindow();
         }
 
-        observation.foreign().stream()
-                .limit(3)
-                .forEach(move -> holdReasons.add(move.name() + " is being reassigned to "
-                        + move.reassignment().target() + " by another client"));
+        ForeignCopies foreign = ForeignCopies.in(observation, brokers);
+        // These come first, because a halt shows only the first few reasons.
+        holdReasons.addAll(0, foreign.endless().stream().limit(3).toList());
+        foreign.awaited().stream().limit(3).forEach(holdReasons::add);
         reporter.reportHolding(holdReasons);
         reporter.reportProgress(meter.progress(context.now(), reporter.phase()));
         // Polls again early once a quarter of the copies have ended, to refill their slots. With nothing left to
@@ -268,7 +268,7 @@ public final class MoveLoop {
         Object mark =
                 conflict.isPresent() || (inFlightCount == 0 && context.claims().waitsForRival())
                         ? RunControl.WAITING
-                        : progressMark();
+                        : progressMark(foreign);
         return new PollResult(missing, mark, inFlightCount > 0 ? Optional.of(wakeUp) : Optional.empty())
                 .blindIfPresent(
                         undescribed
@@ -489,15 +489,16 @@ public final class MoveLoop {
 
     /**
      * Returns a value that changes whenever the run makes progress, or {@link RunControl#WAITING} if the stall timeout must not run: while
-     * the time window is closed or a receiver restarts, and, except in a rollback, while the run is paused, the health gate is closed, or
-     * moves wait for other clients. A copy that grows is progress even if its lag rises, because a write peak may pass.
+     * the time window is closed or a receiver restarts, and, except in a rollback, while the run is paused, the health gate is closed, or moves wait for copies of other
+     * clients that can end. A copy that grows is progress even if its lag rises, because a write peak may pass.
      */
-    private Object progressMark() {
+    private Object progressMark(ForeignCopies foreign) {
         boolean waits = !isGoingBack()
                 && (context.control().isPaused()
                         || gate.opening() == HealthGate.Opening.CLOSED
                         || table.count(MoveState.WAITING_FOR_OTHERS)
-                                > futile.uncancelled().size());
+                                > futile.uncancelled().size()
+                                        + foreign.endless().size());
         return waits || context.control().closedWindow().isPresent() || stalls.awaitsRestart(brokers, context.nanos())
                 ? RunControl.WAITING
                 : List.of(table.counts(), meter.growth());
