@@ -67,6 +67,7 @@ public final class Lease implements AutoCloseable {
     private volatile Moment termStart = Moment.now();
     private volatile boolean renewsAfterLoss;
     private volatile boolean broken;
+    private volatile boolean followsExpiredClaim;
     /** Why the claim was lost, other than by being broken or closed. Once set, it is never cleared. */
     private volatile @Nullable Loss lossReason;
 
@@ -114,7 +115,9 @@ public final class Lease implements AutoCloseable {
             ClaimLog.Position written = lease.appendClaim();
             rivals = lease.readBackAndStartTerm(written, lease.termStart);
             // Clean up the records that dead holders and broken claims have left.
-            log.keysExpiredAt(Instant.ofEpochMilli(written.timestamp())).forEach(lease::tryWriteTombstone);
+            List<String> expired = log.keysExpiredAt(Instant.ofEpochMilli(written.timestamp()));
+            lease.followsExpiredClaim = !expired.isEmpty();
+            expired.forEach(lease::tryWriteTombstone);
             // No rival is ahead, but the claim is already lost, as when the read took longer than the term.
             if (rivals.isEmpty() && lease.checkForLoss().isPresent()) {
                 throw new TimeoutException("the claim ended before it could be granted");
@@ -174,15 +177,25 @@ public final class Lease implements AutoCloseable {
         return broken;
     }
 
+    /** Whether the log had a claim that expired without being released. Its holder may only be paused or cut off. */
+    public boolean followsExpiredClaim() {
+        return followsExpiredClaim;
+    }
+
+    /** Whether somebody else could take the claim at this moment. Unlike a loss, this ends with the next renewal. */
+    public boolean isLapsed() {
+        return broken || termStart.isOlderThan(term);
+    }
+
     /**
      * Returns a number that changes when somebody else may have taken the claim. A topic journal compares it with an earlier value to
      * decide whether to verify its ownership.
      *
-     * <p>A broken claim or an ended term adds one at once, before a renewal has counted it, but not while renewals are failing: that is
-     * taken for an outage of the log, in which nobody can take the claim.
+     * <p>A broken claim or an ended term adds one at once, before a renewal has counted it, but not while renewals are failing: the
+     * journal could not verify anything then. {@link #isLapsed()} covers that time.
      */
     public synchronized long lapseCount() {
-        return countedLapses.get() + (renewalFailure == null && (broken || termStart.isOlderThan(term)) ? 1 : 0);
+        return countedLapses.get() + (renewalFailure == null && isLapsed() ? 1 : 0);
     }
 
     /**

@@ -3,9 +3,13 @@ package io.quorate.reassignment.execute;
 
 import io.quorate.error.KafkaOperationException;
 import io.quorate.problem.Problem;
+import io.quorate.problem.Reason;
 import io.quorate.reassignment.execute.ReassignmentResult.Outcome;
+import io.quorate.reassignment.internal.ending.CallerRequests;
 import io.quorate.reassignment.internal.moves.MoveTable;
 import io.quorate.reassignment.internal.run.HaltException;
+import io.quorate.reassignment.internal.run.RunContext;
+import io.quorate.reassignment.internal.run.RunControl;
 import io.quorate.reassignment.internal.run.Writes;
 import io.quorate.result.OperationResult.Changed;
 import java.util.List;
@@ -15,6 +19,23 @@ import org.apache.kafka.common.TopicPartition;
 
 /** How a {@link ReassignmentRun} has ended, and the cleanup that it leaves pending. The failure is not translated yet. */
 record Ending(Outcome outcome, List<String> owed, Optional<RuntimeException> failure) {
+    private static final List<String> LEFT_RUNNING = List.of(
+            "copies in flight, throttles and cordons stay. Resume the run from its journal. Without one, plan again,"
+                    + " remove throttles with ThrottleJanitor, and delete cordoned.log.dirs of brokers that are to stay");
+
+    /** Returns the end of a run that has failed without cancelling its copies or cleaning up. */
+    static Ending leftRunning(Optional<RuntimeException> failure) {
+        return new Ending(Outcome.FAILED, LEFT_RUNNING, failure);
+    }
+
+    /** Ends a run after a failed login. Nothing can be cancelled or cleaned up, so the caller's requests are journaled for the next process. */
+    static Ending afterFailedLogin(RunContext context, Reason reason) {
+        CallerRequests.journalAfterFailure(context);
+        return context.control().requested() == RunControl.Stop.DETACH
+                ? new Ending(Outcome.DETACHED, List.of(), Optional.empty())
+                : leftRunning(Optional.of(new HaltException("running a reassignment", List.of(reason))));
+    }
+
     /** A run that leaves another preferred leader has not stopped cleanly, and the cluster is not consistent. */
     Ending withUnrestoredOrders(MoveTable table, Map<TopicPartition, List<Integer>> unrestored) {
         Optional<String> warning = UnfinishedMoves.describeUnrestoredOrders(table, unrestored);

@@ -396,7 +396,8 @@ public final class ReassignmentExecutor {
                 also.onEvent(event);
                 listener.onEvent(event);
             });
-            Leftovers owned = leftovers.guarded(session::requireOwnership, session::requireOwnership);
+            OwnershipGuard ownership = new OwnershipGuard(session, control);
+            Leftovers owned = leftovers.guarded(ownership::beforePoll, ownership::beforeWrite);
             ClusterGateway waiting = control.withLoginWaits(owned.gateway());
             var keeper = new ThrottleKeeper(
                     new WaitingThrottles(owned.throttles(), control.logins()), session, rates, control, reporter);

@@ -71,10 +71,6 @@ final class ReassignmentRun {
     private static final Logger LOGGER = LoggerFactory.getLogger(ReassignmentRun.class);
     private static final int MAX_DRAIN_ROUNDS = 15;
 
-    private static final List<String> LEFT_RUNNING = List.of(
-            "copies in flight, throttles and cordons stay. Resume the run from its journal. Without one, plan again,"
-                    + " remove throttles with ThrottleJanitor, and delete cordoned.log.dirs of brokers that are to stay");
-
     private final RunContext context;
     private final Takeover takeover;
     private final Instant begunAt;
@@ -230,19 +226,21 @@ final class ReassignmentRun {
             } catch (JournalInUseException | ClaimException e) {
                 // If the run has given up on a failed login, report that as the cause. Otherwise rethrow to the
                 // handlers below.
-                return endAfterFailedLogin(
-                        context.control().logins().givenUpReason().orElseThrow(() -> e));
+                return Ending.afterFailedLogin(
+                        context, context.control().logins().givenUpReason().orElseThrow(() -> e));
             } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
                 failure = Optional.of(HaltException.from("running a reassignment", e));
                 Optional<Reason> login = context.control().logins().givenUpReason();
                 if (login.isPresent()) {
-                    return endAfterFailedLogin(login.get());
-                } else if (context.control().hasLostSight(e)) {
-                    // The cluster cannot be read, but the copies may be healthy, so they are left running. Check the
+                    return Ending.afterFailedLogin(context, login.get());
+                } else if (context.control().hasLostSight(e)
+                        || new OwnershipGuard(context.journal(), context.control()).mayHaveBeenReplaced(e)) {
+                    // The copies may be healthy, or belong to another process by now, so they are left running. Check
+                    // the
                     // claim first: a suspended process sees a timeout, but its user must learn that the claim is lost.
                     context.claims().requireHeld();
                     CallerRequests.journalAfterFailure(context);
-                    return new Ending(Outcome.FAILED, LEFT_RUNNING, failure);
+                    return Ending.leftRunning(failure);
                 }
                 context.control().setCopying(false);
                 // Before and after: the cancellation can take long, and the process may be killed meanwhile.
@@ -250,7 +248,7 @@ final class ReassignmentRun {
                 boolean allCancelled = cancelInFlightAfterFailure();
                 CallerRequests.journalAfterFailure(context);
                 if (!allCancelled && context.control().requested() == Stop.DETACH) {
-                    return new Ending(Outcome.FAILED, LEFT_RUNNING, failure);
+                    return Ending.leftRunning(failure);
                 }
                 // A deliberate halt that leaves nothing in flight is INCOMPLETE. Everything else is FAILED.
                 outcome = allCancelled && e instanceof HaltException ? Outcome.INCOMPLETE : Outcome.FAILED;
@@ -266,22 +264,8 @@ final class ReassignmentRun {
             return new Ending(Outcome.FAILED, FencedRun.describeLeftovers(context.journal()), Optional.of(e));
         } catch (ClaimException e) {
             CallerRequests.journalAfterFailure(context);
-            return new Ending(Outcome.FAILED, LEFT_RUNNING, Optional.of(e));
+            return Ending.leftRunning(Optional.of(e));
         }
-    }
-
-    /**
-     * Ends the run after a failed login. Nothing can be cancelled or cleaned up, so the caller's requests are journaled for the next
-     * process.
-     */
-    private Ending endAfterFailedLogin(Reason reason) {
-        CallerRequests.journalAfterFailure(context);
-        return context.control().requested() == Stop.DETACH
-                ? new Ending(Outcome.DETACHED, List.of(), Optional.empty())
-                : new Ending(
-                        Outcome.FAILED,
-                        LEFT_RUNNING,
-                        Optional.of(new HaltException("running a reassignment", List.of(reason))));
     }
 
     private Outcome carryOut() {
@@ -473,14 +457,15 @@ final class ReassignmentRun {
         MoveTable all = latecomers.combineWith(table, context.plan());
         // If the cancellation throws, any move that is not settled may have a copy running.
         uncancelled = InFlightCancellation.unsettled(all);
-        return InFlightCancellation.ofRun(context, all)
-                .runToEnd(all.topicIds(), all::hasRequested)
-                .map(left -> {
-                    uncancelled = left.keySet();
-                    table.markCancelled(uncancelled);
-                    return Stream.concat(left.values().stream(), logDirs.cancel().stream())
-                            .toList();
-                });
+        return context.control()
+                .cancelUrgently(() -> InFlightCancellation.ofRun(context, all)
+                        .runToEnd(all.topicIds(), all::hasRequested)
+                        .map(left -> {
+                            uncancelled = left.keySet();
+                            table.markCancelled(uncancelled);
+                            return Stream.concat(left.values().stream(), logDirs.cancel().stream())
+                                    .toList();
+                        }));
     }
 
     /**

@@ -94,9 +94,18 @@ final class SharedSession implements JournalSession {
     /** Does not wait for the write of a cancellation, which checks the ownership too. Every new move still needs a write of its own. */
     @Override
     public void requireOwnership() {
+        runUnlessLocked(session::requireOwnership);
+    }
+
+    @Override
+    public void requireNoKnownTakeover() {
+        runUnlessLocked(session::requireNoKnownTakeover);
+    }
+
+    private void runUnlessLocked(Runnable check) {
         if (lock.tryLock()) {
             try {
-                session.requireOwnership();
+                check.run();
             } finally {
                 lock.unlock();
             }

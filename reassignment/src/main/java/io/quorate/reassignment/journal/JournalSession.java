@@ -57,7 +57,7 @@ public interface JournalSession extends AutoCloseable {
     default void forget() {}
 
     /**
-     * Checks that this session still owns the journal. A run calls this method before each poll and each change, so an implementation
+     * Checks that this session still owns the journal. A run calls this method before each change, so an implementation
      * should usually avoid remote calls. The default implementation does nothing, which is enough if a live process can never lose
      * ownership.
      *
@@ -65,6 +65,17 @@ public interface JournalSession extends AutoCloseable {
      * @throws JournalException if the owner cannot be determined
      */
     default void requireOwnership() {}
+
+    /**
+     * Like {@link #requireOwnership()}, but may pass while the journal cannot be reached. A run calls this method before each poll, so that
+     * it keeps watching its copies during an outage of the journal. The default implementation calls {@code requireOwnership()}.
+     *
+     * @throws JournalInUseException if another run is known to have become the owner
+     * @throws JournalException if the check has failed
+     */
+    default void requireNoKnownTakeover() {
+        requireOwnership();
+    }
 
     /** Releases ownership and keeps the records. Idempotent. */
     @Override

@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -68,6 +69,9 @@ final class JournalTopic {
 
     /** The cluster that the latest Admin client reached. It need not be the one whose partitions are reassigned. */
     private volatile String hostingClusterId = "";
+
+    /** A record, and the transactional id with which it was written. */
+    record Entry(JournalRecord record, JournalProducer.Id writer) {}
 
     JournalTopic(Map<String, Object> clientConfig, String topic, Duration callTimeout, Time time) {
         this.clientConfig = Diagnoses.attachTo(clientConfig);
@@ -130,11 +134,11 @@ final class JournalTopic {
      * offset, which can lag behind an acknowledged commit: the commit marker is written a moment later, and any open transaction, even for
      * another cluster, holds that offset back.
      */
-    Map<JournalKey, JournalRecord> read(String clusterId, long end) {
+    SequencedMap<JournalKey, Entry> read(String clusterId, long end) {
         Duration limit = callTimeout.plus(OPEN_TRANSACTION);
         try {
             return end == 0
-                    ? Map.of()
+                    ? new LinkedHashMap<>()
                     : CompactedTopic.retryWithGrowingTimeout(limit, patience -> read(clusterId, end, patience));
         } catch (KafkaException e) {
             throw !AdminErrors.isTransient(e)
@@ -148,12 +152,12 @@ final class JournalTopic {
         }
     }
 
-    private Map<JournalKey, JournalRecord> read(String clusterId, long end, Duration patience) {
+    private SequencedMap<JournalKey, Entry> read(String clusterId, long end, Duration patience) {
         Consumer<String, String> consumer = consumer();
         try {
             consumer.assign(List.of(partition()));
             consumer.seekToBeginning(List.of(partition()));
-            Map<JournalKey, JournalRecord> live = new LinkedHashMap<>();
+            SequencedMap<JournalKey, Entry> live = new LinkedHashMap<>();
             long reached = -1;
             long deadline = 0;
             while (reached < end) {
@@ -207,8 +211,7 @@ final class JournalTopic {
     }
 
     /** Applies a record of this cluster to the live entries. A tombstone removes its key at once, without waiting for compaction. */
-    private void applyRecord(
-            String clusterId, ConsumerRecord<String, String> found, Map<JournalKey, JournalRecord> live) {
+    private void applyRecord(String clusterId, ConsumerRecord<String, String> found, Map<JournalKey, Entry> live) {
         JournalKey key = JournalKey.parse(found.key());
         if (!key.clusterId().equals(clusterId)) {
             return;
@@ -216,7 +219,9 @@ final class JournalTopic {
         if (found.value() == null) {
             live.remove(key);
         } else {
-            live.put(key, JournalJson.read(found.value(), "offset " + found.offset() + " of " + topic));
+            JournalRecord record = JournalJson.read(found.value(), "offset " + found.offset() + " of " + topic);
+            boolean hasSharedId = found.headers().lastHeader(JournalProducer.OWN_ID_HEADER) == null;
+            live.put(key, new Entry(record, hasSharedId ? JournalProducer.Id.SHARED : JournalProducer.Id.OF_TOPIC));
         }
     }
 

@@ -25,13 +25,19 @@ import org.slf4j.LoggerFactory;
  * <p>One process at a time owns a cluster's journal. Ownership is a {@linkplain Builder#lease(Duration) lease}, which expires unless the
  * owner renews it by writing to the topic. A second process that opens the journal waits for the lease to expire, and gets a
  * {@link JournalInUseException} if the lease is renewed. If the lease expires, the second process takes over and fences the earlier
- * owner's transactional producer. The {@code transactional.id} is {@code quorate-reassignment-} followed by the id of the cluster whose
- * partitions are reassigned. If the earlier owner was paused rather than terminated, it detects the takeover before its next write. An
+ * owner's transactional producer. If the earlier owner was paused rather than terminated, it detects the takeover before its next write. An
  * owner that runs a Quorate version from 2026-12-26 or earlier (see the changelog) writes no lease, so a second process fences it without
  * waiting. The journal reads only committed records from the topic.
  *
- * <p>The {@code transactional.id} does not include the topic. Two journals for one reassigned cluster, in different topics of the same
- * cluster, therefore fence each other without waiting for a lease. The fenced run fails, and its result lists the throttles that it leaves.
+ * <p>An owner whose lease has expired because it cannot reach the journal keeps watching its copies. If it has to change the cluster before
+ * the journal is back, its run fails and can be resumed. It still cancels its own copies if it halts, if they would fill a disk, or if its
+ * caller stops it.
+ *
+ * <p>The {@code transactional.id} is {@code quorate-reassignment-} followed by the id of the cluster whose partitions are reassigned. For
+ * any topic but the default one, a slash and the topic's name follow, so journals in different topics do not fence each other. A journal
+ * still uses the shorter id, and so fences a run in the default topic, in two cases: if its principal may use only that id, and to fence
+ * the owner of a run that an earlier release has left unfinished in its topic. Such a release cannot fence an owner with the
+ * longer id, so update all tools that share a topic together.
  *
  * <p>If the topic does not exist, the journal creates it with one partition and three replicas. If the cluster has fewer than three
  * brokers, the topic gets one replica per broker. The topic's {@code min.insync.replicas} is one less than its replication factor, but at
@@ -40,7 +46,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TopicJournal implements ReassignmentJournal {
     private static final Logger LOGGER = LoggerFactory.getLogger(TopicJournal.class);
-    private static final String TOPIC = "__quorate_reassignment";
+    static final String DEFAULT_TOPIC = "__quorate_reassignment";
 
     private final JournalTopic topic;
     private final Duration lease;
@@ -93,8 +99,8 @@ public final class TopicJournal implements ReassignmentJournal {
     public List<String> unfinished(String clusterId) {
         Map<String, JournalState> plans = new LinkedHashMap<>();
         topic.read(clusterId, topic.endOffset())
-                .forEach((key, record) -> plans.computeIfAbsent(key.planId(), id -> new JournalState())
-                        .accept(record));
+                .forEach((key, entry) -> plans.computeIfAbsent(key.planId(), id -> new JournalState())
+                        .accept(entry.record()));
         plans.values().removeIf(JournalState::isSettled);
         return List.copyOf(plans.keySet());
     }
@@ -102,7 +108,7 @@ public final class TopicJournal implements ReassignmentJournal {
     /** Builds a {@link TopicJournal}. */
     public static final class Builder {
         private final Map<String, Object> clientConfig;
-        private String topic = TOPIC;
+        private String topic = DEFAULT_TOPIC;
         private Duration callTimeout = Duration.ofSeconds(30);
         private Time time = Time.system();
         private Duration lease = Lease.DEFAULT_EXPIRY;

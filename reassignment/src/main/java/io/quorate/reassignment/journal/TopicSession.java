@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
@@ -26,7 +25,7 @@ final class TopicSession implements JournalSession {
 
     private final JournalTopic topic;
     private final JournalOwner owner;
-    private final Producer<String, String> producer;
+    private final JournalProducer producer;
     private final ClusterPin pin;
     private final String clusterId;
     private final String planId;
@@ -37,7 +36,7 @@ final class TopicSession implements JournalSession {
     /** The number in the key of the next record. */
     private long next;
 
-    /** The lapse count of the lease when a transaction last checked the ownership; see {@link #requireOwnership}. */
+    /** The lapse count of the lease when a transaction last checked the ownership; see {@link #requireNoKnownTakeover}. */
     private long checkedLapses;
 
     private boolean fenced;
@@ -46,11 +45,7 @@ final class TopicSession implements JournalSession {
     private boolean broken;
 
     private TopicSession(
-            JournalTopic topic,
-            JournalOwner owner,
-            Producer<String, String> producer,
-            ClusterPin pin,
-            JournalKey first) {
+            JournalTopic topic, JournalOwner owner, JournalProducer producer, ClusterPin pin, JournalKey first) {
         this.pin = pin;
         this.owner = owner;
         this.topic = topic;
@@ -64,18 +59,15 @@ final class TopicSession implements JournalSession {
             throw new IllegalArgumentException(
                     "Cluster ids and plan ids must not contain a slash: " + clusterId + ", " + planId);
         }
-        Producer<String, String> producer = topic.producer("quorate-reassignment-" + clusterId);
+        JournalProducer producer = new JournalProducer(topic, clusterId);
         ClusterPin pin = topic.pinToHostingCluster();
         JournalOwner owner = null;
         try {
             owner = JournalOwner.acquire(topic.owners(clusterId), clusterId, planId, lease);
-            // Ends any open transaction of the earlier owner, and fences its producer.
-            producer.initTransactions();
             TopicSession session = new TopicSession(topic, owner, producer, pin, new JournalKey(clusterId, planId, 0));
-            // Only a write finds the true end: a former leader that is cut off still answers reads.
-            topic.read(clusterId, owner.lease().appendBarrier() + 1).forEach((key, record) -> {
+            producer.takeOver(owner).forEach((key, entry) -> {
                 if (key.planId().equals(planId)) {
-                    session.written.add(record);
+                    session.written.add(entry.record());
                     // Continue above the highest number, not at the count: there may be gaps, and reusing a key would
                     // replace that record.
                     session.next = Math.max(session.next, key.number() + 1);
@@ -104,9 +96,9 @@ final class TopicSession implements JournalSession {
             List.copyOf(written).forEach(reader);
             return;
         }
-        topic.read(clusterId, topic.endOffset()).forEach((key, record) -> {
+        topic.read(clusterId, topic.endOffset()).forEach((key, entry) -> {
             if (key.planId().equals(planId)) {
-                reader.accept(record);
+                reader.accept(entry.record());
             }
         });
     }
@@ -135,15 +127,29 @@ final class TopicSession implements JournalSession {
         written.addAll(records);
     }
 
-    /** After a lapse of the lease, only a transaction can show that nobody has taken over. */
+    /** While the lease is lapsed, another process can take over at any moment, so no earlier check counts. */
     @Override
     public void requireOwnership() {
+        if (owner.lease().isLapsed()) {
+            requireUnfenced();
+        } else {
+            requireNoKnownTakeover();
+        }
+    }
+
+    /** After a lapse of the lease, only a transaction can show that nobody has taken over. */
+    @Override
+    public void requireNoKnownTakeover() {
         long lapses = owner.lease().lapseCount();
         if (fenced || lapses != checkedLapses) {
-            // A tombstone for the next unused key changes nothing, but fails if this producer has been fenced.
-            send(List.of(record(next, null)));
+            requireUnfenced();
             checkedLapses = lapses;
         }
+    }
+
+    /** A tombstone for the next unused key changes nothing, but fails if this producer has been fenced. */
+    private void requireUnfenced() {
+        send(List.of(record(next, null)));
     }
 
     private ProducerRecord<String, String> record(long number, @Nullable String value) {
@@ -164,12 +170,7 @@ final class TopicSession implements JournalSession {
         // Whatever goes wrong below, this producer is not used again.
         broken = true;
         try {
-            producer.beginTransaction();
-            for (ProducerRecord<String, String> record : records) {
-                // The commit waits for it, and throws what went wrong.
-                var _ = producer.send(record);
-            }
-            producer.commitTransaction();
+            producer.commit(records);
             broken = false;
         } catch (KafkaException e) {
             fenced = isFenced(e);
@@ -180,7 +181,7 @@ final class TopicSession implements JournalSession {
     private JournalInUseException ownershipLost(@Nullable KafkaException cause) {
         return new JournalInUseException(
                 "Could not write to the journal of cluster " + clusterId + " for plan " + planId
-                        + ": another process has taken it over or has opened a journal for this cluster in another topic, or this"
+                        + ": another process has taken it over or has used its transactional id, or this"
                         + " process stalled for longer than transaction.timeout.ms during a write. This run must stop without"
                         + " further changes; only a process that uses topic "
                         + topic.partition().topic() + " can resume it.",
@@ -213,7 +214,7 @@ final class TopicSession implements JournalSession {
      * meanwhile, because Kafka's producer throws if it is closed on an interrupted thread.
      */
     private static void release(
-            Producer<String, String> producer, @Nullable JournalOwner owner, ClusterPin pin, Duration timeout) {
+            JournalProducer producer, @Nullable JournalOwner owner, ClusterPin pin, Duration timeout) {
         boolean interrupted = Thread.interrupted();
         try (pin;
                 owner) {

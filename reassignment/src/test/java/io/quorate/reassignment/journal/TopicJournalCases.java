@@ -9,11 +9,20 @@ import io.quorate.error.JournalInUseException;
 import io.quorate.internal.claim.ClaimLog;
 import io.quorate.testkit.cluster.TestCluster;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.IntConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
 /** The journal in a compacted topic of a real broker. Each test has a cluster id of its own in it. */
 public abstract class TopicJournalCases {
+    private static final String OTHER_TOPIC = "another-journal";
+
     protected abstract TestCluster cluster();
 
     @Test
@@ -68,6 +77,50 @@ public abstract class TopicJournalCases {
             assertThat(Records.read(again)).containsExactly(Records.begun(1));
         }
         assertThat(journal.unfinished("forgotten")).containsExactly("plan");
+    }
+
+    @Test
+    void journalsInDifferentTopicsDoNotFenceEachOtherEvenAtATakeover() {
+        try (JournalSession inDefault = journal().open("beside", "plan");
+                JournalSession first = journalIn(OTHER_TOPIC).open("beside", "plan")) {
+            first.append(Records.begun(1));
+            endLease(cluster(), OTHER_TOPIC, "beside");
+            try (JournalSession second = journalIn(OTHER_TOPIC).open("beside", "plan")) {
+                assertThat(Records.read(second)).containsExactly(Records.begun(1));
+                assertThatThrownBy(() -> first.append(Records.begun(2))).isInstanceOf(JournalInUseException.class);
+            }
+            inDefault.append(Records.begun(3));
+            assertThat(Records.read(inDefault)).containsExactly(Records.begun(3));
+        }
+    }
+
+    @Test
+    void anEarlierReleaseIsFencedInAnotherTopicAlthoughItUsesTheSharedId() {
+        journalIn(OTHER_TOPIC).open("released", "plan").close();
+        Map<String, Object> config = new HashMap<>(cluster().clientConfig());
+        config.put("transactional.id", "quorate-reassignment-released");
+        try (var released = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+            released.initTransactions();
+            IntConsumer write = number -> {
+                released.beginTransaction();
+                var _ = released.send(new ProducerRecord<>(
+                        OTHER_TOPIC, 0, "released/plan/" + number, JournalJson.write(Records.begun(number))));
+                released.commitTransaction();
+            };
+            write.accept(1);
+
+            try (JournalSession session = journalIn(OTHER_TOPIC).open("released", "plan")) {
+                assertThat(Records.read(session)).containsExactly(Records.begun(1));
+                assertThatThrownBy(() -> write.accept(2))
+                        .isInstanceOf(KafkaException.class)
+                        .hasStackTraceContaining("epoch");
+                session.append(Records.begun(3));
+            }
+        }
+    }
+
+    private TopicJournal journalIn(String topic) {
+        return TopicJournal.builder(cluster().clientConfig()).topic(topic).build();
     }
 
     private TopicJournal journal() {

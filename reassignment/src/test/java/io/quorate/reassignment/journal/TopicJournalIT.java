@@ -113,11 +113,9 @@ class TopicJournalIT {
     }
 
     @Test
-    void aRunThatAJournalInAnotherTopicFencesReportsItsThrottlesAndCanBeResumed() throws Exception {
+    void aRunThatAnEarlierReleaseFencesFromAnotherTopicReportsItsThrottlesAndCanBeResumed() throws Exception {
         TopicJournal own = TopicJournal.builder(cluster.clientConfig()).build();
-        TopicJournal other = TopicJournal.builder(cluster.clientConfig())
-                .topic("other-journal")
-                .build();
+
         try (Quorate quorate = Quorate.connect(cluster.clientConfig())) {
             createOnFirstBroker(quorate, "payments");
             Reassignments moves = Reassignments.of(quorate).journal(own);
@@ -131,7 +129,7 @@ class TopicJournalIT {
                     .throttle(DataRate.ofMegabytesPerSecond(5))
                     .listener(event -> {
                         if (isThrottled() && !fenced.getAndSet(true)) {
-                            other.open(plan.clusterId(), "other").close();
+                            fenceSharedId(plan.clusterId());
                         }
                     })
                     .build()
@@ -148,6 +146,16 @@ class TopicJournalIT {
                                     .isTrue());
             Await.until(() -> assertThat(isThrottled()).isFalse());
         }
+    }
+
+    /** Does what an earlier release does when it opens a journal in any topic. */
+    private static void fenceSharedId(String clusterId) {
+        cluster.admin()
+                .fenceProducers(List.of("quorate-reassignment-" + clusterId))
+                .all()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join();
     }
 
     private static boolean isThrottled() {

@@ -95,7 +95,7 @@ public record LogDirCancellation(ClusterGateway gateway, RunControl control, Con
 
     /** Cancels running copies by requesting the log dirs that their replicas are in. Returns the errors. */
     Map<LogDirMove, KafkaException> request(List<LogDirMove> back) {
-        Map<LogDirMove, KafkaException> errors = gateway.moveLogDirs(back);
+        Map<LogDirMove, KafkaException> errors = control.cancelUrgently(() -> gateway.moveLogDirs(back));
         // A request without an answer may have been carried out.
         warnOfRetention(back.stream()
                 .filter(move -> !errors.containsKey(move) || CallErrors.isRetriable(errors.get(move)))

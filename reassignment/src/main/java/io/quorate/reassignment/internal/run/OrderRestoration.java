@@ -3,6 +3,7 @@ package io.quorate.reassignment.internal.run;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.OngoingReassignment;
+import io.quorate.error.JournalException;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.observe.ClusterObservationException;
 import io.quorate.observe.Section;
@@ -99,7 +100,7 @@ public final class OrderRestoration {
                                 return restoration.send(isTimeUp ? OnCordon.WARN : OnCordon.TRY_AGAIN);
                             },
                             again -> again.isEmpty() || context.control().requested() == RunControl.Stop.DETACH);
-        } catch (ClusterObservationException | KafkaException e) {
+        } catch (ClusterObservationException | KafkaException | JournalException e) {
             String warning = "The order of replicas could not be checked after the cordons were lifted: "
                     + AdminErrors.reason(e);
             context.reporter().alert(warning);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.reassignment.internal.run;
 
+import io.quorate.error.JournalException;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.text.Text;
 import io.quorate.observe.Section;
@@ -113,7 +114,17 @@ public final class ReassignmentRequests {
     List<ObservedMove> cancelForSpace(List<DiskWatch.Overflow> overflows) {
         List<ObservedMove> moves =
                 overflows.stream().map(DiskWatch.Overflow::move).distinct().toList();
-        cancel(moves);
+        try {
+            cancel(moves);
+        } catch (JournalException e) {
+            // The run ends, and may have to leave its other copies running. These would fill a disk meanwhile.
+            Map<TopicPartition, Optional<List<Integer>>> cancel = new LinkedHashMap<>();
+            moves.forEach(move -> cancel.put(move.name(), Optional.empty()));
+            var refused =
+                    context.control().cancelUrgently(() -> context.gateway().reassign(cancel, FactorChange.ALLOWED));
+            refused.values().forEach(e::addSuppressed);
+            throw e;
+        }
         overflows.stream()
                 .collect(Collectors.groupingBy(DiskWatch.Overflow::broker))
                 .forEach((broker, all) -> context.reporter()

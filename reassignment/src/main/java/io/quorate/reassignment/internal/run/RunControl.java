@@ -146,6 +146,7 @@ public final class RunControl {
 
     private final long began;
     private boolean copying;
+    private boolean isCancellingUrgently;
     private Duration stallWarningAfter = THROTTLE_PAUSE;
     private Consumer<List<String>> stalls = reasons -> {};
 
@@ -225,6 +226,21 @@ public final class RunControl {
     /** Notes whether copies were under way when the run last knew. */
     public void setCopying(boolean copying) {
         this.copying = copying;
+    }
+
+    /** Runs a cancellation of the run's own copies that an unreachable journal must not prevent: that of a halt, a stop or a filling disk. */
+    public <T> T cancelUrgently(Supplier<T> cancellation) {
+        boolean before = isCancellingUrgently;
+        isCancellingUrgently = true;
+        try {
+            return cancellation.get();
+        } finally {
+            isCancellingUrgently = before;
+        }
+    }
+
+    public boolean isCancellingUrgently() {
+        return isCancellingUrgently;
     }
 
     /** Whether a failure only means that the run has lost sight of copies, which may well be healthy. */
