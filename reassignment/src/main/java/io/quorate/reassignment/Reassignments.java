@@ -3,6 +3,7 @@ package io.quorate.reassignment;
 
 import io.quorate.Quorate;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.OldestRecord;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.internal.facade.FeatureContexts;
 import io.quorate.internal.poll.Poller;
@@ -29,7 +30,6 @@ import io.quorate.reassignment.throttle.DataRate;
 import io.quorate.reassignment.throttle.TimeWindow;
 import io.quorate.result.OperationResult;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -236,7 +236,7 @@ public final class Reassignments {
         return planThrottle.describe();
     }
 
-    private Map<TopicPartition, Instant> oldestRecords(Set<TopicPartition> partitions) {
+    private Map<TopicPartition, OldestRecord> oldestRecords(Set<TopicPartition> partitions) {
         return new AdminGateway(FeatureContexts.of(quorate), quorate.claims()).oldestRecords(partitions);
     }
 

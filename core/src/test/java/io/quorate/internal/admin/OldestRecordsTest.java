@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
@@ -72,8 +73,9 @@ class OldestRecordsTest {
                 getClass().getClassLoader(),
                 new Class<?>[] {Admin.class},
                 (_, _, arguments) -> listOffsets((Map<?, ?>) arguments[0]));
-        return OldestRecords.ofTopics(new AdminCalls(admin, Duration.ofSeconds(10)).leaders(topics), topics)
-                .get("orders");
+        return Objects.requireNonNull(
+                OldestRecords.ofTopics(new AdminCalls(admin, Duration.ofSeconds(10)).leaders(topics), topics)
+                        .get("orders"));
     }
 
     private ListOffsetsResult listOffsets(Map<?, ?> specs) {

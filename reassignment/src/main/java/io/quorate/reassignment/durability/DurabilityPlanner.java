@@ -4,6 +4,7 @@ package io.quorate.reassignment.durability;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
+import io.quorate.cluster.OldestRecord;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.gap.ZooKeeperMode;
 import io.quorate.internal.planning.ClaimWarning;
@@ -17,7 +18,6 @@ import io.quorate.reassignment.plan.ReassignmentRequest;
 import io.quorate.reassignment.plan.internal.bugs.KafkaBugWarnings;
 import io.quorate.reassignment.plan.internal.retention.Handover;
 import io.quorate.reassignment.plan.internal.retention.ReceiverRetention;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -113,13 +113,12 @@ public final class DurabilityPlanner {
      * broker that receives a replica or leadership. Changes nothing.
      *
      * @param state the observed cluster state, which must include every part: brokers, topics, configs, log dirs and so on
-     * @param oldestRecords returns the timestamp of the first record of each partition, or {@link Instant#MAX} if it is empty. The
-     *     records of a partition that it omits may be of any age. The function is called only if a
-     *     receiving broker has a stricter retention or cleanup policy than the leader
+     * @param oldestRecords returns the oldest record of each partition. The records of a partition that it omits may be of any age.
+     *     The function is called only if a receiving broker has a stricter retention or cleanup policy than the leader
      * @return the plan, which has problems if it cannot be run
      */
     public DurabilityPlan plan(
-            ClusterState state, Function<Set<TopicPartition>, Map<TopicPartition, Instant>> oldestRecords) {
+            ClusterState state, Function<Set<TopicPartition>, Map<TopicPartition, OldestRecord>> oldestRecords) {
         Optional<DurabilityProblem> noReplicas = state.replicaGap().map(DurabilityProblem.NotObserved::new);
         if (noReplicas.isPresent()) {
             return new DurabilityPlan(

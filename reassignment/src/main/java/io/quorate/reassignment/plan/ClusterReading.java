@@ -6,6 +6,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.OldestRecord;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.BrokerSettings;
@@ -22,7 +23,6 @@ import io.quorate.reassignment.plan.internal.placement.PlacementTask;
 import io.quorate.reassignment.plan.internal.retention.Handover;
 import io.quorate.reassignment.plan.internal.retention.ReceiverRetention;
 import io.quorate.reassignment.plan.internal.targeted.MetadataLogWarning;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -134,7 +134,7 @@ final class ClusterReading {
     static ReassignmentPlan withClusterFindings(
             ReassignmentPlan plan,
             ClusterState state,
-            Function<Set<TopicPartition>, Map<TopicPartition, Instant>> oldestRecords) {
+            Function<Set<TopicPartition>, Map<TopicPartition, OldestRecord>> oldestRecords) {
         ReassignmentRequest request = plan.request();
         List<PlanWarning> warnings = new ArrayList<>();
         List<PlanProblem> problems = new ArrayList<>(StuckMoves.findProblems(plan, state));

@@ -2,6 +2,7 @@
 package io.quorate.reassignment.plan;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.OldestRecord;
 import io.quorate.reassignment.plan.ReassignmentGoal.AddBrokers;
 import io.quorate.reassignment.plan.ReassignmentGoal.BalanceLeaders;
 import io.quorate.reassignment.plan.ReassignmentGoal.ChangeReplicationFactor;
@@ -28,7 +29,6 @@ import io.quorate.reassignment.plan.internal.targeted.Relief;
 import io.quorate.reassignment.plan.internal.targeted.TargetPlacement;
 import io.quorate.reassignment.plan.internal.totals.BytePlacement;
 import io.quorate.reassignment.plan.internal.totals.CountPlacement;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -78,15 +78,14 @@ public final class ReassignmentPlanner {
      *
      * @param state the cluster, with the configs of its brokers and topics
      * @param request what to plan
-     * @param oldestRecords a function that returns the timestamp of each partition's first record, or {@link Instant#MAX} if it is
-     *     empty. The records of a partition that it omits may be of any age. The function is called only if
-     *     a receiving broker has stricter retention settings than the leader
+     * @param oldestRecords a function that returns the oldest record of each partition. The records of a partition that it omits may be
+     *     of any age. The function is called only if a receiving broker has stricter retention settings than the leader
      * @return the plan, which lists the blocking problems if the goal cannot be reached
      */
     public static ReassignmentPlan plan(
             ClusterState state,
             ReassignmentRequest request,
-            Function<Set<TopicPartition>, Map<TopicPartition, Instant>> oldestRecords) {
+            Function<Set<TopicPartition>, Map<TopicPartition, OldestRecord>> oldestRecords) {
         List<PlanProblem> unseen = ClusterReading.findMissingObservations(state, request);
         if (unseen.isEmpty()) {
             ReplicaMap cluster = ReplicaMap.of(state);

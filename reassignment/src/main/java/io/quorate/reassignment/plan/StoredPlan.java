@@ -2,13 +2,13 @@
 package io.quorate.reassignment.plan;
 
 import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.OldestRecord;
 import io.quorate.internal.document.JsonObject;
 import io.quorate.internal.document.JsonParts;
 import io.quorate.internal.document.JsonTree;
 import io.quorate.internal.json.JsonWriter;
 import io.quorate.internal.planning.StoredPlanJson;
 import io.quorate.reassignment.plan.internal.stored.StoredMoves;
-import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -81,13 +81,13 @@ public final class StoredPlan {
      * {@link ReassignmentPlanner#plan(ClusterState, ReassignmentRequest, Function)}.
      * @param json the JSON returned by {@link ReassignmentPlan#toJson()}
      * @param state the cluster as it is now
-     * @param oldestRecords a function that returns the timestamp of each partition's first record, or {@link Instant#MAX} if it is
-     *     empty. The records of a partition that it omits may be of any age
+     * @param oldestRecords a function that returns the oldest record of each partition. The records of a partition that it
+     *     omits may be of any age
      */
     public static ReassignmentPlan restore(
             String json,
             ClusterState state,
-            Function<Set<TopicPartition>, Map<TopicPartition, Instant>> oldestRecords) {
+            Function<Set<TopicPartition>, Map<TopicPartition, OldestRecord>> oldestRecords) {
         return StoredPlanJson.readApplicablePlan(json, MoveFacts.KIND, stored -> {
             ReassignmentRequest request = StoredRequest.read(stored);
             if (!ClusterReading.findMissingObservations(state, request).isEmpty()) {

@@ -11,6 +11,7 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.OldestRecord;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.BrokerSettings;
@@ -19,7 +20,6 @@ import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.States;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -302,13 +302,13 @@ final class ControllerModel implements ModelGateway {
     }
 
     @Override
-    public Map<TopicPartition, Instant> oldestRecords(Set<TopicPartition> asked) {
+    public Map<TopicPartition, OldestRecord> oldestRecords(Set<TopicPartition> asked) {
         return asked.stream()
                 .filter(partitions::containsKey)
                 .filter(name -> !unknownAges.contains(name))
                 .collect(Collectors.toMap(name -> name, name -> {
                     boolean isOld = partition(name.topic(), name.partition()).hasOldRecords;
-                    return States.NOW.minus(Duration.ofDays(isOld ? 10 : 0));
+                    return new OldestRecord.At(States.NOW.minus(Duration.ofDays(isOld ? 10 : 0)));
                 }));
     }
 

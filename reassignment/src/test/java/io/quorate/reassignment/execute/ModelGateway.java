@@ -4,6 +4,7 @@ package io.quorate.reassignment.execute;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.OldestRecord;
 import io.quorate.cluster.OngoingReassignment;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.config.BrokerSettings;
@@ -12,7 +13,6 @@ import io.quorate.reassignment.internal.run.ClusterGateway;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.States;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,9 +58,10 @@ interface ModelGateway extends ClusterGateway {
 
     /** Every partition has a record that is ten days old. */
     @Override
-    default Map<TopicPartition, Instant> oldestRecords(Set<TopicPartition> partitions) {
+    default Map<TopicPartition, OldestRecord> oldestRecords(Set<TopicPartition> partitions) {
         return partitions.stream()
-                .collect(Collectors.toMap(name -> name, name -> States.NOW.minus(Duration.ofDays(10))));
+                .collect(Collectors.toMap(
+                        name -> name, name -> new OldestRecord.At(States.NOW.minus(Duration.ofDays(10)))));
     }
 
     @Override

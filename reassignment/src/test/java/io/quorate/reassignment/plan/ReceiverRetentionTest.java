@@ -9,11 +9,10 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
-import io.quorate.internal.admin.OldestRecords;
+import io.quorate.cluster.OldestRecord;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -119,7 +118,7 @@ class ReceiverRetentionTest {
 
         assertFinds(plan(evacuate), 1, 0);
         assertThat(plan(evacuate).describe()).contains("size of each partition could not be read");
-        assertFinds(ReassignmentPlanner.plan(state, evacuate, _ -> Map.of(AUDIT, OldestRecords.EMPTY)), 0, 1);
+        assertFinds(ReassignmentPlanner.plan(state, evacuate, _ -> Map.of(AUDIT, new OldestRecord.Empty())), 0, 1);
         assertFinds(ReassignmentPlanner.plan(state, evacuate), 0, 1);
     }
 
@@ -186,7 +185,7 @@ class ReceiverRetentionTest {
 
         assertFinds(ReassignmentPlanner.plan(state, REPLACE, _ -> Map.of()), 1, 0);
         assertFinds(ReassignmentPlanner.plan(state, allowed, _ -> Map.of()), 0, 1);
-        assertFinds(ReassignmentPlanner.plan(state, REPLACE, _ -> Map.of(AUDIT, OldestRecords.EMPTY)), 0, 1);
+        assertFinds(ReassignmentPlanner.plan(state, REPLACE, _ -> Map.of(AUDIT, new OldestRecord.Empty())), 0, 1);
     }
 
     @Test
@@ -197,10 +196,40 @@ class ReceiverRetentionTest {
         state = state.toBuilder().topicConfigs(Observed.present(Map.of())).build();
         assertFinds(plan(REPLACE), 1, 0);
         assertFinds(ReassignmentPlanner.plan(state, REPLACE), 0, 1);
-        assertFinds(ReassignmentPlanner.plan(state, REPLACE, _ -> Map.of(AUDIT, States.NOW)), 0, 1);
+        assertFinds(
+                ReassignmentPlanner.plan(state, REPLACE, _ -> Map.of(AUDIT, new OldestRecord.At(States.NOW))), 0, 1);
 
         state = state.toBuilder().brokerConfigs(Observed.present(Map.of())).build();
         assertFinds(plan(REPLACE), 0, 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1", "false, 0"})
+    void aSmallLogMayHaveRemoteRecordsIfItsConfigsAreUnreadAndItsLeaderHasTiering(boolean hasTiering, int problems) {
+        List.of(1, 2, 3).forEach(broker -> set(broker, "remote.log.storage.system.enable=" + hasTiering));
+        set(2, "log.retention.bytes=5000");
+        assertFinds(plan(REPLACE), 0, 1);
+
+        state = state.toBuilder().topicConfigs(Observed.present(Map.of())).build();
+
+        assertFinds(plan(REPLACE), problems, 1 - problems);
+        assertFinds(
+                plan(ReassignmentRequest.builder(REPLACE.goal())
+                        .allowDataLossOn(Set.of(2))
+                        .build()),
+                0,
+                1);
+    }
+
+    @Test
+    void recordsWithoutTimestampsAreYoungOnANewReplicaButItsSizeLimitApplies() {
+        Map<TopicPartition, OldestRecord> untimed = Map.of(AUDIT, new OldestRecord.Untimed());
+        keepThirtyDaysExceptOn2();
+        assertFinds(ReassignmentPlanner.plan(state, REPLACE, _ -> untimed), 0, 1);
+
+        set(2, "log.retention.bytes=999");
+
+        assertFinds(ReassignmentPlanner.plan(state, REPLACE, _ -> untimed), 1, 0);
     }
 
     @Test
@@ -259,10 +288,10 @@ class ReceiverRetentionTest {
         return ReassignmentPlanner.plan(state, request, this::oldest);
     }
 
-    private Map<TopicPartition, Instant> oldest(Set<TopicPartition> partitions) {
+    private Map<TopicPartition, OldestRecord> oldest(Set<TopicPartition> partitions) {
         assertThat(partitions).containsExactly(AUDIT);
         reads++;
-        return Map.of(AUDIT, States.NOW.minus(Duration.ofDays(10)));
+        return Map.of(AUDIT, new OldestRecord.At(States.NOW.minus(Duration.ofDays(10))));
     }
 
     private static void assertFinds(ReassignmentPlan plan, int problems, int warnings) {

@@ -272,7 +272,7 @@ public final class UpgradeObserver {
                         .anyMatch(key -> InheritedConfigs.topicKeyOf(Changes.withoutScopePrefix(key))
                                 .isPresent())) {
             Collection<Topic> topics = survey.state().topics().orElse(Map.of()).values();
-            more.oldestRecords(Observed.present(OldestRecords.readByTopic(calls.leaders(topics), topics)));
+            more.oldestRecords(Observed.present(OldestRecords.ofTopics(calls.leaders(topics), topics)));
         }
         return more.build();
     }

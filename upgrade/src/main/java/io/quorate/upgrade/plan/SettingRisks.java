@@ -6,6 +6,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.LogDir;
+import io.quorate.cluster.OldestRecord;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.config.BrokerKeys;
 import io.quorate.internal.config.BrokerSettings;
@@ -13,19 +14,21 @@ import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.config.Tiering;
 import io.quorate.internal.config.change.InheritedChange;
+import io.quorate.internal.config.change.LogFacts;
+import io.quorate.internal.config.change.RecordLoss;
 import io.quorate.internal.text.Text;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
 import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.plan.internal.PendingEdits;
 import io.quorate.upgrade.version.ReleaseLine;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -103,7 +106,8 @@ final class SettingRisks {
                         ? ", including remote records, whose size is unknown (log.local.retention.bytes loses nothing)"
                         : "");
         String text = cause + ": " + explanation;
-        if (risk.risk() == Risk.DATA_LOSS && losesRecords(change)) {
+        if (risk.risk() == Risk.DATA_LOSS
+                && RecordLoss.judge(change, logOf(change), state.observedAt()).isPossible()) {
             // Existing records would be deleted. That needs consent, unless it is only compaction of internal state.
             if (onlyCompactsInternalState(change)) {
                 addAffectedTopic(topicWarnings, text, change);
@@ -126,8 +130,8 @@ final class SettingRisks {
     private void warnOfRollback(InheritedChange rollbackChange) {
         if (rollbackChange.before().isPresent()
                 && rollbackChange.after().isPresent()
-                && hasRecords(rollbackChange)
-                && rollbackChange.risks().stream().anyMatch(risk -> risk.risk() == Risk.DATA_LOSS)) {
+                && rollbackChange.risksDataLoss()
+                && !(logOf(rollbackChange).oldest() instanceof OldestRecord.Empty)) {
             addAffectedTopic(
                     topicWarnings,
                     "a rollback returns to " + rollbackChange.key() + "=" + describeValue(rollbackChange.after())
@@ -158,35 +162,11 @@ final class SettingRisks {
         return value.map(ConfigValue::value).orElse("an unknown value");
     }
 
-    /**
-     * Returns the time of the topic's oldest record; empty if it has none. For hidden topics, and if the read failed altogether, it assumes
-     * the worst and returns the epoch. It is also empty if the survey did not ask for records, because the run then reads them before its
-     * first stop.
-     */
-    private Optional<Instant> oldestRecordTime(InheritedChange change) {
-        if (survey.oldestRecords().gaps().stream().anyMatch(gap -> gap.category() == Gap.Category.NOT_ASKED)) {
-            return Optional.empty();
-        }
-        return change.isOfUnobservedTopics() || survey.oldestRecords().value().isEmpty()
-                ? Optional.of(Instant.EPOCH)
-                : Optional.ofNullable(survey.oldestRecords()
-                        .orElse(Map.of())
-                        .get(change.topic().name()));
-    }
-
-    private boolean hasRecords(InheritedChange change) {
-        return oldestRecordTime(change).isPresent();
-    }
-
-    private boolean losesRecords(InheritedChange change) {
-        return oldestRecordTime(change)
-                .filter(oldest -> change.losesRecords(
-                        oldest,
-                        state.observedAt(),
-                        bytes -> change.isOfUnobservedTopics()
-                                || mayBeTiered(change.topic())
-                                || change.mayExceedLocally(state, bytes)))
-                .isPresent();
+    /** A log counts as empty if the survey did not ask for records, because the run then reads them before its first stop. */
+    private LogFacts logOf(InheritedChange change) {
+        return survey.oldestRecords().gaps().stream().anyMatch(gap -> gap.category() == Gap.Category.NOT_ASKED)
+                ? new LogFacts(new OldestRecord.Empty(), OptionalLong.empty(), false)
+                : LogFacts.ofTopic(change, state, survey.oldestRecords().orElse(Map.of()), anyBrokerUsesTiering());
     }
 
     /** Whether the topic uses tiered storage. If its configs were not read, it may do so if any broker does. */

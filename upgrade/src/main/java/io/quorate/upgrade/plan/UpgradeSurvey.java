@@ -6,13 +6,13 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.InterBrokerProtocol;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.OldestRecord;
 import io.quorate.upgrade.lifecycle.HostLimits;
 import io.quorate.upgrade.lifecycle.NextStart;
 import io.quorate.upgrade.lifecycle.NodeStatus;
 import io.quorate.upgrade.version.DetectedVersion;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.ReleaseLine;
-import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -52,7 +52,7 @@ public final class UpgradeSurvey {
     private final List<String> changeObstacles;
     private final Map<Integer, Observed<NextStart>> nextStarts;
     private final Map<Integer, Map<String, List<ConfigValue>>> brokerSettings;
-    private final Observed<Map<String, Instant>> oldestRecords;
+    private final Observed<Map<String, OldestRecord>> oldestRecords;
 
     private UpgradeSurvey(Builder builder) {
         this.state = builder.state;
@@ -231,8 +231,8 @@ public final class UpgradeSurvey {
         return brokerSettings;
     }
 
-    /** {@return for each topic, the oldest timestamp among the first records of its partitions; empty topics are left out} */
-    public Observed<Map<String, Instant>> oldestRecords() {
+    /** {@return the oldest record of each topic; a topic that is left out may hold records of any age} */
+    public Observed<Map<String, OldestRecord>> oldestRecords() {
         return oldestRecords;
     }
 
@@ -283,7 +283,7 @@ public final class UpgradeSurvey {
         private List<String> changeObstacles = List.of();
         private Map<Integer, Observed<NextStart>> nextStarts = Map.of();
         private Map<Integer, Map<String, List<ConfigValue>>> brokerSettings = Map.of();
-        private Observed<Map<String, Instant>> oldestRecords = notAsked("oldest records");
+        private Observed<Map<String, OldestRecord>> oldestRecords = notAsked("oldest records");
 
         private Builder(ClusterState state, Era era) {
             this.state = Objects.requireNonNull(state, "state");
@@ -501,10 +501,10 @@ public final class UpgradeSurvey {
          * records. If the ages are not set, the plan only warns about such a setting. The ages are then read when the plan is executed, and
          * the check is repeated before the first node is stopped.
          *
-         * @param section for each topic, the oldest timestamp among the first records of its partitions; empty topics are left out
+         * @param section the oldest record of each topic; a topic that is left out may hold records of any age
          * @return this builder
          */
-        public Builder oldestRecords(Observed<Map<String, Instant>> section) {
+        public Builder oldestRecords(Observed<Map<String, OldestRecord>> section) {
             this.oldestRecords = section;
             return this;
         }

@@ -53,7 +53,7 @@ class CorrectedMigrationTest {
         cluster.surroundings = survey -> {
             Map<Integer, Map<String, List<ConfigValue>>> settings = new TreeMap<>();
             cluster.brokerSettings().orElse(Map.of()).forEach((node, broker) -> settings.put(node, broker.values()));
-            return survey.brokerSettings(settings).oldestRecords(Observed.present(Map.copyOf(cluster.oldestRecords)));
+            return survey.brokerSettings(settings).oldestRecords(cluster.observeOldestRecords());
         };
         cluster.oldestRecords.put("t0", cluster.now().minus(Duration.ofDays(10)));
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
+import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -211,6 +213,28 @@ class KeptRetentionTest {
                 .rollBack(plan(request(change).override(PreflightCheck.DATA_LOSS, "archived")))
                 .requireSuccess();
         assertEveryNodeHas(Map.of());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 9000", "false, 5000"})
+    void aLargerSizeLimitStaysIfASmallLogWithUnreadConfigsMayHaveRemoteRecords(
+            String hasTiering, String expectedBytes) {
+        runWith(Map.of(TIERING, hasTiering, "log.retention.bytes", "5000"));
+        // Any other policy stops no node while a topic's min.insync.replicas is unknown.
+        UpgradePlan plan = plan(request(Map.of("log.retention.bytes", "9000"))
+                .policy(new RestartPolicy(SafetyLevel.NONE, 0, RestartPolicy.QuorumRule.MAY_BE_LOST, Set.of())));
+        simulation.start(plan).requireSuccess();
+        ageRecords(1);
+        var dir = new LogDir("/a", Optional.empty(), Optional.empty(), Map.of(new TopicPartition("t0", 0), 1000L));
+        Map<String, ConfigSet> configs =
+                new HashMap<>(simulation.cluster().observe().topicConfigs().orElse(Map.of()));
+        configs.remove("t0");
+        simulation.cluster().details = state ->
+                state.topicConfigs(Observed.present(configs)).logDirs(Observed.present(Map.of(1, List.of(dir))));
+
+        simulation.rollBack(plan).requireSuccess();
+
+        assertEveryNodeHas(Map.of(TIERING, hasTiering, "log.retention.bytes", expectedBytes));
     }
 
     @Test

@@ -4,7 +4,6 @@ package io.quorate.upgrade.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.ConfigValue;
-import io.quorate.cluster.Observed;
 import io.quorate.upgrade.internal.run.RunJournal.Mode;
 import io.quorate.upgrade.migration.plan.MigrationPlan;
 import io.quorate.upgrade.plan.PreflightCheck;
@@ -37,7 +36,7 @@ class MigrationConsentTest {
             Map<Integer, Map<String, List<ConfigValue>>> settings = new TreeMap<>();
             cluster.brokerSettings().orElse(Map.of()).forEach((node, broker) -> settings.put(node, broker.values()));
             return survey.brokerSettings(settings)
-                    .oldestRecords(Observed.present(cluster.oldestRecords))
+                    .oldestRecords(cluster.observeOldestRecords())
                     .nextStarts(BROKERS.stream()
                             .collect(Collectors.toMap(
                                     node -> node, node -> lifecycle.nextStart(node, PendingEdits.COMPARED_KEYS))));

@@ -61,7 +61,7 @@ class PendingEditsTest {
             Map<Integer, Map<String, List<ConfigValue>>> settings = new TreeMap<>();
             cluster.brokerSettings().orElse(Map.of()).forEach((node, broker) -> settings.put(node, broker.values()));
             return survey.brokerSettings(settings)
-                    .oldestRecords(Observed.present(cluster.oldestRecords))
+                    .oldestRecords(cluster.observeOldestRecords())
                     .statuses(byNode(simulation.lifecycle()::status))
                     .nextStarts(byNode(node -> simulation.lifecycle().nextStart(node, PendingEdits.COMPARED_KEYS)));
         };

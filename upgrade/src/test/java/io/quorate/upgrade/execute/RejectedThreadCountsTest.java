@@ -4,7 +4,6 @@ package io.quorate.upgrade.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.ConfigValue;
-import io.quorate.cluster.Observed;
 import io.quorate.upgrade.lifecycle.ConfigChange;
 import io.quorate.upgrade.plan.PreflightCheck;
 import io.quorate.upgrade.plan.UpgradePlan;
@@ -38,7 +37,7 @@ class RejectedThreadCountsTest {
         cluster.surroundings = survey -> {
             Map<Integer, Map<String, List<ConfigValue>>> settings = new TreeMap<>();
             cluster.brokerSettings().orElse(Map.of()).forEach((node, broker) -> settings.put(node, broker.values()));
-            return survey.brokerSettings(settings).oldestRecords(Observed.present(cluster.oldestRecords));
+            return survey.brokerSettings(settings).oldestRecords(cluster.observeOldestRecords());
         };
     }
 

@@ -4,7 +4,6 @@ package io.quorate.upgrade.execute;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.architecture.ReleasedFile;
 import io.quorate.cluster.ConfigValue;
-import io.quorate.cluster.Observed;
 import io.quorate.upgrade.journal.FileUpgradeJournal;
 import io.quorate.upgrade.json.UpgradePlanJson;
 import io.quorate.upgrade.lifecycle.Fence;
@@ -83,7 +82,7 @@ record ReleasedRun(Simulation simulation, Path sample) {
             Map<Integer, Map<String, List<ConfigValue>>> settings = new TreeMap<>();
             cluster.brokerSettings().orElse(Map.of()).forEach((node, broker) -> settings.put(node, broker.values()));
             return survey.brokerSettings(settings)
-                    .oldestRecords(Observed.present(Map.copyOf(cluster.oldestRecords)))
+                    .oldestRecords(cluster.observeOldestRecords())
                     .nextStarts(settings.keySet().stream()
                             .collect(Collectors.toMap(
                                     node -> node,

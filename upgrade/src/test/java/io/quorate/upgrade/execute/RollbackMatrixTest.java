@@ -250,7 +250,7 @@ class RollbackMatrixTest {
         return UpgradePlanner.targeting(request.build())
                 .plan(simulation.survey().toBuilder()
                         .brokerSettings(reported)
-                        .oldestRecords(Observed.present(simulation.cluster().oldestRecords))
+                        .oldestRecords(simulation.cluster().observeOldestRecords())
                         .build());
     }
 

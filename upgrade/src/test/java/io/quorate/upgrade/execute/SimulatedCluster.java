@@ -13,6 +13,7 @@ import io.quorate.cluster.ConfigValue.Source;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.OldestRecord;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.QuorumReplica;
 import io.quorate.cluster.Topic;
@@ -403,8 +404,15 @@ final class SimulatedCluster implements PartialGateway, Time {
     }
 
     @Override
-    public Map<String, Instant> oldestRecords(Collection<Topic> topics) {
-        return oldestRecords;
+    public Map<String, OldestRecord> oldestRecords(Collection<Topic> topics) {
+        return observeOldestRecords().orElse(Map.of());
+    }
+
+    Observed<Map<String, OldestRecord>> observeOldestRecords() {
+        Map<String, OldestRecord> all = new TreeMap<>();
+        partitions.forEach(partition -> all.put(partition.topic, new OldestRecord.Empty()));
+        oldestRecords.forEach((topic, time) -> all.put(topic, new OldestRecord.At(time)));
+        return Observed.present(all);
     }
 
     @Override

@@ -51,7 +51,8 @@ final class SimulatedRetention extends RetentionScene {
             node.loaded.putAll(node.files);
         }
         state.dynamic().forEach(this::setDynamic);
-        cluster.surroundings = survey -> survey.brokerSettings(settings()).oldestRecords(Observed.present(Map.of()));
+        cluster.surroundings =
+                survey -> survey.brokerSettings(settings()).oldestRecords(cluster.observeOldestRecords());
     }
 
     /** The same cluster with the same journal, for another branch of a sequence. */

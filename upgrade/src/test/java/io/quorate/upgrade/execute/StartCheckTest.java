@@ -508,7 +508,7 @@ class StartCheckTest {
         cluster.surroundings = survey -> {
             Map<Integer, Map<String, List<ConfigValue>>> settings = new TreeMap<>();
             cluster.brokerSettings().orElse(Map.of()).forEach((node, broker) -> settings.put(node, broker.values()));
-            return survey.brokerSettings(settings).oldestRecords(Observed.present(cluster.oldestRecords));
+            return survey.brokerSettings(settings).oldestRecords(cluster.observeOldestRecords());
         };
     }
 

@@ -12,6 +12,7 @@ import io.quorate.cluster.ConfigValue.Source;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.OldestRecord;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.result.PlanChangedException;
 import io.quorate.upgrade.lifecycle.ConfigChange;
@@ -58,13 +59,16 @@ class SettingRisksTest {
         List<LogDir> dirs = List.of(
                 new LogDir("/a", Optional.empty(), Optional.empty(), Map.of(new TopicPartition("orders", 0), 5000L)),
                 new LogDir("/b", Optional.empty(), Optional.empty(), Map.of()));
-        UpgradeSurvey survey = UpgradeSurvey.builder(
-                        state.apply(sketch.builder().logDirs(Observed.present(Map.of(1, dirs, 2, dirs, 3, dirs))))
-                                .build(),
-                        Era.KRAFT)
+        ClusterState cluster = state.apply(
+                        sketch.builder().logDirs(Observed.present(Map.of(1, dirs, 2, dirs, 3, dirs))))
+                .build();
+        Map<String, OldestRecord> oldestByTopic = new HashMap<>();
+        cluster.topics().orElse(Map.of()).keySet().forEach(topic -> oldestByTopic.put(topic, new OldestRecord.Empty()));
+        oldest.forEach((topic, time) -> oldestByTopic.put(topic, new OldestRecord.At(time)));
+        UpgradeSurvey survey = UpgradeSurvey.builder(cluster, Era.KRAFT)
                 .versions(sketch.survey(Era.KRAFT, release).build().versions())
                 .brokerSettings(Map.of(1, settings, 2, settings, 3, settings))
-                .oldestRecords(Observed.present(oldest))
+                .oldestRecords(Observed.present(oldestByTopic))
                 .build();
         return UpgradePlanner.targeting(request.build())
                 .plan(read.apply(survey.toBuilder()).build());

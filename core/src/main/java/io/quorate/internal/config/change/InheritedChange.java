@@ -10,7 +10,6 @@ import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -21,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -145,37 +143,6 @@ public record InheritedChange(
     @SuppressWarnings("ReferenceEquality") // a real topic may have the same name
     public boolean isOfUnobservedTopics() {
         return topic == InheritedConfigs.UNOBSERVED_TOPIC;
-    }
-
-    /**
-     * Returns whether this change deletes records from a given log. Call it only for a change that has a risk, and a log that is not empty.
-     * A new retention time is compared with the age of the oldest record, and a new size with the size of the log. For any other key, or a
-     * new limit that is unknown, a loss is assumed if the previous value is known.
-     *
-     * @param oldestRecordTime the time of the log's first record
-     * @param localSizeExceeds whether the local part of the log is larger than a number of bytes. No request reports the size of the remote
-     *     part, so a tiered log may exceed any limit.
-     */
-    public boolean losesRecords(Instant oldestRecordTime, Instant now, LongPredicate localSizeExceeds) {
-        Optional<Long> limit = numberAfter().map(EffectiveConfigs::asLimit);
-        if (key.equals("retention.ms") && limit.isPresent()) {
-            return limit.get() != EffectiveConfigs.UNLIMITED
-                    && oldestRecordTime.toEpochMilli() < now.toEpochMilli() - limit.get();
-        } else if (key.equals("retention.bytes") && limit.isPresent()) {
-            return limit.get() != EffectiveConfigs.UNLIMITED && (isTiered || localSizeExceeds.test(limit.get()));
-        }
-        return before.isPresent();
-    }
-
-    /** Whether the largest replica of one of the topic's partitions is above the limit. A partition of unknown size counts as above it. */
-    public boolean mayExceedLocally(ClusterState state, long bytes) {
-        return topic.partitions().stream()
-                .anyMatch(partition -> state.logDirs().orElse(Map.of()).values().stream()
-                                .flatMap(List::stream)
-                                .flatMapToLong(dir -> dir.size(topic.topicPartition(partition.index())).stream())
-                                .max()
-                                .orElse(Long.MAX_VALUE)
-                        > bytes);
     }
 
     /** Returns whether this change can delete records. {@link RecordLoss} judges whether a log has such records. */

@@ -4,7 +4,6 @@ package io.quorate.internal.config.change;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.OldestRecord;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.config.EffectiveConfigs;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -70,12 +69,10 @@ public enum RecordLoss {
     }
 
     private static RecordLoss compareWithLimit(InheritedChange change, LogFacts log, Instant now) {
-        Long limit = change.numberAfter().map(EffectiveConfigs::asLimit).orElse(null);
+        // A change that risks a loss never lifts the limit, so the number is not negative.
+        Long limit = change.numberAfter().orElse(null);
         if (limit == null || !Set.of("retention.ms", "retention.bytes").contains(change.key())) {
             return change.before().isPresent() ? CERTAIN : NONE;
-        }
-        if (limit == EffectiveConfigs.UNLIMITED) {
-            return NONE;
         }
         if (change.key().equals("retention.ms")) {
             Instant keptFrom = Instant.ofEpochMilli(now.toEpochMilli() - limit);

@@ -44,6 +44,8 @@ class RecordLossTest {
         "retention.ms=100, 101, 1, unread, CONFIGS_UNKNOWN",
         "retention.ms=100, 100, 1, unread, NONE",
         "retention.ms=soon, 0, 1, plain, CERTAIN",
+        "retention.ms=-2, unknown, 1, unread, NONE",
+        "retention.bytes=-2, unknown, -1, tiered, NONE",
         "retention.bytes=100, 0, 101, plain, CERTAIN",
         "retention.bytes=100, 0, 100, plain, NONE",
         "retention.bytes=100, 0, -1, plain, SIZE_UNKNOWN",

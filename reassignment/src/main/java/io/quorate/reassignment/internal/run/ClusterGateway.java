@@ -4,13 +4,13 @@ package io.quorate.reassignment.internal.run;
 import io.quorate.claim.HeldClaim;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.OldestRecord;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.admin.ClusterPin;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.observe.Section;
 import io.quorate.reassignment.durability.DurabilityStep;
 import io.quorate.reassignment.plan.LogDirMove;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -76,8 +76,8 @@ public interface ClusterGateway {
     /** Reads the configs of topics without listing the others. Leaves out those that cannot be read. */
     Map<String, ConfigSet> topicConfigs(Set<String> topics);
 
-    /** Reads the time of each partition's first record. Leaves out those that are empty or cannot be read. */
-    Map<TopicPartition, Instant> oldestRecords(Set<TopicPartition> partitions);
+    /** Reads the oldest record of each partition. */
+    Map<TopicPartition, OldestRecord> oldestRecords(Set<TopicPartition> partitions);
 
     /** Lists the partitions that are being reassigned, with a single request. */
     Set<TopicPartition> reassigning();

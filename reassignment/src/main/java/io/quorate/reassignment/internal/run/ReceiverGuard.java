@@ -3,6 +3,7 @@ package io.quorate.reassignment.internal.run;
 
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
+import io.quorate.cluster.OldestRecord;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.observe.Section;
@@ -17,7 +18,6 @@ import io.quorate.reassignment.plan.internal.retention.ReceiverRetention;
 import io.quorate.reassignment.plan.internal.retention.ReceiverTiering;
 import io.quorate.time.Time;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -54,7 +54,7 @@ public final class ReceiverGuard implements StepCheck.Receivers {
     private final Set<Integer> allowed;
     private final Map<Integer, Optional<BrokerSettings>> brokers = new HashMap<>();
     private final Map<String, Optional<ConfigSet>> topics = new HashMap<>();
-    private final Map<TopicPartition, Optional<Instant>> oldest = new HashMap<>();
+    private final Map<TopicPartition, Optional<OldestRecord>> oldest = new HashMap<>();
     private long readAt;
     private long nextReviewAt;
 

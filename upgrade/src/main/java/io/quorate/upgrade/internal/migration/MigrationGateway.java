@@ -7,6 +7,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.MetadataQuorum;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.OldestRecord;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.internal.config.BrokerSettings;
@@ -19,7 +20,6 @@ import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.plan.internal.PinChange;
 import io.quorate.upgrade.version.DetectedVersion;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +81,7 @@ final class MigrationGateway implements ClusterGateway {
     }
 
     @Override
-    public Map<String, Instant> oldestRecords(Collection<Topic> topics) {
+    public Map<String, OldestRecord> oldestRecords(Collection<Topic> topics) {
         return brokerGateway.oldestRecords(topics);
     }
 

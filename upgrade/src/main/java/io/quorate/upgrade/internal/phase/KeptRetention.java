@@ -10,8 +10,8 @@ import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.config.Tiering;
 import io.quorate.internal.config.change.InheritedChange;
+import io.quorate.internal.config.change.RecordLoss;
 import io.quorate.internal.text.Text;
-import io.quorate.topic.Risk;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
 import io.quorate.upgrade.internal.secret.Secrets;
@@ -21,7 +21,6 @@ import io.quorate.upgrade.lifecycle.SwapOrder;
 import io.quorate.upgrade.plan.Roll;
 import io.quorate.upgrade.plan.internal.Changes;
 import io.quorate.upgrade.plan.internal.PendingEdits;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,6 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Decides which values a rollback keeps: a longer retention, or tiered storage, if the previous value would delete records. It journals
@@ -169,33 +169,25 @@ record KeptRetention(RunContext context, Roll undoRoll) {
     private void keepLimitIfNeeded(String limit, List<Broker> brokers, Optional<ClusterState> state) {
         List<Broker> shortened =
                 brokers.stream().filter(broker -> broker.shortens(limit)).toList();
-        Map<Integer, InheritedChange.Defaults> defaults = new TreeMap<>();
-        shortened.stream()
-                .filter(broker -> !broker.isOnlyStaged())
-                .forEach(broker -> defaults.put(broker.node(), broker.defaults()));
-        if (!defaults.isEmpty()
-                && state.map(observed -> deletesRecords(observed, limit, defaults))
+        List<Broker> updated =
+                shortened.stream().filter(broker -> !broker.isOnlyStaged()).toList();
+        if (!updated.isEmpty()
+                && state.map(observed -> deletesRecords(observed, limit, updated))
                         .orElse(true)) {
             keep(shortened, key -> setsLimit(key, limit));
         }
     }
 
-    private boolean deletesRecords(ClusterState state, String limit, Map<Integer, InheritedChange.Defaults> defaults) {
+    private boolean deletesRecords(ClusterState state, String limit, List<Broker> brokers) {
+        var defaults = brokers.stream().collect(Collectors.toMap(Broker::node, Broker::defaults));
+        boolean isTieringEnabled = brokers.stream().anyMatch(broker -> Tiering.isEnabled(broker.present()));
         List<InheritedChange> changes =
                 InheritedChange.findAll(state, Set.of(limit), defaults, Optional.empty()).stream()
                         .filter(KeptRetention::mayDeleteRecords)
                         .toList();
-        if (changes.stream().anyMatch(InheritedChange::isOfUnobservedTopics)) {
-            return true;
-        }
-        Map<String, Instant> oldestRecords = context.gateway()
-                .oldestRecords(
-                        changes.stream().map(InheritedChange::topic).distinct().toList());
-        return changes.stream().anyMatch(change -> {
-            Instant oldest = oldestRecords.get(change.topic().name());
-            return oldest != null
-                    && change.losesRecords(oldest, state.observedAt(), bytes -> change.mayExceedLocally(state, bytes));
-        });
+        return changes.stream().anyMatch(InheritedChange::isOfUnobservedTopics)
+                || !RecordLoss.findTopicsAtRisk(changes, state, context.gateway()::oldestRecords, isTieringEnabled)
+                        .isEmpty();
     }
 
     /**
@@ -314,7 +306,7 @@ record KeptRetention(RunContext context, Roll undoRoll) {
     /** A value that is not a number is no longer retention, and may be what keeps its broker from starting. */
     private static boolean mayDeleteRecords(InheritedChange change) {
         return change.before().stream().anyMatch(value -> value.value().strip().matches("-?\\d+"))
-                && change.risks().stream().anyMatch(risk -> risk.risk() == Risk.DATA_LOSS);
+                && change.risksDataLoss();
     }
 
     private static boolean setsLimit(String brokerKey, String limit) {

@@ -9,9 +9,9 @@ import io.quorate.internal.bugs.StartSettings;
 import io.quorate.internal.bugs.ThreadCounts;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.change.InheritedChange;
+import io.quorate.internal.config.change.RecordLoss;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
-import io.quorate.topic.Risk;
 import io.quorate.upgrade.internal.roll.LossConsent;
 import io.quorate.upgrade.internal.run.RequiredReads;
 import io.quorate.upgrade.internal.run.RunContext;
@@ -24,7 +24,6 @@ import io.quorate.upgrade.plan.internal.StartHazards;
 import io.quorate.upgrade.progress.UpgradeResult.Outcome;
 import io.quorate.upgrade.version.Era;
 import io.quorate.upgrade.version.KafkaVersion;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -207,20 +206,8 @@ record RollbackRetention(RunContext context, Roll undoRoll) {
     private Set<String> topicsThatLoseRecords(Map<Integer, InheritedChange.Defaults> defaultsByBroker) {
         ClusterState state = new RequiredReads(context).readState("the topics", observed -> List.of(observed.topics()));
         List<InheritedChange> changes =
-                InheritedChange.findAll(state, StartHazards.RETENTION_KEYS, defaultsByBroker, Optional.empty()).stream()
-                        .filter(change -> change.risks().stream().anyMatch(risk -> risk.risk() == Risk.DATA_LOSS))
-                        .toList();
-        Map<String, Instant> oldestRecordByTopic = context.gateway()
-                .oldestRecords(
-                        changes.stream().map(InheritedChange::topic).distinct().toList());
-        Set<String> affectedTopics = new TreeSet<>();
-        for (InheritedChange change : changes) {
-            Instant oldestRecord = oldestRecordByTopic.get(change.topic().name());
-            // Log sizes are not read here, so every log is assumed to exceed a limit in bytes.
-            if (oldestRecord != null && change.losesRecords(oldestRecord, state.observedAt(), bytes -> true)) {
-                affectedTopics.add(change.topic().name());
-            }
-        }
-        return affectedTopics;
+                InheritedChange.findAll(state, StartHazards.RETENTION_KEYS, defaultsByBroker, Optional.empty());
+        // This state has no log sizes, so every log may exceed a limit in bytes, with or without tiered storage.
+        return RecordLoss.findTopicsAtRisk(changes, state, context.gateway()::oldestRecords, true);
     }
 }

@@ -5,6 +5,7 @@ import io.quorate.claim.Claims;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.OldestRecord;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.ConfigCalls;
@@ -28,7 +29,6 @@ import io.quorate.upgrade.observe.UpgradeObserver;
 import io.quorate.upgrade.plan.UpgradeRequest;
 import io.quorate.upgrade.plan.UpgradeSurvey;
 import io.quorate.upgrade.version.KafkaVersion;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -123,7 +123,7 @@ public final class MigrationObserver {
     }
 
     /** Reads the oldest records if the request gives the brokers a new default for topics, and the survey has not read them yet. */
-    private Observed<Map<String, Instant>> oldestRecords(UpgradeSurvey observed) {
+    private Observed<Map<String, OldestRecord>> oldestRecords(UpgradeSurvey observed) {
         boolean changesTopicDefault = request.brokerSettings().keySet().stream()
                 .anyMatch(key -> InheritedConfigs.topicKeyOf(key).isPresent());
         if (!changesTopicDefault || observed.oldestRecords().isComplete()) {
@@ -131,7 +131,7 @@ public final class MigrationObserver {
         }
         Collection<Topic> topics = observed.state().topics().orElse(Map.of()).values();
         AdminCalls calls = context.calls();
-        return Observed.present(OldestRecords.readByTopic(calls.leaders(topics), topics));
+        return Observed.present(OldestRecords.ofTopics(calls.leaders(topics), topics));
     }
 
     /** Adds the authorizer's settings from the broker's file if the lifecycle can read it, because a broker reports only that they are set. */

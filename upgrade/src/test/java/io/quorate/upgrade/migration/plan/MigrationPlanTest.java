@@ -15,6 +15,7 @@ import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Endpoint;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.OldestRecord;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.problem.Problem;
@@ -591,7 +592,7 @@ class MigrationPlanTest {
                         .versions(versions)
                         .brokerSettings(bySource)
                         .hostLimits(limits)
-                        .oldestRecords(Observed.present(Map.of("t", oldestRecord)))
+                        .oldestRecords(Observed.present(Map.of("t", new OldestRecord.At(oldestRecord))))
                         .groups(Observed.present(Set.of()))
                         .build(),
                 signs(modes),

@@ -4,15 +4,18 @@ package io.quorate.reassignment.plan.internal.retention;
 import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
+import io.quorate.cluster.OldestRecord;
 import io.quorate.cluster.Topic;
-import io.quorate.internal.admin.OldestRecords;
 import io.quorate.internal.bugs.IgnoredDefaults;
 import io.quorate.internal.bugs.RetentionReset;
 import io.quorate.internal.config.BrokerRelease;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.internal.config.Tiering;
 import io.quorate.internal.config.change.InheritedChange;
+import io.quorate.internal.config.change.LogFacts;
+import io.quorate.internal.config.change.RecordLoss;
 import io.quorate.internal.text.Text;
 import io.quorate.problem.Problem;
 import io.quorate.reassignment.plan.PlanProblem;
@@ -26,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -101,25 +105,6 @@ public final class ReceiverRetention {
         }
     }
 
-    /** Whether existing records would be deleted now. */
-    private enum Loss {
-        NONE(""),
-        CERTAIN(""),
-        AGE_UNKNOWN(
-                " The age of the records could not be read, so a loss cannot be ruled out; try again when their leaders answer."),
-        SIZE_UNKNOWN(
-                " The size of each partition could not be read, so a loss cannot be ruled out; try again when their leaders report their log dirs."),
-        CONFIGS_UNKNOWN(
-                " The configs of each topic could not be read, which needs DESCRIBE_CONFIGS on it, so a loss cannot be ruled out."),
-        RELEASE_UNKNOWN(" Only some patch releases of its Kafka version have the fix, so a loss cannot be ruled out.");
-
-        private final String doubt;
-
-        Loss(String doubt) {
-            this.doubt = doubt;
-        }
-    }
-
     /** A handover after which one inherited setting of the topic has a riskier value. */
     private record Suspect(Handover handover, InheritedChange change) {}
 
@@ -129,7 +114,7 @@ public final class ReceiverRetention {
      * @param key the topic config that differs
      * @param isReset whether it differs only because of the reset on the receiver
      */
-    private record Cause(int receiver, String key, Optional<String> leaderValue, boolean isReset, Loss loss) {}
+    private record Cause(int receiver, String key, Optional<String> leaderValue, boolean isReset, RecordLoss loss) {}
 
     /** Compares these brokers. Those in {@code dataLossAllowedOn} may delete records, so their differences never refuse. */
     public ReceiverRetention(Map<Integer, BrokerSettings> settingsByNode, Set<Integer> dataLossAllowedOn) {
@@ -168,7 +153,7 @@ public final class ReceiverRetention {
             ClusterState state,
             Supplier<Stream<Handover>> handovers,
             Set<Integer> dataLossAllowedOn,
-            Function<Set<TopicPartition>, Map<TopicPartition, Instant>> oldestRecords) {
+            Function<Set<TopicPartition>, Map<TopicPartition, OldestRecord>> oldestRecords) {
         var retention = new ReceiverRetention(BrokerSettings.byBroker(state), dataLossAllowedOn);
         List<Difference> found = new ArrayList<>(ReceiverTiering.findReceiversWithoutTiering(
                 retention.brokers,
@@ -176,31 +161,17 @@ public final class ReceiverRetention {
                 topic -> EffectiveConfigs.of(state, topic).isTiered()));
         if (!retention.isUniform()) {
             found.addAll(retention.judge(
-                    state,
-                    handovers.get(),
-                    topics -> state.topicConfigs().orElse(Map.of()),
-                    partitions -> withEmptyLogs(state, partitions, oldestRecords.apply(partitions))));
+                    state, handovers.get(), topics -> state.topicConfigs().orElse(Map.of()), oldestRecords));
         }
         return found;
-    }
-
-    /** A caller's function may omit an empty partition, because it has no first record. Its size then shows that nothing is unknown. */
-    private static Map<TopicPartition, Instant> withEmptyLogs(
-            ClusterState state, Set<TopicPartition> partitions, Map<TopicPartition, Instant> oldest) {
-        Map<TopicPartition, Instant> all = new HashMap<>(oldest);
-        partitions.stream()
-                .filter(name -> state.sizeOf(name).orElse(-1) == 0
-                        && !EffectiveConfigs.of(state, name.topic()).isTiered())
-                .forEach(name -> all.putIfAbsent(name, OldestRecords.EMPTY));
-        return all;
     }
 
     /**
      * Stands in for reading the oldest records in a plan from a snapshot. It reports no records, so each difference is a warning, and the
      * check before the start decides.
      */
-    public static Map<TopicPartition, Instant> leaveRecordsToStart(Set<TopicPartition> partitions) {
-        return partitions.stream().collect(Collectors.toMap(name -> name, name -> OldestRecords.EMPTY));
+    public static Map<TopicPartition, OldestRecord> leaveRecordsToStart(Set<TopicPartition> partitions) {
+        return partitions.stream().collect(Collectors.toMap(name -> name, name -> new OldestRecord.Empty()));
     }
 
     /** Warns of receivers that do not use the cluster's dynamic defaults. The supplier is called only if there is such a broker. */
@@ -239,7 +210,7 @@ public final class ReceiverRetention {
             ClusterState state,
             Stream<Handover> handovers,
             Function<Set<String>, Map<String, ConfigSet>> topicConfigs,
-            Function<Set<TopicPartition>, Map<TopicPartition, Instant>> oldestRecords) {
+            Function<Set<TopicPartition>, Map<TopicPartition, OldestRecord>> oldestRecords) {
         List<Handover> differing = handovers.filter(this::hasDifferentSettings).toList();
         if (differing.isEmpty()) {
             return List.of();
@@ -248,12 +219,11 @@ public final class ReceiverRetention {
         List<Suspect> suspects = differing.stream()
                 .flatMap(one -> findSuspects(one, state, configs))
                 .toList();
-        // A smaller batch size rejects new records, but deletes none.
         Set<TopicPartition> partitionsAtRisk = suspects.stream()
-                .filter(one -> !one.change().key().equals(BATCH_SIZE_KEY))
+                .filter(one -> one.change().risksDataLoss())
                 .map(one -> one.handover().partition())
                 .collect(Collectors.toSet());
-        Map<TopicPartition, Instant> oldest =
+        Map<TopicPartition, OldestRecord> oldest =
                 partitionsAtRisk.isEmpty() ? Map.of() : oldestRecords.apply(partitionsAtRisk);
 
         Map<Cause, List<Handover>> causes = new LinkedHashMap<>();
@@ -261,7 +231,7 @@ public final class ReceiverRetention {
             Handover handover = suspect.handover();
             InheritedChange change = suspect.change();
             boolean isReset = change.key().equals(RETENTION_TIME_KEY) && onlyReceiverMayBeReset(handover);
-            Loss loss = judgeLoss(suspect, isReset, oldest, state.observedAt());
+            RecordLoss loss = judgeLoss(suspect, isReset, oldest, state.observedAt());
             Cause cause = new Cause(
                     handover.receiver(), change.key(), change.before().map(ConfigValue::value), isReset, loss);
             causes.computeIfAbsent(cause, _ -> new ArrayList<>()).add(handover);
@@ -271,32 +241,21 @@ public final class ReceiverRetention {
                 .toList();
     }
 
-    private Loss judgeLoss(Suspect suspect, boolean isReset, Map<TopicPartition, Instant> oldest, Instant now) {
+    private RecordLoss judgeLoss(
+            Suspect suspect, boolean isReset, Map<TopicPartition, OldestRecord> oldest, Instant now) {
         Handover handover = suspect.handover();
-        InheritedChange change = suspect.change();
-        // Records of unknown age may be of any age.
-        Instant oldestRecordTime = oldest.getOrDefault(handover.partition(), Instant.EPOCH);
-        // The lambda compares the partition with retention.bytes. One of unknown size may be of any size.
-        if (change.key().equals(BATCH_SIZE_KEY)
-                || oldestRecordTime.equals(OldestRecords.EMPTY)
-                || !change.losesRecords(
-                        oldestRecordTime, now, limit -> handover.bytes() < 0 || handover.bytes() > limit)) {
-            return Loss.NONE;
-        }
-        if (!change.areOverridesKnown()) {
-            return Loss.CONFIGS_UNKNOWN;
-        }
-        if (!oldest.containsKey(handover.partition())) {
-            return Loss.AGE_UNKNOWN;
-        }
-        if (!change.losesRecords(oldestRecordTime, now, limit -> handover.bytes() > limit)) {
-            return Loss.SIZE_UNKNOWN;
-        }
+        OldestRecord first = oldest.getOrDefault(handover.partition(), new OldestRecord.Unknown());
+        var log = new LogFacts(
+                // Records without a timestamp are as old as their segment file, which a new replica creates now.
+                first instanceof OldestRecord.Untimed ? new OldestRecord.At(now) : first,
+                handover.bytes() < 0 ? OptionalLong.empty() : OptionalLong.of(handover.bytes()),
+                Tiering.isEnabled(Objects.requireNonNull(brokers.get(handover.leader()))));
+        RecordLoss loss = RecordLoss.judge(suspect.change(), log, now);
         // Some patch releases of 3.7 and 3.8 have the fix for the reset.
         boolean mayBeFixed = isReset
                 && BrokerRelease.mayRunLineBetween(
                         Objects.requireNonNull(brokers.get(handover.receiver())), "3.7", "3.8");
-        return mayBeFixed ? Loss.RELEASE_UNKNOWN : Loss.CERTAIN;
+        return loss == RecordLoss.CERTAIN && mayBeFixed ? RecordLoss.RELEASE_UNKNOWN : loss;
     }
 
     private boolean hasDifferentSettings(Handover handover) {
@@ -352,7 +311,7 @@ public final class ReceiverRetention {
         Setting leaderSetting = effectiveSetting(leader, brokerKey);
         String leaderValue = cause.leaderValue().orElseThrow();
         String topics = Text.named("topic", topicNames(handovers.stream()));
-        boolean refuses = cause.loss() != Loss.NONE && !dataLossAllowedOn.contains(cause.receiver());
+        boolean refuses = cause.loss().isPossible() && !dataLossAllowedOn.contains(cause.receiver());
         // If the leader has the setting as a dynamic cluster default and the receiver has no dynamic value of its own,
         // both should use that default, so one of them ignores it. Otherwise the receiver needs the leader's value.
         String remedy = !cause.isReset()
@@ -366,20 +325,35 @@ public final class ReceiverRetention {
                         + (receiverSetting.isDynamic()
                                 ? " as its dynamic config, which overrides its file"
                                 : " in its file and restart it");
-        String reason = "with " + receiverSetting.text() + (cause.loss() == Loss.CERTAIN ? ", it would" : ", it may")
-                + (rejects ? " reject" : " delete")
-                + " records of " + topics
-                + " that broker " + leader + (rejects ? " accepts" : " keeps") + " with " + leaderSetting.text()
-                + ". " + remedy
-                + ", or set " + cause.key() + "=" + leaderValue + " on each topic."
-                + (refuses
-                        ? cause.loss().doubt + " To accept the loss, add allowDataLossOn(Set.of(" + cause.receiver()
-                                + ")) to the request or policy."
-                        : "");
-        Set<TopicPartition> inDoubt = refuses && cause.loss() != Loss.CERTAIN
+        String reason =
+                "with " + receiverSetting.text() + (cause.loss() == RecordLoss.CERTAIN ? ", it would" : ", it may")
+                        + (rejects ? " reject" : " delete")
+                        + " records of " + topics
+                        + " that broker " + leader + (rejects ? " accepts" : " keeps") + " with " + leaderSetting.text()
+                        + ". " + remedy
+                        + ", or set " + cause.key() + "=" + leaderValue + " on each topic."
+                        + (refuses
+                                ? describeDoubt(cause.loss()) + " To accept the loss, add allowDataLossOn(Set.of("
+                                        + cause.receiver() + ")) to the request or policy."
+                                : "");
+        Set<TopicPartition> inDoubt = refuses && cause.loss() != RecordLoss.CERTAIN
                 ? handovers.stream().map(Handover::partition).collect(Collectors.toSet())
                 : Set.of();
         return new Difference(cause.receiver(), reason, refuses, inDoubt, Problem.Kind.NEEDS_CONSENT);
+    }
+
+    private static String describeDoubt(RecordLoss loss) {
+        return switch (loss) {
+            case NONE, CERTAIN -> "";
+            case AGE_UNKNOWN ->
+                " The age of the records could not be read, so a loss cannot be ruled out; try again when their leaders answer.";
+            case SIZE_UNKNOWN ->
+                " The size of each partition could not be read, so a loss cannot be ruled out; try again when their leaders report their log dirs.";
+            case CONFIGS_UNKNOWN ->
+                " The configs of each topic could not be read, which needs DESCRIBE_CONFIGS on it, so a loss cannot be ruled out.";
+            case RELEASE_UNKNOWN ->
+                " Only some patch releases of its Kafka version have the fix, so a loss cannot be ruled out.";
+        };
     }
 
     /** A broker config as messages show it; {@code text} is usually {@code key=value}. */
