@@ -11,12 +11,14 @@ import io.quorate.internal.bugs.LogDefaultNotes;
 import io.quorate.internal.bugs.MinIsrReplay;
 import io.quorate.internal.bugs.RetentionPins;
 import io.quorate.internal.bugs.RetentionReset;
+import io.quorate.internal.bugs.SlowStart;
 import io.quorate.internal.bugs.ThreadCounts;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.config.ControllerElections;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.config.OfflineTopics;
 import io.quorate.internal.planning.Rejections;
+import io.quorate.internal.text.Text;
 import io.quorate.internal.topic.InternalTopics;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
@@ -24,6 +26,7 @@ import io.quorate.problem.Subject;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.Risk;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -136,9 +139,7 @@ final class ConfigPlanner {
             notes.addAll(LogDefaultNotes.describePinsAndBugs(basis.pins()));
             BlindPin.find(basis.pins(), seen.state()).ifPresent(this::addEffectsOfBlindPin);
             warnOfThreadCounts();
-            if (resource.isDefault() && basis.writes().containsKey(ElrImpact.CONFIG)) {
-                MinIsrReplay.warningIfAffected(seen.state()).ifPresent(notes::add);
-            }
+            warnOfSlowStarts();
         } else if (Resources.isTopic(resource)) {
             TopicEffects topic = TopicEffects.ofTopicChange(seen, basis);
             effects.addAll(topic.effects());
@@ -193,6 +194,23 @@ final class ConfigPlanner {
                 .map(ThreadCounts.Jump::describe)
                 .distinct()
                 .forEach(notes::add);
+    }
+
+    /** Warns of the brokers whose files keep less than their dynamic configs, if the plan changes what they would lose. */
+    private void warnOfSlowStarts() {
+        Map<String, List<Integer>> brokersByLoss = new LinkedHashMap<>();
+        basis.pins().settingsAfter().forEach((nodeId, after) -> {
+            Optional<String> lossBefore = Optional.ofNullable(seen.brokers().get(nodeId))
+                    .map(BrokerValues::settings)
+                    .flatMap(SlowStart::describeLoss);
+            SlowStart.describeLoss(after)
+                    .filter(loss -> !lossBefore.equals(Optional.of(loss)))
+                    .ifPresent(loss -> brokersByLoss
+                            .computeIfAbsent(loss, _ -> new ArrayList<>())
+                            .add(nodeId));
+        });
+        brokersByLoss.forEach((loss, brokers) -> notes.add("also put the new value into the file of "
+                + Text.named("broker", brokers) + ", because " + SlowStart.CAUSE + ", and " + loss));
     }
 
     private void addNoteForEdit(String key, Optional<String> wanted) {
@@ -267,6 +285,10 @@ final class ConfigPlanner {
                                 : ConfigRisk.ofBroker(key, from.map(ConfigValue::value), to.map(ConfigValue::value)));
                 if (key.equals(ControllerElections.CONFIG)) {
                     electionRiskOfUnobservedTopics().ifPresent(risks::add);
+                }
+                if (key.equals(ElrImpact.CONFIG) && resource.isDefault()) {
+                    MinIsrReplay.warningIfAffected(seen.state())
+                            .ifPresent(reason -> risks.add(new ConfigRisk(Risk.AVAILABILITY, reason)));
                 }
                 if (mayDropOverrides && RetentionReset.isTrigger(key)) {
                     risks.add(new ConfigRisk(Risk.DATA_LOSS, DroppedOverrides.REASON));

@@ -51,8 +51,8 @@ import org.apache.kafka.common.config.ConfigResource;
  *
  * <p>Quorate refuses a new default if one of Kafka's internal topics could lose data by inheriting it, even if you pass
  * {@code Risk.DATA_LOSS} to {@link #apply}. If an internal topic is visible but its configs cannot be read, Quorate assumes that the topic
- * inherits the default. However, if the principal lacks {@code DESCRIBE} on an internal topic, Quorate cannot see the topic at all and
- * cannot protect it: if you pass {@code Risk.DATA_LOSS}, the new default is applied even if that topic could lose data.
+ * inherits the default, and likewise if the topic is known to be hidden from the principal. If Quorate cannot find out which topics are
+ * hidden, and sees no internal topic, it refuses a lower {@code log.retention.bytes}.
  *
  * <p>The defaults of a broker that is down may differ from those that a topic's description shows, and a KRaft controller decides on unclean
  * elections by its own settings. What a change to a topic risks because of these needs consent only while a partition has no live leader.
@@ -193,7 +193,8 @@ public final class Configs {
      * count has the risk {@link Risk#DATA_LOSS} if the broker would then keep fewer records.
      *
      * <p>A write of {@code min.insync.replicas} clears eligible leader replicas. Consent to that covers the topics that were offline in
-     * the plan. If another topic goes offline, the plan is stale.
+     * the plan. If another topic goes offline, the plan is stale. Before Kafka 4.2, writing the cluster's default while these replicas are
+     * enabled also has the risk {@link Risk#AVAILABILITY}, because a node may then fail to start (KAFKA-19497).
      *
      * <p>What cannot be read counts as the worst case: hidden topics, their configs, and a default that a topic would inherit after a
      * removal. A change of the cluster's defaults also assumes the worst of a broker that is down. To read a topic's defaults without an

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.config;
 
+import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
@@ -79,7 +80,7 @@ final class TopicEffects {
                         InheritedChange.topicKeys(basis.writes().keySet()),
                         defaultsByBroker,
                         unlistedBrokerDefaults)
-                .forEach(all::addInheritedEffect);
+                .forEach(inherited -> all.addInheritedEffect(inherited, observed.state()));
         if (mayTurnOnElectionsForAllTopics(observed, basis)) {
             ControllerElections.inheritingTopics(observed.state())
                     .forEach(topic -> all.addElectionByController(topic, basis));
@@ -127,7 +128,7 @@ final class TopicEffects {
         }
     }
 
-    private void addInheritedEffect(InheritedChange inherited) {
+    private void addInheritedEffect(InheritedChange inherited, ClusterState state) {
         String topic = inherited.topic().name();
         String key = inherited.key();
         String subject = inherited.isOfUnobservedTopics()
@@ -145,7 +146,14 @@ final class TopicEffects {
         if (key.equals(ControllerElections.CONFIG) && !effect.risks().isEmpty()) {
             topicsWithElectionRisk.add(topic);
         }
-        if (effect.risks().containsKey(Risk.DATA_LOSS)) {
+        if (!effect.risks().containsKey(Risk.DATA_LOSS)) {
+            return;
+        }
+        if (inherited.isOfUnobservedTopics()) {
+            InternalTopics.objectionForHiddenTopics(
+                            state, key, inherited.after().map(ConfigValue::value))
+                    .ifPresent(reason -> refusals.add(Reason.of(Problem.Kind.UNSAFE, effect.subject(), reason)));
+        } else {
             InternalTopics.objectionToConfigChange(topic, key, inherited.after().map(ConfigValue::value))
                     .ifPresent(reason -> refusals.add(Reason.of(
                             Problem.Kind.UNSAFE,

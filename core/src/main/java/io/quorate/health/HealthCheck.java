@@ -91,6 +91,7 @@ public final class HealthCheck {
         throttles.leftBehind().ifPresent(findings::add);
         RetentionAtRisk.find(now, partitions.holders(), policy).ifPresent(findings::add);
         RetentionOverridden.find(now).ifPresent(findings::add);
+        RetentionOnlyDynamic.find(now).ifPresent(findings::add);
         RetentionDiffers.find(now).ifPresent(findings::add);
         DefaultsIgnored.find(now).ifPresent(findings::add);
         BrokerConfigsIgnored.find(now).ifPresent(findings::add);

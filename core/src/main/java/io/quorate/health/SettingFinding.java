@@ -15,6 +15,7 @@ public sealed interface SettingFinding extends HealthFinding
                 UnreadCertificates,
                 RetentionAtRisk,
                 RetentionDiffers,
+                RetentionOnlyDynamic,
                 RetentionOverridden,
                 SettingFinding.Claimed,
                 SettingFinding.StaticQuorum,

@@ -11,6 +11,7 @@ import static org.apache.kafka.clients.admin.ConfigEntry.ConfigSource.STATIC_BRO
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cluster.Gap;
 import io.quorate.cluster.TopicVisibility;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
@@ -83,6 +84,37 @@ class ConfigPlannerTest {
                 .containsExactly(
                         "topic denied (its configs could not be read)", "topic down", "hidden or unreadable topics");
         assertThat(scene.plan(FOREVER).risks()).isEmpty();
+    }
+
+    @Test
+    void noConsentReachesAHiddenInternalTopic() {
+        ConfigUpdate limit = CLUSTER.set("log.retention.bytes", "1000");
+        scene.visibility = TopicVisibility.partial(Set.of("secret", "__share_group_state"));
+        assertThat(scene.objection(scene.plan(limit), Risk.DATA_LOSS)).contains("the hidden topic __share_group_state");
+        assertThat(scene.objection(scene.plan(FOREVER))).isEmpty();
+
+        scene.visibility = TopicVisibility.partial(Set.of("secret", "__consumer_offsets"));
+        assertThat(scene.objection(scene.plan(limit), Risk.DATA_LOSS)).isEmpty();
+
+        scene.visibility = TopicVisibility.complete();
+        scene.withTopic("__share_group_state", Map.of("retention.bytes", "-1"), 1);
+        assertThat(scene.objection(scene.plan(limit), Risk.DATA_LOSS)).isEmpty();
+    }
+
+    @Test
+    void aSizeLimitIsRefusedIfInternalTopicsAreLikelyToBeHidden() {
+        ConfigUpdate limit = CLUSTER.set("log.retention.bytes", "1000");
+        TopicVisibility unknown = TopicVisibility.unknown(new Gap("ACLs", Gap.Category.DENIED, "no ACL"));
+        scene.visibility = unknown;
+        assertThat(scene.objection(scene.plan(limit), Risk.DATA_LOSS)).contains("assumeAllTopicsVisible()");
+        assertThat(scene.objection(scene.plan(ONE_DAY), Risk.DATA_LOSS)).isEmpty();
+
+        scene.visibility = unknown.acknowledged();
+        assertThat(scene.objection(scene.plan(limit), Risk.DATA_LOSS)).isEmpty();
+
+        scene.visibility = unknown;
+        scene.withTopic("__consumer_offsets", Map.of("cleanup.policy", "compact"), 1);
+        assertThat(scene.objection(scene.plan(limit), Risk.DATA_LOSS)).isEmpty();
     }
 
     @Test

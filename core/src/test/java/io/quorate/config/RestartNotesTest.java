@@ -88,12 +88,29 @@ class RestartNotesTest {
     }
 
     @Test
-    void onlyTheClustersMinIsrMakesARestartUnsafe() {
-        scene.withBroker(1).withTopic("orders", Map.of(), 1).elr = 1;
+    void onlyTheClustersMinIsrBeforeKafka42MakesARestartUnsafeAndNeedsConsent() {
+        scene.withBroker(1).elr = 1;
+        scene.usesKRaft = true;
+        ConfigUpdate raise = CLUSTER.set("min.insync.replicas", "2");
+        assertThat(scene.objection(scene.plan(raise))).isEmpty();
 
-        assertThat(scene.plan(CLUSTER.set("min.insync.replicas", "2")).describe())
-                .contains("KAFKA-19497");
+        scene.metadataVersion = 27;
+
+        assertThat(scene.objection(scene.plan(raise))).contains("no consent to [AVAILABILITY]", "KAFKA-19497");
+        assertThat(scene.objection(scene.plan(raise), Risk.AVAILABILITY)).isEmpty();
         assertThat(scene.plan(CLUSTER.set("log.retention.ms", "-1")).describe()).doesNotContain("KAFKA-19497");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"broker, 2592000000, true", "broker, -1, true", "broker, 604800000, false", "'', -1, false"})
+    void aRetentionAboveTheFilesHasANoteOnKraftAndNeedsNoConsent(String roles, String retention, boolean warns) {
+        scene.withBroker(1, Scene.entry("process.roles", roles, ConfigSource.STATIC_BROKER_CONFIG));
+
+        ConfigPlan plan = scene.plan(CLUSTER.set("log.retention.ms", retention));
+
+        assertThat(plan.describe().contains("also put the new value into the file of broker 1"))
+                .isEqualTo(warns);
+        assertThat(scene.objection(plan)).isEmpty();
     }
 
     @ParameterizedTest

@@ -40,6 +40,7 @@ final class Scene {
     String clusterId = "here";
     TopicVisibility visibility = TopicVisibility.complete();
     int elr;
+    int metadataVersion = 30;
     boolean usesKRaft;
     Config described = new Config(List.of());
 
@@ -99,7 +100,7 @@ final class Scene {
                 .topicConfigs(Observed.present(Map.copyOf(topicConfigs)))
                 .features(Observed.present(new ClusterFeatures(
                         usesKRaft
-                                ? Map.of(ElrImpact.FEATURE, elr, "metadata.version", 30)
+                                ? Map.of(ElrImpact.FEATURE, elr, "metadata.version", metadataVersion)
                                 : Map.of(ElrImpact.FEATURE, elr))))
                 .topicVisibility(visibility)
                 .build();

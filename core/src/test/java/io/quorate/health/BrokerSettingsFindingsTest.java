@@ -104,6 +104,27 @@ class BrokerSettingsFindingsTest {
                 .doesNotContain("retention-overridden");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "broker, log.retention.ms=7200000, log.retention.hours=1, true",
+        "broker, log.retention.ms=7200000, log.retention.hours=2, false",
+        "broker, log.retention.ms=-1, log.roll.hours=2, true",
+        "broker, log.retention.ms=604800000, log.roll.hours=2, false",
+        "broker, log.retention.bytes=-1, log.retention.bytes=1000, true",
+        "broker, log.cleanup.policy=compact, log.roll.hours=2, true",
+        "'', log.retention.ms=7200000, log.retention.hours=1, false"
+    })
+    void aKraftBrokerWhoseFileKeepsLessIsReportedAndTheClusterStaysHealthy(
+            String roles, String dynamic, String file, boolean reported) {
+        ClusterState.Builder state = withBroker(Source.DYNAMIC_BROKER, dynamic + " process.roles=" + roles);
+        assertThat(Seen.check(state).findingIds()).as("the file was not read").doesNotContain("retention-only-dynamic");
+
+        ClusterHealth health = Seen.check(state.staticLogDefaults(Map.of(1, configs(Source.STATIC_BROKER, file))));
+
+        assertThat(health.findingIds().contains("retention-only-dynamic")).isEqualTo(reported);
+        assertThat(health.status()).isEqualTo(HealthStatus.HEALTHY);
+    }
+
     private static ClusterHealth withOwnRetention(String own, String defaults, String file) {
         return Seen.check(withBroker(Source.DYNAMIC_BROKER, MS + "=" + own)
                 .clusterDefaults(Observed.present(configs(Source.DYNAMIC_CLUSTER_DEFAULT, defaults)))

@@ -88,6 +88,7 @@ class FindingsDocumentedTest {
                     new RetentionOverridden.Times(
                             259_200_000L, 2_592_000_000L, RetentionOverridden.Kind.CLUSTER_BELOW_FILE),
                     List.of(1, 2))),
+            new RetentionOnlyDynamic(Map.of("its retention falls from 720 h to 168 h", List.of(1, 2))),
             new RetentionDiffers(new TreeMap<>(Map.of(604_800_000L, List.of(1), 2_592_000_000L, List.of(2, 3)))),
             new DefaultsIgnored(Map.of(2, List.of("log.retention.ms", "num.replica.fetchers"))),
             new BrokerConfigsIgnored(Map.of(2, List.of("cordoned.log.dirs", "log.retention.ms"))),

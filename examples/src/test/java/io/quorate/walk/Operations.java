@@ -472,13 +472,18 @@ final class Operations {
 
     private Operation<ReassignmentPlan> move(ReassignmentGoal goal) {
         // The only replica of a partition cannot give up its leadership.
-        ReassignmentRequest request = goal instanceof ReassignmentGoal.EvacuateLeadership
-                ? ReassignmentRequest.builder(goal)
-                        .topics(topic -> !topic.equals(ClusterInUse.SCRATCH))
-                        .build()
-                : goal instanceof ReassignmentGoal.EmptyLogDir
-                        ? ReassignmentRequest.builder(goal).keepDisk().build()
-                        : ReassignmentRequest.of(goal);
+        ReassignmentRequest.Builder builder = ReassignmentRequest.builder(goal);
+        if (goal instanceof ReassignmentGoal.EvacuateLeadership) {
+            builder.topics(topic -> !topic.equals(ClusterInUse.SCRATCH));
+        } else if (goal instanceof ReassignmentGoal.EmptyLogDir) {
+            builder.keepDisk();
+        }
+        // Kafka 3.8 can lose records of such a replica when it changes its log dir. The rules still check that none is
+        // lost.
+        if (world.choice.release().major() == 3 && world.choice.release().minor() == 8) {
+            builder.allowDataLossOn(Set.copyOf(World.BROKERS));
+        }
+        ReassignmentRequest request = builder.build();
         var operation = new Operation<>(
                 goal.toString(),
                 () -> tool.moves(step).plan(request),

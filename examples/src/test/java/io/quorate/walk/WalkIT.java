@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
@@ -82,8 +83,10 @@ class WalkIT {
             String target = stallLogDirMoves(world);
             List<String> story = new CopyOnWriteArrayList<>();
             Step step = new Step(world, new Random(1), story);
-            var request = ReassignmentRequest.of(ReassignmentGoal.explicitTarget(
-                    new TargetReplicas(STALLED.topic(), 0, List.of(STALLED.brokerId()), List.of(target))));
+            var request = ReassignmentRequest.builder(ReassignmentGoal.explicitTarget(
+                            new TargetReplicas(STALLED.topic(), 0, List.of(STALLED.brokerId()), List.of(target))))
+                    .allowDataLossOn(Set.of(STALLED.brokerId()))
+                    .build();
             var move = new Operation<>(
                     "move",
                     () -> tool.moves(step).plan(request),

@@ -153,6 +153,10 @@ final class ConfigRestoreRules {
         }
         if (scope == ConfigScope.BROKER) {
             risks.addAll(risksOfKafkaBugs(name, key));
+            if (name.equals(ConfigScope.EVERY_BROKER) && key.equals(ElrImpact.CONFIG)) {
+                MinIsrReplay.warningIfAffected(target.state())
+                        .ifPresent(reason -> risks.add(new ConfigRisk(Risk.AVAILABILITY, reason)));
+            }
             if (RetentionReset.isTrigger(key) && mayDropTopicOverrides(name)) {
                 risks.add(new ConfigRisk(Risk.DATA_LOSS, DroppedOverrides.REASON));
             }
@@ -176,7 +180,7 @@ final class ConfigRestoreRules {
         }
         judged.put(item, risks.stream().map(ConfigRisk::risk).toList());
         Set<Risk> accepted = options.acceptedRisks(item);
-        if (risks.stream().anyMatch(risk -> !accepted.contains(risk.risk()))
+        if (risks.stream().anyMatch(risk -> risk.risk() == Risk.IMPOSSIBLE || !accepted.contains(risk.risk()))
                 && (!target.isEmpty() || mayLockOut(key, value))) {
             refused.put(item, risks);
         }
@@ -301,10 +305,12 @@ final class ConfigRestoreRules {
                                                 .map(ConfigRisk::reason)
                                                 .distinct()
                                                 .collect(Collectors.joining("; ")),
-                                steps.askForConsent(item, needed)
-                                        + (key.equals(ElrImpact.CONFIG)
-                                                ? ", or pass " + needed + " to minIsrRisks"
-                                                : ""));
+                                needed.contains(Risk.IMPOSSIBLE)
+                                        ? "then plan again"
+                                        : steps.askForConsent(item, needed)
+                                                + (key.equals(ElrImpact.CONFIG)
+                                                        ? ", or pass " + needed + " to minIsrRisks"
+                                                        : ""));
                         return;
                     }
                     set.put(key, value);

@@ -16,6 +16,8 @@ import io.quorate.cluster.Topic;
 import io.quorate.internal.config.ControllerElections;
 import io.quorate.internal.config.InheritedConfigs;
 import io.quorate.internal.config.OfflineTopics;
+import io.quorate.internal.config.change.InheritedChange;
+import io.quorate.internal.topic.InternalTopics;
 import io.quorate.topic.ConfigRisk;
 import io.quorate.topic.ReplicaDefaults;
 import io.quorate.topic.Risk;
@@ -167,11 +169,16 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
             Map<String, String> inheritedBefore = new HashMap<>(defaults);
             inheritedBefore.keySet().retainAll(Set.of(topicKey));
             Map<String, String> inheritedAfter = topicDefaults(Map.of(key, value));
-            InheritedConfigs.gapThatMayHideTopics(target.state())
-                    .ifPresent(gap -> ConfigRisk.between(
-                                    InheritedConfigs.UNOBSERVED_TOPIC, topicKey, inheritedBefore, inheritedAfter)
-                            .forEach(risk -> risks.add(new ConfigRisk(
-                                    risk.risk(), risk.certainty(), risk.consequence() + "; " + gap.cause()))));
+            Optional<String> newDefault = Optional.ofNullable(inheritedAfter.get(topicKey));
+            InheritedConfigs.gapThatMayHideTopics(target.state()).ifPresent(gap -> {
+                List<ConfigRisk> ofUnobserved = ConfigRisk.between(
+                        InheritedConfigs.UNOBSERVED_TOPIC, topicKey, inheritedBefore, inheritedAfter);
+                ofUnobserved.forEach(risk -> risks.add(
+                        new ConfigRisk(risk.risk(), risk.certainty(), risk.consequence() + "; " + gap.cause())));
+                InternalTopics.objectionForHiddenTopics(target.state(), topicKey, newDefault)
+                        .filter(_ -> hasDataLoss(ofUnobserved))
+                        .ifPresent(reason -> risks.add(new ConfigRisk(Risk.IMPOSSIBLE, reason)));
+            });
             for (Topic topic : new TreeMap<>(target.state().topics().orElse(Map.of())).values()) {
                 if (InheritedConfigs.replicaBrokers(topic, Set.of(nodeId)).contains(nodeId)
                         && !currentOverrides(TOPIC, topic.name()).containsKey(topicKey)) {
@@ -181,10 +188,24 @@ record RestoreEffects(RestoreTarget target, Map<OfConfigs, Map<String, String>> 
                     Map<String, String> after = effectiveTopicConfigs(topic, restored);
                     after.putAll(plannedWrites(TOPIC, topic.name()));
                     after.putAll(inheritedAfter);
-                    risks.addAll(ConfigRisk.between(topic, topicKey, before, after));
+                    List<ConfigRisk> ofTopic = ConfigRisk.between(topic, topicKey, before, after);
+                    risks.addAll(ofTopic);
+                    // A backup of the target may leave out the configs of internal topics, so ask their descriptions.
+                    InternalTopics.objectionToConfigChange(topic.name(), topicKey, newDefault)
+                            .filter(_ -> hasDataLoss(ofTopic)
+                                    && !InheritedChange.overrides(described(topic))
+                                            .containsKey(topicKey))
+                            .ifPresent(reason -> risks.add(new ConfigRisk(
+                                    Risk.IMPOSSIBLE,
+                                    "topic " + topic.name() + " may inherit " + topicKey + ": " + reason
+                                            + "; set that on the topic")));
                 }
             }
         });
+    }
+
+    private static boolean hasDataLoss(List<ConfigRisk> risks) {
+        return risks.stream().anyMatch(risk -> risk.risk() == Risk.DATA_LOSS);
     }
 
     /** Returns a broker's current effective configs. If its configs were not read, only the dynamic values are known. */

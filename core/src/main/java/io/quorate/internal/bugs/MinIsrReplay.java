@@ -10,8 +10,9 @@ import java.util.Optional;
  * {@code min.insync.replicas} adds a metadata record that a node cannot replay together with the creation and deletion of a topic. The node
  * then fails at its next start.
  *
- * <p>Admin cannot see that history, so the plans that write this default (of configs, restores and durability) only warn. A roll adds the
- * repair to its report if a node's log shows the failure.
+ * <p>Admin cannot see that history. Config plans and restores that write this default ask for consent to {@code AVAILABILITY}. A durability
+ * plan has no such consent, and its topics need the default, so it lists the history as unverified. A roll adds the repair to its report if
+ * a node's log shows the failure.
  */
 public final class MinIsrReplay {
     public static final String BUG = "KAFKA-19497, fixed in Kafka 4.2.0";
@@ -44,6 +45,6 @@ public final class MinIsrReplay {
      */
     private static boolean mayAffect(ClusterFeatures features) {
         return features.level("eligible.leader.replicas.version").orElse(0) > 0
-                && features.level("metadata.version").orElse(0) < FIRST_FIXED_LEVEL;
+                && features.level("metadata.version").orElse(FIRST_FIXED_LEVEL) < FIRST_FIXED_LEVEL;
     }
 }

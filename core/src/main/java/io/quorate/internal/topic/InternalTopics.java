@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.quorate.internal.topic;
 
+import io.quorate.cluster.ClusterState;
+import io.quorate.cluster.TopicVisibility;
 import io.quorate.internal.config.Tiering;
 import java.util.Collection;
 import java.util.Map;
@@ -15,6 +17,8 @@ import org.apache.kafka.common.TopicPartition;
  * committed offsets or transactions. Health findings and elections ask what stops while a partition of these topics takes no writes.
  */
 public final class InternalTopics {
+    private static final String SHARE_GROUP_STATE = "__share_group_state";
+
     private static final Set<String> COMPACTED = Set.of("__consumer_offsets", "__transaction_state");
 
     /**
@@ -22,7 +26,7 @@ public final class InternalTopics {
      * flag only {@code __share_group_state} as internal.
      */
     private static final Set<String> RETAINED_WITHOUT_LIMIT =
-            Set.of("__share_group_state", Tiering.METADATA_TOPIC, "__cluster_metadata");
+            Set.of(SHARE_GROUP_STATE, Tiering.METADATA_TOPIC, "__cluster_metadata");
 
     private InternalTopics() {}
 
@@ -56,12 +60,40 @@ public final class InternalTopics {
     }
 
     /**
+     * Returns why a new default could lose the state of an internal topic that the principal may not describe, with the way forward; empty
+     * if no such topic is known or likely.
+     *
+     * <p>If the hidden topics could not be named, one is likely only if no internal topic is visible, and only a size limit counts, because
+     * Kafka sets the other configs on these topics when it creates them.
+     *
+     * @param key the key of the topic config that would inherit the value
+     * @param value the new default; empty if it is unknown
+     */
+    public static Optional<String> objectionForHiddenTopics(ClusterState state, String key, Optional<String> value) {
+        TopicVisibility visibility = state.topicVisibility();
+        if (visibility.status() != TopicVisibility.Status.UNKNOWN) {
+            return visibility.hiddenTopics().stream()
+                    .flatMap(topic -> objectionToConfigChange(topic, key, value)
+                            .map(reason -> "the hidden topic " + topic + " may inherit " + key + ": " + reason
+                                    + "; grant DESCRIBE and DESCRIBE_CONFIGS on the topic")
+                            .stream())
+                    .findFirst();
+        }
+        boolean showsNone = state.topics().orElse(Map.of()).keySet().stream().noneMatch(InternalTopics::contains);
+        return objectionToConfigChange(SHARE_GROUP_STATE, key, value)
+                .filter(_ -> showsNone && key.equals("retention.bytes"))
+                .map(
+                        reason -> SHARE_GROUP_STATE + " may be hidden and inherit " + key + ": " + reason
+                                + "; grant DESCRIBE on the cluster and on all topics, or use assumeAllTopicsVisible() if none is hidden");
+    }
+
+    /**
      * Describes what else stops for consumers while these partitions take no writes. Each sentence begins with a space, so that it can be
      * appended. The text is empty if none of the partitions stores the state of groups.
      */
     public static String consumerImpact(Collection<TopicPartition> partitions) {
         return impactSentence(partitions, "__consumer_offsets", "Groups", "commit offsets or rebalance")
-                + impactSentence(partitions, "__share_group_state", "Share groups", "acknowledge records");
+                + impactSentence(partitions, SHARE_GROUP_STATE, "Share groups", "acknowledge records");
     }
 
     /** Like {@link #consumerImpact}, for producers and the state of their transactions. */

@@ -14,12 +14,14 @@ import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
+import io.quorate.cluster.TopicVisibility;
 import io.quorate.topic.Risk;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -175,6 +177,58 @@ class RestoredConfigsTest {
         assertThat(plan.writes()).hasSize(1);
         assertThat(plan.describe().contains("The default retention falls")).isEqualTo(shorter);
         assertThat(plan.describe()).contains("KAFKA-19497");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"27, true", "29, false"})
+    void theClustersMinIsrNeedsConsentWhereItCanKeepANodeFromStarting(int metadataVersion, boolean refused) {
+        set(source, ConfigScope.BROKER, ConfigScope.EVERY_BROKER, Map.of("min.insync.replicas", "1"));
+        var file = new ConfigSet(Map.of("min.insync.replicas", new ConfigValue("1", ConfigValue.Source.STATIC_BROKER)));
+        ClusterState state = target.state().toBuilder()
+                .brokerConfigs(Observed.present(Map.of(1, file)))
+                .features(Observed.present(
+                        new ClusterFeatures(Map.of("metadata.version", metadataVersion, ElrImpact.FEATURE, 1))))
+                .build();
+
+        assertThat(plan(state, RestoreOptions.defaults()).writes()).hasSize(refused ? 0 : 1);
+        assertThat(plan(
+                                state,
+                                RestoreOptions.builder()
+                                        .minIsrRisks(Set.of(Risk.AVAILABILITY))
+                                        .build())
+                        .writes())
+                .hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "__share_group_state, true, true",
+        "__share_group_state, false, true",
+        "other, true, false",
+        "other, false, false"
+    })
+    void noConsentLetsAnInternalTopicInheritASizeLimit(String topic, boolean hidden, boolean refused) {
+        set(source, ConfigScope.BROKER, ConfigScope.EVERY_BROKER, Map.of("log.retention.bytes", "1000"));
+        if (!hidden) {
+            target.topics.put(topic, SimulatedTopic.of(List.of(List.of(1))));
+        }
+        ClusterState state = target.state().toBuilder()
+                .topicVisibility(hidden ? TopicVisibility.partial(Set.of(topic)) : TopicVisibility.complete())
+                .build();
+        String subject = ConfigScope.BROKER.subject(ConfigScope.EVERY_BROKER).text();
+        RestoreOptions consent = RestoreOptions.builder()
+                .consent(subject + " log.retention.bytes", Risk.DATA_LOSS)
+                .build();
+
+        RestorePlan plan = plan(state, consent);
+
+        assertThat(plan.writes()).as(plan.describe()).hasSize(refused ? 0 : 1);
+        assertThat(plan.describe().contains("one of Kafka's internal topics")).isEqualTo(refused);
+    }
+
+    private RestorePlan plan(ClusterState state, RestoreOptions options) {
+        return RestorePlanner.plan(
+                source.backup(), new RestoreTarget(state, target.backup(), Map.of(), Map.of()), options);
     }
 
     private RestorePlan plan() {

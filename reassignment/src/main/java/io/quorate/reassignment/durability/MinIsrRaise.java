@@ -60,12 +60,20 @@ record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
                 BlindPin.find(change, state)
                         .map(MinIsrRaise::adviceToPostpone)
                         .or(() -> adviceIfOverridesMayBeDropped(change, state))
-                        .ifPresentOrElse(
-                                advice::add,
-                                () -> steps.add(new DurabilityStep.RaiseDefaultMinIsr(lowest.getAsInt(), wanted)));
+                        .ifPresentOrElse(advice::add, () -> {
+                            steps.add(new DurabilityStep.RaiseDefaultMinIsr(lowest.getAsInt(), wanted));
+                            MinIsrReplay.warningIfAffected(state)
+                                    .map(MinIsrRaise::adviceOnRestarts)
+                                    .ifPresent(advice::add);
+                        });
             }
         }
         return new MinIsrRaise(steps, advice);
+    }
+
+    private static DurabilityAdvice adviceOnRestarts(String warning) {
+        return new DurabilityAdvice.NotChecked(
+                new Gap(new Subject.Other("the nodes' metadata snapshots"), Gap.Category.UNSUPPORTED, warning));
     }
 
     private static DurabilityAdvice adviceToPostpone(BlindPin pin) {
@@ -105,10 +113,6 @@ record MinIsrRaise(List<DurabilityStep> steps, List<DurabilityAdvice> advice) {
         if (steps.stream().noneMatch(DurabilityStep.RaiseDefaultMinIsr.class::isInstance)) {
             return ConfigAdvice.whyDefaultMinIsrMustWait(policy, state).stream().toList();
         }
-        List<String> notes =
-                new ArrayList<>(LogDefaultNotes.describePinsAndBugs(pinsOfDefault(policy.minInSyncReplicas(), state)));
-        MinIsrReplay.warningIfAffected(state)
-                .ifPresent(note -> notes.add("A restart may be unsafe, because " + note + "."));
-        return notes;
+        return LogDefaultNotes.describePinsAndBugs(pinsOfDefault(policy.minInSyncReplicas(), state));
     }
 }

@@ -356,7 +356,8 @@ public final class ReassignmentRequest {
          * Lets these brokers receive replicas and leadership even if they would delete records that the current leader keeps. Records can
          * be lost because a replica uses its own broker's retention settings and cleanup policy, unless the topic overrides them. By
          * default, a plan that would lose records is refused, and so is one for which that cannot be ruled out. A loss on one of these
-         * brokers causes only a warning. This setting is stored with the plan.
+         * brokers causes only a warning. On Kafka 3.7 and 3.8 with KRaft, this also lets them copy a partition's only in-sync replica
+         * to another log dir, where a restart during the copy can lose records. This setting is stored with the plan.
          *
          * @param brokers their node ids
          * @return this builder

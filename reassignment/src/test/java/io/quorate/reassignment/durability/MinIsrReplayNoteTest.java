@@ -29,5 +29,7 @@ class MinIsrReplayNoteTest {
                 DurabilityPlanner.targeting(DurabilityPolicy.builder().build()).plan(state);
 
         assertThat(plan.describe().contains("KAFKA-19497")).isEqualTo(warns);
+        assertThat(plan.unverified().stream().anyMatch(gap -> gap.message().contains("KAFKA-19497")))
+                .isEqualTo(warns);
     }
 }

@@ -125,7 +125,9 @@ class StalledLogDirsIT extends LiveReassignments {
     private ReassignmentPlan moveTo(String logDir) {
         return ReassignmentPlanner.plan(
                 state(),
-                ReassignmentRequest.of(
-                        ReassignmentGoal.explicitTarget(new TargetReplicas("orders", 0, List.of(1), List.of(logDir)))));
+                ReassignmentRequest.builder(ReassignmentGoal.explicitTarget(
+                                new TargetReplicas("orders", 0, List.of(1), List.of(logDir))))
+                        .allowDataLossOn(Set.of(1))
+                        .build());
     }
 }

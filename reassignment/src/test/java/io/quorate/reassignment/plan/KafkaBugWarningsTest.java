@@ -11,11 +11,13 @@ import io.quorate.cluster.ConfigValue.Source;
 import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.cluster.VersionRange;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.durability.DurabilityPlanner;
 import io.quorate.reassignment.durability.DurabilityPolicy;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +71,43 @@ class KafkaBugWarningsTest {
 
         assertThat(bugs(plan(state, 1, "/second"))).hasSize(warnings).allMatch(text -> text.contains("KAFKA-19571"));
         assertThat(bugs(plan(state, 2, "/second"))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3.7-IV4, broker, 1, 1000, /second, true",
+        "3.8-IV0, broker, 1, 1000, /second, true",
+        "3.6-IV2, broker, 1, 1000, /second, false",
+        "3.9-IV0, broker, 1, 1000, /second, false",
+        "3.8-IV0, '', 1, 1000, /second, false",
+        "3.8-IV0, broker, 2, 1000, /second, false",
+        "3.8-IV0, broker, 1, 0, /second, false",
+        "3.8-IV0, broker, 1, 1000, /first, false"
+    })
+    void copyingTheOnlyInSyncReplicaNeedsConsentWhereARestartCanPromoteAnIncompleteCopy(
+            String protocol, String roles, int replicas, long bytes, String logDir, boolean refused) {
+        ConfigSet configs = new ConfigSet(Map.of(
+                PROTOCOL,
+                new ConfigValue(protocol, Source.DEFAULT),
+                "process.roles",
+                new ConfigValue(roles, Source.STATIC_BROKER)));
+        List<Integer> brokers = List.of(1, 2).subList(0, replicas);
+        ClusterState state =
+                States.withSize(States.withTopic(cluster(configs, configs), "orders", brokers), ORDERS, 1, bytes);
+        ReassignmentGoal goal = ReassignmentGoal.explicitTarget(
+                new TargetReplicas("orders", 0, brokers, List.of(logDir, "any").subList(0, replicas)));
+
+        assertThat(ReassignmentPlanner.plan(state, ReassignmentRequest.of(goal)).problems())
+                .hasSize(refused ? 1 : 0)
+                .allMatch(problem -> problem.kind() == Problem.Kind.NEEDS_CONSENT
+                        && problem.message().contains("allowDataLossOn(Set.of(1))"));
+        assertThat(ReassignmentPlanner.plan(
+                                state,
+                                ReassignmentRequest.builder(goal)
+                                        .allowDataLossOn(Set.of(1))
+                                        .build())
+                        .problems())
+                .isEmpty();
     }
 
     @Test

@@ -5,8 +5,11 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.internal.config.BrokerRelease;
 import io.quorate.internal.config.BrokerSettings;
 import io.quorate.internal.text.Text;
+import io.quorate.internal.topic.Partitions;
+import io.quorate.problem.Problem;
 import io.quorate.reassignment.plan.LogDirMove;
 import io.quorate.reassignment.plan.PartitionMove;
+import io.quorate.reassignment.plan.PlanProblem;
 import io.quorate.reassignment.plan.PlanWarning;
 import io.quorate.reassignment.plan.ReassignmentPlan;
 import io.quorate.reassignment.plan.ReplicaMap;
@@ -84,6 +87,41 @@ public final class KafkaBugWarnings {
                             + " restart the broker."));
         }
         return warnings;
+    }
+
+    /**
+     * Refuses copies between log dirs that could lose records on Kafka 3.7.1 to 3.8.1 with KRaft, where a restart can promote an incomplete
+     * copy. That loses records only if no other replica is in sync.
+     *
+     * @param dataLossAllowedOn the brokers for which the caller has accepted a loss
+     */
+    public static List<PlanProblem> refusalsForPlan(
+            ReassignmentPlan plan, ClusterState state, Set<Integer> dataLossAllowedOn) {
+        return affectedBrokers(
+                        state,
+                        broker -> broker.hasProcessRoles() && BrokerRelease.mayRunLineBetween(broker, "3.7", "3.8"),
+                        plan.logDirMoves().stream()
+                                .filter(move -> copiesBetweenLogDirs(move, state)
+                                        && mayHaveRecords(partitionOf(move), state)
+                                        && isOnlyInSyncReplica(move, state))
+                                .map(LogDirMove::broker))
+                .stream()
+                .filter(broker -> !dataLossAllowedOn.contains(broker))
+                .<PlanProblem>map(broker -> new PlanProblem.UnusableBroker(
+                        broker,
+                        "it would copy a partition's only in-sync replica to another log dir. On Kafka 3.7.1 to 3.8.1, a restart during"
+                                + " the copy can replace the replica with the incomplete copy, which loses records (fixed in Kafka"
+                                + " 3.9.0). Add a replica first, or upgrade. To move anyway, add allowDataLossOn(Set.of("
+                                + broker
+                                + ")) to the request, and do not restart the broker during the run.",
+                        Problem.Kind.NEEDS_CONSENT))
+                .toList();
+    }
+
+    private static boolean isOnlyInSyncReplica(LogDirMove move, ClusterState state) {
+        return Partitions.find(state, partitionOf(move))
+                .filter(partition -> partition.isr().equals(List.of(move.broker())))
+                .isPresent();
     }
 
     /** The warning for copies between the log dirs of one broker that were cancelled before Kafka 4.2. */
