@@ -42,6 +42,7 @@ public final class ClusterState {
     private final Map<Integer, ConfigSet> staticLogDefaults;
     private final Map<Integer, List<String>> ignoredBrokerConfigs;
     private final Map<Integer, ConfigSet> describedTopicDefaults;
+    private final Map<String, Set<TopicPartition>> partitionsAtRiskByKey;
     private final Observed<ConfigSet> clusterDefaults;
     private final Observed<List<OngoingReassignment>> reassignments;
     private final Observed<Map<Integer, List<LogDir>>> logDirs;
@@ -62,6 +63,7 @@ public final class ClusterState {
         this.staticLogDefaults = builder.staticLogDefaults;
         this.ignoredBrokerConfigs = builder.ignoredBrokerConfigs;
         this.describedTopicDefaults = builder.describedTopicDefaults;
+        this.partitionsAtRiskByKey = builder.partitionsAtRiskByKey;
         this.clusterDefaults = builder.clusterDefaults;
         this.reassignments = builder.reassignments;
         this.logDirs = builder.logDirs;
@@ -167,6 +169,14 @@ public final class ClusterState {
      */
     public Map<Integer, ConfigSet> describedTopicDefaults() {
         return describedTopicDefaults;
+    }
+
+    /**
+     * {@return the partitions whose logs may hold records that the planned value of a topic config would delete, by that config's key} Only
+     * a plan that could not read the defaults of a partition's leader looks for such records. They are not part of {@link #toJson()}.
+     */
+    public Map<String, Set<TopicPartition>> partitionsAtRiskByKey() {
+        return partitionsAtRiskByKey;
     }
 
     /** {@return the dynamic cluster-wide broker defaults} */
@@ -293,6 +303,7 @@ public final class ClusterState {
         builder.staticLogDefaults = staticLogDefaults;
         builder.ignoredBrokerConfigs = ignoredBrokerConfigs;
         builder.describedTopicDefaults = describedTopicDefaults;
+        builder.partitionsAtRiskByKey = partitionsAtRiskByKey;
         builder.clusterDefaults = clusterDefaults;
         builder.reassignments = reassignments;
         builder.logDirs = logDirs;
@@ -330,6 +341,7 @@ public final class ClusterState {
         private Map<Integer, ConfigSet> staticLogDefaults = Map.of();
         private Map<Integer, List<String>> ignoredBrokerConfigs = Map.of();
         private Map<Integer, ConfigSet> describedTopicDefaults = Map.of();
+        private Map<String, Set<TopicPartition>> partitionsAtRiskByKey = Map.of();
         private Observed<ConfigSet> clusterDefaults = notAsked("cluster-wide defaults");
         private Observed<List<OngoingReassignment>> reassignments = notAsked("reassignments");
         private Observed<Map<Integer, List<LogDir>>> logDirs = notAsked("log dirs");
@@ -442,6 +454,18 @@ public final class ClusterState {
          */
         public Builder describedTopicDefaults(Map<Integer, ConfigSet> configs) {
             this.describedTopicDefaults = Sorted.copyOf(configs);
+            return this;
+        }
+
+        /**
+         * Sets the partitions whose logs may hold records that a planned value would delete. If not set, none was found.
+         *
+         * @param partitions the partitions by the key of the topic config
+         * @return this builder
+         */
+        public Builder partitionsAtRiskByKey(Map<String, Set<TopicPartition>> partitions) {
+            this.partitionsAtRiskByKey = partitions.entrySet().stream()
+                    .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, entry -> Set.copyOf(entry.getValue())));
             return this;
         }
 

@@ -6,14 +6,13 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Gap;
 import io.quorate.cluster.Partition;
-import io.quorate.cluster.Topic;
 import io.quorate.error.ClusterReadException;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.AdminErrors;
 import io.quorate.internal.admin.MissingTopics;
-import io.quorate.internal.admin.TopicDefaultsReader;
 import io.quorate.internal.client.ClientFeature;
 import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.internal.config.change.EditEvidenceReader;
 import io.quorate.internal.config.change.InheritedChange;
 import io.quorate.observe.ClusterObserver;
 import io.quorate.observe.Section;
@@ -172,10 +171,11 @@ final class ConfigReads {
     private ClusterState withDescribedDefaults(ClusterState state, ConfigUpdate change, Config config, List<Gap> gaps) {
         Map<String, ConfigValue> described = new HashMap<>();
         config.entries().forEach(entry -> Values.of(entry).ifPresent(value -> described.put(entry.name(), value)));
-        List<Topic> atRisk = state.topic(change.resource().name()).stream()
-                .filter(topic -> new ReplicaDefaults(topic, described, change.edits()).mayDeleteRecords())
+        List<ReplicaDefaults> edits = state.topic(change.resource().name()).stream()
+                .map(topic -> new ReplicaDefaults(topic, described, change.edits()))
+                .filter(ReplicaDefaults::mayDeleteRecords)
                 .toList();
-        return new TopicDefaultsReader(calls).readInto(state, atRisk, gaps);
+        return new EditEvidenceReader(calls).readInto(state, edits, List.of(), gaps);
     }
 
     /**

@@ -55,8 +55,8 @@ import org.apache.kafka.common.config.ConfigResource;
  * hidden, and sees no internal topic, it refuses a lower {@code log.retention.bytes}.
  *
  * <p>The defaults of a broker that is down may differ from those that a topic's description shows, and a KRaft controller decides on unclean
- * elections by its own settings. What a change to a topic risks because of these needs consent only while a partition has no live leader.
- * Otherwise the plan has a note.
+ * elections by its own settings. What a change to a topic risks because of these needs consent only while a partition has no live leader,
+ * or if a leader's defaults are unknown and its log may hold records that the change deletes. Otherwise the plan has a note.
  *
  * <p>On Kafka 2.6 to 3.8, changing a dynamic default for log configs can reset a broker's retention and segment roll times to seven days.
  * The reset affects a broker whose properties file sets these times in hours or minutes (KAFKA-17584). To prevent this, the plan also sets
@@ -199,7 +199,8 @@ public final class Configs {
      * <p>What cannot be read counts as the worst case: hidden topics, their configs, and a default that a topic would inherit after a
      * removal. A change of the cluster's defaults also assumes the worst of a broker that is down. To read a topic's defaults without an
      * ACL on the cluster, Quorate has each of its brokers describe the topic to a short-lived client, within 5 s. With your own {@code
-     * Admin}, no such client can be created. If a broker is not read, the plan shows the value that another broker reported.
+     * Admin}, no such client can be created. If a broker is not read, the plan shows the value that another broker reported. If that
+     * broker leads a partition whose log may hold records that the new retention or cleanup policy deletes, the risk is {@link Risk#DATA_LOSS}.
      *
      * <p>A KRaft controller takes {@code unclean.leader.election.enable} from the topic, then from the dynamic value of its own node,
      * then from the cluster's default, and last from its own file. A cluster default of {@code true} counts as already on, although a

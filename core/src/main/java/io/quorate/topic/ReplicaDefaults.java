@@ -5,6 +5,7 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.ConfigSet;
 import io.quorate.cluster.ConfigValue;
 import io.quorate.cluster.Topic;
+import io.quorate.internal.config.EffectiveConfigs;
 import io.quorate.internal.config.InheritedConfigs;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Judges edits of a topic's configs by the {@linkplain ClusterState#describedTopicDefaults() defaults that its brokers have described}.
@@ -24,6 +26,10 @@ import java.util.stream.Collectors;
  * in the values that plans record, so that the facts of stored plans keep their meaning.
  */
 public final class ReplicaDefaults {
+    private static final Set<String> RETENTION_LIMITS = Set.of("retention.ms", "retention.bytes");
+
+    private static final ConfigSet NO_DEFAULTS = new ConfigSet(Map.of());
+
     private final Topic topic;
     private final Map<String, Optional<String>> edits;
     private final Map<String, String> described = new HashMap<>();
@@ -48,17 +54,24 @@ public final class ReplicaDefaults {
     }
 
     /**
-     * {@return the observed topics for which new values {@linkplain #mayDeleteRecords may delete records}}
+     * {@return the assessments of the observed topics for which new values {@linkplain #mayDeleteRecords may delete records}}
      *
      * @param state a state with the topics and their configs
      * @param valuesByTopic the values to set, by topic and key
      */
-    public static List<Topic> topicsAtRisk(ClusterState state, Map<String, Map<String, String>> valuesByTopic) {
-        List<Topic> topics = new ArrayList<>();
+    public static List<ReplicaDefaults> ofTopicsAtRisk(
+            ClusterState state, Map<String, Map<String, String>> valuesByTopic) {
+        List<ReplicaDefaults> atRisk = new ArrayList<>();
         valuesByTopic.forEach((name, values) -> state.topic(name)
-                .filter(topic -> ofValues(state, topic, values).mayDeleteRecords())
-                .ifPresent(topics::add));
-        return topics;
+                .map(topic -> ofValues(state, topic, values))
+                .filter(ReplicaDefaults::mayDeleteRecords)
+                .ifPresent(atRisk::add));
+        return atRisk;
+    }
+
+    /** {@return the observed topic} */
+    public Topic topic() {
+        return topic;
     }
 
     /**
@@ -82,11 +95,70 @@ public final class ReplicaDefaults {
      * edit is also judged alone, because the others may be left out for lack of consent.
      */
     public boolean mayDeleteRecords() {
+        return edits.keySet().stream().anyMatch(this::mayDeleteRecords);
+    }
+
+    private boolean mayDeleteRecords(String key) {
         Map<String, String> before = InheritedConfigs.withoutInheritedValues(described, overriddenKeys);
-        return edits.entrySet().stream()
-                .filter(edit -> edit.getValue().isPresent())
-                .anyMatch(edit -> hasDataLoss(edit.getKey(), before, edits)
-                        || hasDataLoss(edit.getKey(), before, Map.of(edit.getKey(), edit.getValue())));
+        Optional<String> value = edits.getOrDefault(key, Optional.empty());
+        return value.isPresent() && (hasDataLoss(key, before, edits) || hasDataLoss(key, before, Map.of(key, value)));
+    }
+
+    /**
+     * {@return the configs by which a log loses records after an edit, if an unread default has kept them, by the key of the edit} Other
+     * edits are left out, because neither the age nor the size of a log shows what they would delete.
+     */
+    public Map<String, Map<String, String>> deletingConfigsByKey() {
+        Map<String, Map<String, String>> byKey = new TreeMap<>();
+        for (String key : edits.keySet()) {
+            boolean isFirstPolicy = key.equals(EffectiveConfigs.CLEANUP_POLICY) && !overriddenKeys.contains(key);
+            if ((isFirstPolicy || RETENTION_LIMITS.contains(key)) && mayDeleteRecords(key)) {
+                Map<String, String> after = withEdits(described, edits);
+                // A policy without compaction deletes only what is beyond the limits of retention.
+                boolean appliesLimits =
+                        isFirstPolicy && !EffectiveConfigs.of(after).compacts();
+                after.keySet().retainAll(appliesLimits ? RETENTION_LIMITS : Set.of(key));
+                byKey.put(key, after);
+            }
+        }
+        return byKey;
+    }
+
+    /**
+     * {@return the partitions whose leader's defaults are unknown} The only running broker has described the topic itself.
+     *
+     * @param state the state with the brokers' configs and the described defaults
+     */
+    public List<TopicPartition> partitionsOfUnreadLeaders(ClusterState state) {
+        Set<Integer> online = state.onlineBrokers();
+        return topic.partitions().stream()
+                .filter(partition -> !partition.isOffline()
+                        && !online.equals(Set.of(partition.leader()))
+                        && !state.brokerConfigs().orElse(Map.of()).containsKey(partition.leader())
+                        && state.describedTopicDefaults()
+                                .getOrDefault(partition.leader(), NO_DEFAULTS)
+                                .values()
+                                .isEmpty())
+                .map(partition -> topic.topicPartition(partition.index()))
+                .toList();
+    }
+
+    /** Only a leader counts, because its followers delete whatever it deletes, and a broker that is down must not block a change. */
+    private Optional<ConfigRisk> riskOnUnreadLeader(ClusterState state, String key) {
+        Set<TopicPartition> atRisk = state.partitionsAtRiskByKey().getOrDefault(key, Set.of());
+        if (atRisk.isEmpty() || !deletingConfigsByKey().containsKey(key)) {
+            return Optional.empty();
+        }
+        return partitionsOfUnreadLeaders(state).stream()
+                .filter(atRisk::contains)
+                .findFirst()
+                .map(partition -> new ConfigRisk(
+                        Risk.DATA_LOSS,
+                        "partition " + partition.partition()
+                                + " may hold records that this value deletes, and the defaults of its leader, broker "
+                                + topic.leader(partition.partition())
+                                + ", could not be read (that broker must respond, and your own Admin"
+                                + " needs DESCRIBE_CONFIGS on the cluster, unlike Quorate.connect)"));
     }
 
     private boolean hasDataLoss(String key, Map<String, String> before, Map<String, Optional<String>> made) {
@@ -95,7 +167,7 @@ public final class ReplicaDefaults {
     }
 
     /**
-     * {@return the risks of one edit that only the defaults of one of the topic's brokers show}
+     * {@return the risks of one edit that only the defaults of one of the topic's brokers show, or the log of an unread leader}
      *
      * @param state the state with the described defaults
      * @param key the key of the edit
@@ -128,6 +200,9 @@ public final class ReplicaDefaults {
                 }
             }
         }
+        riskOnUnreadLeader(state, key)
+                .filter(risk -> !found.contains(risk.risk()))
+                .ifPresent(further::add);
         return further;
     }
 
@@ -164,7 +239,7 @@ public final class ReplicaDefaults {
     private Map<String, String> inheritedFrom(ClusterState state, int broker) {
         Map<String, String> values = new HashMap<>();
         state.describedTopicDefaults()
-                .getOrDefault(broker, new ConfigSet(Map.of()))
+                .getOrDefault(broker, NO_DEFAULTS)
                 .values()
                 .forEach((key, value) -> values.put(key, value.value()));
         values.keySet().removeIf(key -> overriddenKeys.contains(key) || !described.containsKey(key));

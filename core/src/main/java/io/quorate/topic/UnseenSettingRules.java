@@ -12,7 +12,8 @@ import java.util.Set;
  * public entry.
  *
  * <p>They need consent only if they could lose records while a partition has no leader. Otherwise they are warnings, because applications
- * must be able to change their topics during a restart, and without access to broker configs.
+ * must be able to change their topics during a restart, and without access to broker configs. {@link ReplicaDefaults} adds
+ * the risk for records that an unread leader holds.
  */
 final class UnseenSettingRules {
     private UnseenSettingRules() {}

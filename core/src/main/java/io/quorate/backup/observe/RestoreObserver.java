@@ -13,8 +13,8 @@ import io.quorate.cluster.ClusterState;
 import io.quorate.cluster.Topic;
 import io.quorate.internal.admin.AdminCalls;
 import io.quorate.internal.admin.LogDirReader;
-import io.quorate.internal.admin.TopicDefaultsReader;
 import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.internal.config.change.EditEvidenceReader;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.records.Records;
 import io.quorate.time.Time;
@@ -104,13 +104,14 @@ public final class RestoreObserver {
      * topic that lacks partitions could be compacted on one of them.
      */
     private ClusterState withDescribedDefaults(ClusterState state, ClusterBackup backup, RestoreOptions options) {
-        Set<Topic> atRisk = new HashSet<>();
+        List<ReplicaDefaults> edits = new ArrayList<>();
+        Set<Topic> growing = new HashSet<>();
         if (options.sections().contains(RestoreSection.CONFIGS)) {
             Map<String, Map<String, String>> values = new HashMap<>();
             backup.configs(ConfigScope.TOPIC)
                     .orElse(Map.of())
                     .forEach((topic, saved) -> values.put(topic, saved.values()));
-            atRisk.addAll(ReplicaDefaults.topicsAtRisk(state, values));
+            edits.addAll(ReplicaDefaults.ofTopicsAtRisk(state, values));
         }
         if (options.sections().contains(RestoreSection.TOPICS)) {
             backup.topics()
@@ -119,9 +120,9 @@ public final class RestoreObserver {
                             .filter(topic ->
                                     topic.partitionCount() < saved.replicas().size())
                             .filter(topic -> InheritedConfigs.mayInheritCompactionElsewhere(state, name))
-                            .ifPresent(atRisk::add));
+                            .ifPresent(growing::add));
         }
-        return new TopicDefaultsReader(calls).readInto(state, atRisk);
+        return new EditEvidenceReader(calls).readInto(state, edits, growing);
     }
 
     /** Includes the partitions that the backup lacks, because a group may need their log start. */

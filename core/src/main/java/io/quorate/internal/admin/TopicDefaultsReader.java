@@ -70,15 +70,19 @@ public final class TopicDefaultsReader {
         if (topicsByBroker.isEmpty()) {
             return state;
         }
-        // Most of the caller's time is left for the change itself.
-        Duration limit = Collections.min(
-                List.of(MAX_WAIT, calls.callTimeout(), calls.timeLeft().dividedBy(4)));
+        Duration limit = timeLimit();
         Map<Integer, ConfigSet> defaults = new TreeMap<>();
         topicsByBroker.keySet().forEach(broker -> defaults.put(broker, NO_ANSWER));
         defaults.putAll(AdminConnection.of(calls.admin())
                 .map(connection -> askWithNewClients(connection, state, topicsByBroker, limit))
                 .orElseGet(() -> readBrokerConfigs(topicsByBroker.keySet(), brokerConfigGaps, limit)));
         return state.toBuilder().describedTopicDefaults(defaults).build();
+    }
+
+    /** Returns how long a read before a change may take. Most of the caller's time is left for the change itself. */
+    public Duration timeLimit() {
+        return Collections.min(
+                List.of(MAX_WAIT, calls.callTimeout(), calls.timeLeft().dividedBy(4)));
     }
 
     private static boolean needsAsking(ClusterState state, int broker, List<Gap> brokerConfigGaps) {

@@ -48,6 +48,7 @@ record ReconcileRun(TopicReads reads, ReplicaSteps replicas, Time time, Duration
                 applyAndAwaitUsable(run, () -> reads.state(policies), reads.configsOf(policies)).toBuilder()
                         .brokerConfigs(before.state().brokerConfigs())
                         .describedTopicDefaults(before.state().describedTopicDefaults())
+                        .partitionsAtRiskByKey(before.state().partitionsAtRiskByKey())
                         .build();
         return new ReconcileResult(before, changes, run.results(), reads.validate(policies, after));
     }

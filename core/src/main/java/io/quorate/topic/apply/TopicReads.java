@@ -9,9 +9,9 @@ import io.quorate.cluster.Partition;
 import io.quorate.cluster.Topic;
 import io.quorate.group.ConsumerGroup;
 import io.quorate.internal.admin.AdminCalls;
-import io.quorate.internal.admin.TopicDefaultsReader;
 import io.quorate.internal.config.ControllerElections;
 import io.quorate.internal.config.InheritedConfigs;
+import io.quorate.internal.config.change.EditEvidenceReader;
 import io.quorate.internal.context.FeatureContext;
 import io.quorate.internal.poll.Poller;
 import io.quorate.internal.position.GroupStandings;
@@ -35,7 +35,6 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -142,12 +141,16 @@ final class TopicReads {
         if (!scope.readsForChangesOf(Mode.RECONCILE_SAFE, mode)) {
             return withReaders(judged, mode);
         }
-        Set<Topic> atRisk = new LinkedHashSet<>(ReplicaDefaults.topicsAtRisk(judged.state(), valuesToSet(judged)));
-        if (scope.readsForChangesOf(Mode.RECONCILE, mode)) {
-            atRisk.addAll(growingTopicsThatMayBeCompacted(judged));
-        }
-        ClusterState asked = new TopicDefaultsReader(calls()).readInto(judged.state(), atRisk);
-        return withReaders(asked.describedTopicDefaults().isEmpty() ? judged : policies.validate(asked), mode);
+        ClusterState asked = new EditEvidenceReader(calls())
+                .readInto(
+                        judged.state(),
+                        ReplicaDefaults.ofTopicsAtRisk(judged.state(), valuesToSet(judged)),
+                        scope.readsForChangesOf(Mode.RECONCILE, mode)
+                                ? growingTopicsThatMayBeCompacted(judged)
+                                : List.of());
+        boolean hasNoNews = asked.describedTopicDefaults().isEmpty()
+                && asked.partitionsAtRiskByKey().isEmpty();
+        return withReaders(hasNoNews ? judged : policies.validate(asked), mode);
     }
 
     /** The topics that lack partitions, and that inherit no compaction from the broker that described them, but may from another. */
@@ -187,7 +190,8 @@ final class TopicReads {
                 values.put(step.topic(), alteration.set());
             }
         }
-        return new TopicDefaultsReader(calls()).readInto(state, ReplicaDefaults.topicsAtRisk(state, values));
+        return new EditEvidenceReader(calls())
+                .readInto(state, ReplicaDefaults.ofTopicsAtRisk(state, values), List.of());
     }
 
     /** Adds the broker configs that topics inherit. Without DESCRIBE_CONFIGS on the cluster they stay unknown. */

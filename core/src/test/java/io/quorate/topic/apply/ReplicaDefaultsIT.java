@@ -38,6 +38,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -46,6 +48,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -311,6 +314,42 @@ class ReplicaDefaultsIT {
             assertThat(report.plan(Mode.RECONCILE_SAFE, Set.of()).steps()).hasSize(1);
             assertThat(explainSafePlan(report)).contains(WARNING);
         }
+    }
+
+    /** Each broker may describe the topic, and shows the change as a raise if it is broker 2, so the plans are repeated with new clients. */
+    @Test
+    void anApplicationsOwnClientNeedsConsentIfTheLeaderHoldsRecordsThatTheValueDeletes() throws Exception {
+        String topic = "shop.old";
+        create(topic, Map.of());
+
+        try (var producer =
+                new KafkaProducer<>(cluster.clientConfig(), new StringSerializer(), new StringSerializer())) {
+            long timestamp = System.currentTimeMillis() - Duration.ofDays(20).toMillis();
+            producer.send(new ProducerRecord<>(topic, 0, timestamp, "key", "paid"))
+                    .get();
+        }
+        TopicPolicies shorter = declare(TopicPolicy.named(topic).retention(Duration.ofDays(14)));
+        TopicPolicies longer = declare(TopicPolicy.named(topic).retention(Duration.ofDays(60)));
+        for (int attempt = 0; attempt < 6; attempt++) {
+            try (Admin own = Admin.create(application);
+                    Quorate quorate = Quorate.using(own)) {
+                assertThat(quorate.topics()
+                                .ensure(shorter, Mode.RECONCILE_SAFE, TIMEOUT)
+                                .isSuccess())
+                        .isFalse();
+                assertThat(quorate.configs()
+                                .plan(ConfigUpdate.of(Configs.topic(topic)).set("retention.ms", TWO_WEEKS))
+                                .risks())
+                        .containsExactly(Risk.DATA_LOSS);
+                assertThat(quorate.topics().plan(longer, Mode.RECONCILE_SAFE).steps())
+                        .hasSize(1);
+                assertThat(quorate.topics()
+                                .plan(shorter, Mode.RECONCILE, new TopicConsent(topic, Risk.DATA_LOSS))
+                                .steps())
+                        .hasSize(1);
+            }
+        }
+        assertThat(overrides(topic)).isEmpty();
     }
 
     @Test
