@@ -212,11 +212,9 @@ final class MonitorCycle {
             ClusterState reread = source.observe(EnumSet.of(Section.TOPIC_CONFIGS), topicsNeedingConfigs::contains);
             cache.addTopicConfigs(observed, topicsNeedingConfigs, reread.topicConfigs());
         }
-        // Read broker configs and log dirs at once if a broker has joined or returned since broker configs were last
-        // requested. If broker configs were due in this poll, cache.store above has recorded all online brokers, so
-        // none counts as new.
-        Set<Section> brokerSections = EnumSet.of(Section.BROKER_CONFIGS, Section.LOG_DIRS);
-        if (!due.containsAll(brokerSections) && cache.hasNewBrokers(observed)) {
+        // The configs and log dirs of a broker that has joined or returned cannot wait for their intervals either.
+        Set<Section> brokerSections = cache.sectionsLackingABroker(observed);
+        if (!brokerSections.isEmpty()) {
             cache.store(source.observe(brokerSections, topic -> false), brokerSections);
         }
         ClusterState state = cache.pruneAndFillIn(observed, now);

@@ -60,10 +60,11 @@ final class SectionCache {
     private final Map<String, Uuid> topicIdsAtConfigRead = new HashMap<>();
 
     /**
-     * The brokers that were online when broker configs were requested, and at every poll since. A broker that goes offline is removed,
-     * because it may return with other configs.
+     * For broker configs and log dirs, the brokers that were online when the section was requested, and at every poll since. A broker that
+     * goes offline is removed, because it may return with other configs and disks.
      */
-    private final Set<Integer> brokersAskedForConfigs = new HashSet<>();
+    private final Map<Section, Set<Integer>> brokersAsked =
+            Map.of(Section.BROKER_CONFIGS, new HashSet<>(), Section.LOG_DIRS, new HashSet<>());
 
     /** The result of the last check for topics that ACLs hide. That check runs when topics and log dirs are read together. */
     private Optional<TopicVisibility> visibility = Optional.empty();
@@ -134,11 +135,16 @@ final class SectionCache {
      */
     void store(ClusterState observed, Set<Section> requested) {
         Instant at = observed.observedAt();
+        brokersAsked.forEach((section, brokers) -> {
+            if (requested.contains(section)) {
+                brokers.addAll(observed.onlineBrokers());
+            }
+        });
         if (requested.contains(Section.FEATURES)) {
             features.recordRead(observed.features(), at);
         }
         if (requested.contains(Section.BROKER_CONFIGS)) {
-            brokersAskedForConfigs.addAll(observed.onlineBrokers());
+
             brokerConfigs.recordRead(observed.brokerConfigs(), at);
             staticLogDefaults.putAll(observed.staticLogDefaults());
             ignoredBrokerConfigs
@@ -180,9 +186,15 @@ final class SectionCache {
         return unread;
     }
 
-    /** Whether a broker has joined or come back online since broker configs were last requested. */
-    boolean hasNewBrokers(ClusterState state) {
-        return !brokersAskedForConfigs.containsAll(state.onlineBrokers());
+    /** Returns those of broker configs and log dirs that have not been requested since a broker has joined or come back online. */
+    Set<Section> sectionsLackingABroker(ClusterState state) {
+        Set<Section> lacking = EnumSet.noneOf(Section.class);
+        brokersAsked.forEach((section, brokers) -> {
+            if (!brokers.containsAll(state.onlineBrokers())) {
+                lacking.add(section);
+            }
+        });
+        return lacking;
     }
 
     /**
@@ -233,7 +245,7 @@ final class SectionCache {
         state.clusterDefaults(
                 cachedOrObserved(Section.BROKER_CONFIGS, clusterDefaults, observed.clusterDefaults(), now));
         Set<Integer> online = observed.onlineBrokers();
-        brokersAskedForConfigs.retainAll(online);
+        brokersAsked.values().forEach(brokers -> brokers.retainAll(online));
         staticLogDefaults.keySet().retainAll(online);
         state.staticLogDefaults(staticLogDefaults);
         ignoredBrokerConfigs.keySet().retainAll(online);

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cluster.Gap;
+import io.quorate.cluster.LogDir;
 import io.quorate.cluster.Observed;
 import io.quorate.health.HealthPolicy;
 import io.quorate.health.HealthStatus;
@@ -182,6 +183,28 @@ class HealthMonitorTest {
         assertThat(source.calls.stream().filter(call -> call.contains("LOG_DIRS")))
                 .as("every minute")
                 .hasSize(5);
+    }
+
+    @Test
+    void theLogDirsOfAReturnedBrokerAreReadAtOnceAlsoIfOnlyBrokerConfigsAreDue() {
+        List<LogDir> dirs = List.of(new LogDir("/data", Optional.empty(), Optional.empty(), Map.of()));
+        source.brokers = 2;
+        source.logDirs = Observed.present(Map.of(1, dirs, 2, dirs));
+        // Configs that have failed to be read are due at the next poll.
+        source.fault = state ->
+                state.brokerConfigs(Observed.unavailable(new Gap("configs", Gap.Category.UNREACHABLE, "no answer")));
+        look();
+
+        source.fault = state -> state;
+        source.brokers = 3;
+        source.logDirs = Observed.present(Map.of(1, dirs, 2, dirs, 3, dirs));
+        source.calls.clear();
+        look();
+
+        assertThat(source.calls)
+                .filteredOn(call -> call.contains("BROKER_CONFIGS"))
+                .hasSize(1);
+        assertThat(snapshot().state().orElseThrow().logDirs().orElse(Map.of())).containsOnlyKeys(1, 2, 3);
     }
 
     @Test
