@@ -140,7 +140,12 @@ public sealed interface PlacementFinding extends HealthFinding {
 
         @Override
         public String remedy() {
-            return "Set min.insync.replicas to the replication factor minus 1.";
+            // With two replicas, a lower min ISR would let a write be acknowledged by a single one.
+            return topics.stream().anyMatch(topic -> topic.replicationFactor() < 3)
+                    ? "First raise the replication factor to at least 3 (DurabilityPlanner in quorate-reassignment), because with a"
+                            + " min.insync.replicas of 1 an acknowledged record may have only one copy. Then, where no replica is spare yet,"
+                            + " set min.insync.replicas to the replication factor minus 1."
+                    : "Set min.insync.replicas to the replication factor minus 1.";
         }
     }
 

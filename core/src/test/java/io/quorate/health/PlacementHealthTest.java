@@ -104,6 +104,17 @@ class PlacementHealthTest {
     }
 
     @Test
+    void aTopicWithTwoReplicasGetsAThirdBeforeItsMinIsrIsLowered() {
+        var two = new PlacementFinding.TopicSetting("audit", 2, 2);
+        var three = new PlacementFinding.TopicSetting("orders", 3, 3);
+
+        assertThat(new PlacementFinding.MinIsrWithoutSpare(List.of(three, two)).remedy())
+                .startsWith("First raise the replication factor to at least 3");
+        assertThat(new PlacementFinding.MinIsrWithoutSpare(List.of(three)).remedy())
+                .isEqualTo("Set min.insync.replicas to the replication factor minus 1.");
+    }
+
+    @Test
     void aTopicWithOneReplicaOrWithoutPartitionsHasNoSpareToLose() {
         Topic single = Clusters.topic("single", Clusters.partition(0, List.of(1), List.of(1)));
 
