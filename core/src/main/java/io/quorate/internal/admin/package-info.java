@@ -13,7 +13,8 @@
  * <ol>
  *   <li><b>Opened.</b> {@link ClientSettings} chooses the timeouts. {@link KafkaClients} drops the settings that belong to the
  *       application's clients, and creates the {@link AdminConnection}.
- *   <li><b>First client.</b> {@link AdminConnection} creates it at once. Without TLS, a {@link BootstrapCheck} of up to 0.5 s comes first.
+ *   <li><b>First client.</b> {@link AdminConnection} creates it at once. Without TLS, or with {@code bootstrap.resolve.timeout.ms},
+ *       a {@link BootstrapCheck} of up to 0.5 s comes first.
  *       If no address responds as Kafka does in that time, the client is a placeholder that does not connect, and counts as down from the
  *       start.
  *   <li><b>Marked as down.</b> {@link WatchedAdmin} polls the client's metrics every 150 ms. It marks a client without an open socket as
@@ -21,6 +22,7 @@
  *       call, and the client is idle (see 5) and uses no OAuth token; or a login has failed, a config provider has a new value, and no
  *       earlier client is still open. A client whose password has worked is also marked as down, and closed at once, when two logins
  *       have failed and it has no session left. That fails the library's pending calls, but waits for those of the application.
+ *       Polled or not, a client is down if it has tried no connection within its {@code bootstrap.resolve.timeout.ms}.
  *   <li><b>Kept.</b> Every other client stays: one with an open socket, however slow or frozen its broker is, and a busy or OAuth client
  *       whose login fails with unchanged settings. A client that does not rebootstrap (kafka-clients before 4.0, or
  *       {@code metadata.recovery.strategy=none}) is not polled, so an outage does not replace it.
