@@ -115,6 +115,21 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
         return Observed.of(ends, gaps);
     }
 
+    /** The size in bytes of each partition's log on its leader. A size that cannot be read is omitted. */
+    Map<TopicPartition, Long> logSizes(Map<TopicPartition, Integer> leaders) {
+        Map<TopicPartition, Long> sizes = new HashMap<>();
+        var _ = calls.replicas()
+                .describeLogDirs(Set.copyOf(leaders.values()), Map::values)
+                .forEachValueCollectingGaps(
+                        Subject.Broker::new,
+                        (broker, dirs) -> dirs.forEach(dir -> dir.replicaInfos().forEach((name, log) -> {
+                            if (broker.equals(leaders.get(name))) {
+                                sizes.merge(name, log.size(), Math::max);
+                            }
+                        })));
+        return sizes;
+    }
+
     /** The commits in these partitions, by group. They can be read while a partition is offline, except those of share groups. */
     Observed<Map<String, Map<TopicPartition, Long>>> commits(Set<TopicPartition> partitions) {
         if (partitions.isEmpty()) {

@@ -30,6 +30,7 @@ public final class ElectionResult implements OperationResult {
     private final Map<TopicPartition, Long> ends;
     private final Observed<Map<String, Map<TopicPartition, Long>>> beyondEnd;
     private final ElectionType type;
+    private final List<Gap> unverified;
 
     ElectionResult(
             ElectionType type,
@@ -55,6 +56,22 @@ public final class ElectionResult implements OperationResult {
             });
             return Collections.unmodifiableMap(beyond);
         });
+        this.unverified = beyondEnd.gaps();
+    }
+
+    private ElectionResult(ElectionResult other, List<Gap> unverified) {
+        this.type = other.type;
+        this.elected = other.elected;
+        this.notNeeded = other.notNeeded;
+        this.failures = other.failures;
+        this.ends = other.ends;
+        this.beyondEnd = other.beyondEnd;
+        this.unverified = List.copyOf(unverified);
+    }
+
+    /** For a preferred election, whose {@link #commitsBeyondEnd()} has no gaps. */
+    ElectionResult withUnverified(List<Gap> gaps) {
+        return new ElectionResult(this, gaps);
     }
 
     static ElectionResult of(Map<TopicPartition, Integer> elected, Set<TopicPartition> notNeeded, List<Gap> failures) {
@@ -92,9 +109,9 @@ public final class ElectionResult implements OperationResult {
      * offset that could not be read is reported as a {@link Gap}. Such a failed read does not make the election a failure. After a
      * preferred election, the map is empty.
      *
-     * <p>The map can miss groups even if it has no gap. The end offsets are read after the election, and producers that were waiting may
-     * already have written past a group's commit. Stop the producers before the election if the map must be exact. Otherwise, also check
-     * the groups that {@link ElectionPlan#describe()} names.
+     * <p>The end offsets are read after the election, and producers that were waiting may already have written past a group's commit. So
+     * a partition whose log has changed since planning has a gap, which names the groups to check. Stop the producers before the election
+     * to avoid it.
      */
     public Observed<Map<String, Map<TopicPartition, Long>>> commitsBeyondEnd() {
         return beyondEnd;
@@ -118,10 +135,13 @@ public final class ElectionResult implements OperationResult {
                 failures);
     }
 
-    /** {@return the gaps of {@link #commitsBeyondEnd()}} */
+    /**
+     * {@return the gaps of {@link #commitsBeyondEnd()}, or the partitions for which the controller could not be asked whether they need a
+     * preferred election}
+     */
     @Override
     public List<Gap> unverified() {
-        return beyondEnd.gaps();
+        return unverified;
     }
 
     @Override
@@ -141,10 +161,11 @@ public final class ElectionResult implements OperationResult {
                 .forEach((group, offsets) -> offsets.forEach((partition, offset) -> lines.add("Group " + group
                         + " has committed offset " + offset + " in " + partition + ", which now ends at "
                         + ends.get(partition) + ". Reset it with groupChanges(), or it can skip new records.")));
-        if (type == ElectionType.UNCLEAN && !ends.isEmpty()) {
-            lines.add(
-                    "Unless the producers were stopped, they may have written past a group's commit before the new log end was"
-                            + " read. Such a group is not listed here, but skips new records: also check the groups that the plan names.");
+        if (type == ElectionType.PREFERRED) {
+            lines.addAll(Repeats.similar(
+                    unverified,
+                    gap -> gap.subject().text(),
+                    gap -> "Not verified: " + gap.subject() + ": " + gap.cause()));
         }
         beyondEnd
                 .gaps()

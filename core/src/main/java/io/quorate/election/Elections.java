@@ -63,6 +63,10 @@ public final class Elections {
      * Elects the preferred (first) replica as the leader of these partitions, in batches of 500. Loses no records and changes no replica
      * assignment. If a preferred replica is online but not yet in sync, this method waits up to the call timeout for it to join the ISR.
      *
+     * <p>The controller decides whether an election is needed, so the call is safe right after a reassignment. If the principal may not
+     * elect, or the cluster has no elections, a partition that a broker reports with its preferred leader is no failure, but is
+     * {@linkplain ElectionResult#unverified() unverified}.
+     *
      * @param partitions the partitions; an empty set elects nothing
      * @return the elected leaders, and the reason for each failure
      */
@@ -155,8 +159,8 @@ public final class Elections {
      *
      * <p>After the election, this method looks for groups whose committed offsets are beyond the new log end offset, which needs
      * {@code DESCRIBE} on the groups. A new leader might not report its end offset while the ISR is smaller than
-     * {@code min.insync.replicas}. In that case, {@link ElectionResult#commitsBeyondEnd()} is incomplete. It can also miss groups,
-     * without a gap, if producers write to the new leader before its end offset is read.
+     * {@code min.insync.replicas}. In that case, {@link ElectionResult#commitsBeyondEnd()} is incomplete. It also has a gap
+     * if producers may have written past a commit before the end offset was read.
      *
      * @param plan the plan
      * @param consents your acceptance of {@link io.quorate.topic.Risk#DATA_LOSS} for each topic of {@link ElectionPlan#choices()}

@@ -68,18 +68,25 @@ final class UncleanElection {
         dropWhatHasChanged(now);
         ReplicaOrder order = new ReplicaOrder(reader, now);
         Observed<Map<TopicPartition, Long>> ends;
+        Map<TopicPartition, Long> possiblyMovedEnds;
         try {
             reorder(now, order);
             elect(order);
             // Read the end offsets at once, before new records move them past the committed offsets.
             ends = reader.awaitEndOffsets(elected.keySet());
+            possiblyMovedEnds = endsOfChangedLogs(ends.orElse(Map.of()));
             failures.addAll(order.restore());
         } catch (RuntimeException e) {
             restoreAfter(e, order);
             throw e;
         }
         return new ElectionResult(
-                ElectionType.UNCLEAN, elected, notNeeded, failures, ends.orElse(Map.of()), highestCommits(ends.gaps()));
+                ElectionType.UNCLEAN,
+                elected,
+                notNeeded,
+                failures,
+                ends.orElse(Map.of()),
+                withGapsForOvertakenCommits(highestCommits(ends.gaps()), possiblyMovedEnds));
     }
 
     static boolean isSameTopic(ClusterState before, ClusterState now, TopicPartition name) {
@@ -208,6 +215,41 @@ final class UncleanElection {
         return Observed.of(
                 highest,
                 Stream.concat(unknownEnds.stream(), now.gaps().stream()).toList());
+    }
+
+    /** The ends of the logs that are not known to have their planned size still. Only a write moves the end of a log, and it adds bytes. */
+    private Map<TopicPartition, Long> endsOfChangedLogs(Map<TopicPartition, Long> ends) {
+        Map<TopicPartition, Long> sizes = reader.logSizes(elected);
+        Map<TopicPartition, Long> changed = new HashMap<>(ends);
+        for (Choice choice : plan.choices()) {
+            Long size = sizes.get(choice.partition());
+            if (size != null && size.equals(choice.sizes().get(elected.get(choice.partition())))) {
+                changed.remove(choice.partition());
+            }
+        }
+        return changed;
+    }
+
+    /** Adds a gap for each of these partitions in which a commit is not beyond the end that was read, but may be beyond that of the election. */
+    static Observed<Map<String, Map<TopicPartition, Long>>> withGapsForOvertakenCommits(
+            Observed<Map<String, Map<TopicPartition, Long>>> commits, Map<TopicPartition, Long> possiblyMovedEnds) {
+        List<Gap> gaps = new ArrayList<>(commits.gaps());
+        ByPartition.sorted(possiblyMovedEnds).forEach((name, end) -> {
+            List<String> groups = commits.orElse(Map.of()).entrySet().stream()
+                    .filter(group -> group.getValue().get(name) instanceof Long offset && offset > 0 && offset <= end)
+                    .map(Map.Entry::getKey)
+                    .sorted()
+                    .toList();
+            if (!groups.isEmpty()) {
+                gaps.add(
+                        new Gap(
+                                new Subject.Part("original end of the log", new Subject.Partition(name)),
+                                Gap.Category.FAILED,
+                                "producers may already have written past the commits of the groups " + groups
+                                        + ", which would then skip new records; check them, or reset them to a time before the outage"));
+            }
+        });
+        return Observed.of(commits.orElse(Map.of()), gaps);
     }
 
     private static void restoreAfter(RuntimeException failure, ReplicaOrder order) {

@@ -20,19 +20,27 @@ class ElectionResultTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
     @Test
-    void onlyAnUncleanElectionWarnsThatProducersCanHideAGroup() {
-        ElectionResult unclean = new ElectionResult(
+    void aCommitThatProducersMayHaveOvertakenIsAGap() {
+        Observed<Map<String, Map<TopicPartition, Long>>> commits = Observed.present(
+                Map.of("billing", Map.of(ORDERS, 100L), "ahead", Map.of(ORDERS, 121L), "idle", Map.of(ORDERS, 0L)));
+        Map<TopicPartition, Long> ends = Map.of(ORDERS, 120L);
+
+        ElectionResult result = new ElectionResult(
                 ElectionType.UNCLEAN,
                 Map.of(ORDERS, 2),
                 Set.of(),
                 List.of(),
-                Map.of(ORDERS, 120L),
-                Observed.present(Map.of("billing", Map.of(ORDERS, 100L))));
+                ends,
+                UncleanElection.withGapsForOvertakenCommits(commits, ends));
 
-        assertThat(unclean.isSuccess()).isTrue();
-        assertThat(unclean.describe()).contains("Unless the producers were stopped");
-        assertThat(ElectionResult.of(Map.of(ORDERS, 2), Set.of(), List.of()).describe())
-                .doesNotContain("producers");
+        assertThat(result.isSuccess()).isTrue();
+        assertThat(result.commitsBeyondEnd().orElse(Map.of())).containsOnlyKeys("ahead");
+        assertThat(result.unverified())
+                .hasSize(1)
+                .isEqualTo(result.commitsBeyondEnd().gaps());
+        assertThat(result.describe()).contains("may be incomplete", "the groups [billing]");
+        assertThat(UncleanElection.withGapsForOvertakenCommits(commits, Map.of()))
+                .isEqualTo(commits);
     }
 
     @Test

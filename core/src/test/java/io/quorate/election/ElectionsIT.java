@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -58,7 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ElectionsIT {
     private static final List<Integer> ORDER = List.of(4, 2, 3);
     private static final List<String> OFFLINE =
-            List.of("by-script", "by-quorate", "denied", "stuck", "interrupted", "stale", "lost");
+            List.of("by-script", "by-quorate", "denied", "stuck", "interrupted", "stale", "lost", "overtaken");
 
     @RegisterExtension
     static final TestClusterExtension KAFKA = TestClusterExtension.of(TestCluster.builder()
@@ -103,6 +104,9 @@ class ElectionsIT {
                             .alterConsumerGroupOffsets(
                                     group, Map.of(first("by-quorate"), new OffsetAndMetadata(offset)))
                             .all()));
+            Live.get(live.admin()
+                    .alterConsumerGroupOffsets("hidden", Map.of(first("overtaken"), new OffsetAndMetadata(100)))
+                    .all());
             cluster.start(2, 3);
             live.awaitEverywhere(ClusterConditions.brokersOnline(Set.of(1, 2, 3))
                     .and(state -> Stream.of("preferred-by-script", "preferred-by-quorate")
@@ -150,9 +154,35 @@ class ElectionsIT {
         assertThat(result.elected()).isEqualTo(Map.of(first("by-quorate"), 3));
         assertThat(result.endOffsets()).isEqualTo(Map.of(first("by-quorate"), 90L));
         assertThat(result.commitsBeyondEnd().value()).contains(Map.of("ahead", Map.of(first("by-quorate"), 100L)));
+        assertThat(result.unverified())
+                .as("nobody has written since the election")
+                .isEmpty();
         await("by-quorate", 3, ORDER);
         assertThat(end("by-script")).isEqualTo(10);
         assertThat(end("by-quorate")).isEqualTo(90);
+    }
+
+    @Test
+    void aGroupWhoseCommitAProducerHasOvertakenIsNamedInAGap() {
+        ElectionPlan plan = plan("overtaken");
+        try (var producer = new KafkaProducer<>(
+                KAFKA.cluster().clientConfig(), new ByteArraySerializer(), new ByteArraySerializer())) {
+            Elections elections = intercepting("listOffsets", call -> {
+                for (int i = 0; call == 1 && i < 20; i++) {
+                    Live.get(producer.send(new ProducerRecord<>("overtaken", new byte[100])));
+                }
+            });
+
+            ElectionResult result = elections.apply(plan, consent("overtaken"));
+
+            assertThat(end("overtaken")).isEqualTo(110);
+            assertThat(result.isSuccess()).as(result.describe()).isTrue();
+            assertThat(result.commitsBeyondEnd().gaps())
+                    .map(Gap::cause)
+                    .singleElement()
+                    .asString()
+                    .contains("[hidden]");
+        }
     }
 
     @Test
@@ -242,11 +272,20 @@ class ElectionsIT {
 
     /** Elections on a client whose method fails for the calls with these numbers, counted from 1. */
     private static Elections failing(String method, IntPredicate calls, Supplier<RuntimeException> failure) {
+        return intercepting(method, call -> {
+            if (calls.test(call)) {
+                throw failure.get();
+            }
+        });
+    }
+
+    /** Elections on a client that passes the number of each call of this method, counted from 1, to an action before it sends the call. */
+    private static Elections intercepting(String method, IntConsumer action) {
         AtomicInteger count = new AtomicInteger();
         Admin admin = (Admin) Proxy.newProxyInstance(
                 Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (proxy, called, arguments) -> {
-                    if (called.getName().equals(method) && calls.test(count.incrementAndGet())) {
-                        throw failure.get();
+                    if (called.getName().equals(method)) {
+                        action.accept(count.incrementAndGet());
                     }
                     try {
                         return called.invoke(admin(), arguments);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
@@ -114,12 +115,27 @@ public final class ReplicaCalls {
         return electLeaders(ElectionType.PREFERRED, partitions);
     }
 
+    /** Also adds each partition to {@code notNeeded} for which the controller answers that its preferred replica already leads. */
+    public Map<TopicPartition, KafkaException> electPreferredLeaders(
+            Collection<TopicPartition> partitions, Set<TopicPartition> notNeeded) {
+        // The client's thread records the answers, possibly after the call has timed out.
+        Set<TopicPartition> answered = ConcurrentHashMap.newKeySet();
+        Map<TopicPartition, KafkaException> failures = electLeaders(ElectionType.PREFERRED, partitions, answered);
+        answered.stream().filter(partition -> !failures.containsKey(partition)).forEach(notNeeded::add);
+        return failures;
+    }
+
     /**
      * Requests an election, and returns the error of each partition that failed. An election that is not needed is not a failure. An
      * unclean election takes the first live replica in the partition's replica list.
      */
     public Map<TopicPartition, KafkaException> electLeaders(ElectionType type, Collection<TopicPartition> partitions) {
-        Map<TopicPartition, KafkaException> failures = sendElection(type, partitions);
+        return electLeaders(type, partitions, ConcurrentHashMap.newKeySet());
+    }
+
+    private Map<TopicPartition, KafkaException> electLeaders(
+            ElectionType type, Collection<TopicPartition> partitions, Set<TopicPartition> notNeeded) {
+        Map<TopicPartition, KafkaException> failures = sendElection(type, partitions, notNeeded);
         if (failures.values().stream().anyMatch(NotControllerException.class::isInstance)) {
             // Admin would send the caller's next attempts to the former controller too, until its metadata expires.
             // Listing a reassignment makes Admin find the new controller. The listing needs DESCRIBE on the cluster,
@@ -130,7 +146,8 @@ public final class ReplicaCalls {
     }
 
     /** Kafka reports the errors of partitions inside a successful result. This turns them into failures, except ELECTION_NOT_NEEDED. */
-    private Map<TopicPartition, KafkaException> sendElection(ElectionType type, Collection<TopicPartition> partitions) {
+    private Map<TopicPartition, KafkaException> sendElection(
+            ElectionType type, Collection<TopicPartition> partitions, Set<TopicPartition> notNeeded) {
         return calls.write(
                 partitions,
                 new Call<TopicPartition, TopicPartition>("ElectLeaders", (batch, timeoutMs) -> {
@@ -144,6 +161,9 @@ public final class ReplicaCalls {
                                     throw error instanceof KafkaException kafkaError
                                             ? kafkaError
                                             : new KafkaException(error);
+                                }
+                                if (error != null) {
+                                    notNeeded.add(partition);
                                 }
                                 return partition;
                             });
