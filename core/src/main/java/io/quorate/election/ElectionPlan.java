@@ -154,8 +154,8 @@ public final class ElectionPlan extends AbstractPlan {
         lines.addAll(Repeats.same(choices, Choice::partition, choice -> text(choice) + commits(choice)));
         lines.addAll(Repeats.similar(
                 leftOut, gap -> gap.subject().text(), gap -> "Skipped: " + gap.subject() + ": " + gap.cause()));
-        lines.addAll(Repeats.similar(
-                basis.commits().gaps(), gap -> gap.subject().text(), gap -> "Could not read " + gap.describe()));
+        lines.addAll(
+                Repeats.similar(unverified(), gap -> gap.subject().text(), gap -> "Could not read " + gap.describe()));
         if (!basis.notNeeded().isEmpty()) {
             lines.add("Partitions that have a leader and need no election: "
                     + basis.notNeeded().size());
@@ -192,10 +192,14 @@ public final class ElectionPlan extends AbstractPlan {
         return List.copyOf(problems());
     }
 
-    /** {@return the committed offsets that could not be read, so that more groups may be affected than the plan shows} */
+    /**
+     * {@return the committed offsets that could not be read, so that more groups may be affected than the plan shows, and the brokers that
+     * may have a cordon that makes an election fail}
+     */
     @Override
     public List<Gap> unverified() {
-        return basis.commits().gaps();
+        return Stream.concat(basis.commits().gaps().stream(), basis.planning().cordons().gaps().stream())
+                .toList();
     }
 
     @Override

@@ -55,7 +55,10 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
                 partitions, Set.of(Section.TOPICS, Section.TOPIC_CONFIGS, Section.REASSIGNMENTS, Section.LOG_DIRS));
     }
 
-    /** Reads the producer state of the offline partitions that have more than one online replica, and returns a planner with it. */
+    /**
+     * Reads the producer state of the offline partitions that have more than one online replica, and asks about the cordons that
+     * would keep a replica from being put first. Returns a planner with both.
+     */
     UncleanPlanning planning(
             ClusterState state, Collection<TopicPartition> partitions, Map<TopicPartition, Integer> wanted) {
         Set<Integer> online = state.onlineBrokers();
@@ -81,7 +84,8 @@ record ElectionReader(AdminCalls calls, Time time, boolean assumesVisible) {
                 }));
         Map<TopicPartition, Observed<Map<Integer, List<ProducerState>>>> producers = new HashMap<>();
         states.forEach((name, found) -> producers.put(name, Observed.of(found, gaps.getOrDefault(name, List.of()))));
-        return new UncleanPlanning(state, wanted, producers);
+        Set<Integer> reordered = new UncleanPlanning(state, wanted, producers).brokersInNewOrders(partitions);
+        return new UncleanPlanning(state, wanted, producers, CordonedReplicas.askController(this, state, reordered));
     }
 
     /** For reads after a change, when an exception would hide what was done. Empty if no broker answers. */

@@ -109,6 +109,11 @@ public final class Elections {
      * <p>The plan leaves a partition out if the chosen log is empty while another is not, unless producer state shows that it is ahead.
      * Name its leader with {@link #planUnclean(Map)}.
      *
+     * <p>On Kafka 4.4, it also leaves a partition out if the chosen replica must be moved to the front while a replica is on a cordoned
+     * broker, even a dead one, and names the ways out. To learn of a cordon, it validates the creation of the topic
+     * {@code quorate-cordon-check}. Without {@code CREATE} on that topic, the cordon is {@linkplain ElectionPlan#unverified() unverified},
+     * and only the result of {@link #apply} shows it.
+     *
      * @param partitions the partitions. A partition that has a leader is skipped. An empty set results in an empty plan
      * @return the plan
      */

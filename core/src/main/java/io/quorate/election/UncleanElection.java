@@ -15,6 +15,7 @@ import io.quorate.internal.admin.Recheck;
 import io.quorate.internal.planning.ClusterMismatch;
 import io.quorate.internal.topic.ByPartition;
 import io.quorate.internal.topic.Partitions;
+import io.quorate.internal.topic.ReplicaIntake;
 import io.quorate.observe.Section;
 import io.quorate.problem.Problem;
 import io.quorate.problem.Reason;
@@ -24,7 +25,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -126,10 +129,17 @@ final class UncleanElection {
         pending.values().stream()
                 .filter(now::needsReordering)
                 .forEach(choice -> orders.put(choice.partition(), now.order(choice)));
-        order.change(orders)
-                .forEach((name, error) -> fail(
-                        name,
-                        explained(name, "not elected, because the chosen replica could not be put first: ", error)));
+        order.change(orders).forEach((name, error) -> {
+            OptionalInt cordoned = ReplicaIntake.cordonedBrokerIn(error);
+            fail(
+                    name,
+                    cordoned.isPresent()
+                            ? CordonedReplicas.obstacle(
+                                            now, Objects.requireNonNull(pending.get(name)), cordoned.getAsInt())
+                                    .reworded(cause -> "not elected: " + cause)
+                            : explained(
+                                    name, "not elected, because the chosen replica could not be put first: ", error));
+        });
     }
 
     private void elect(ReplicaOrder order) {

@@ -254,6 +254,59 @@ class UncleanPlanningTest {
     }
 
     @Test
+    void aCordonBlocksOnlyAnElectionThatReordersItsBroker() {
+        ClusterState state = state(OFFLINE, Map.of(2, 1L, 3, 2L));
+
+        assertThat(planning(state).brokersInNewOrders(List.of(ORDERS))).containsExactlyInAnyOrder(2, 3, 4);
+        assertThat(named(state, 2).brokersInNewOrders(List.of(ORDERS))).isEmpty();
+        assertThat(leftOut(cordoned(planning(state), 4)))
+                .contains("broker 4, which is cordoned", "unregister it", "removes its replica", "name broker 2");
+        assertThat(leftOut(cordoned(planning(state), 2)))
+                .contains("Remove cordoned.log.dirs")
+                .doesNotContain("unregister");
+        assertThat(plan(cordoned(named(state, 2), 4), ORDERS).choices())
+                .map(Choice::leader)
+                .containsExactly(2);
+        assertThat(plan(cordoned(planning(state), 1), ORDERS).choices())
+                .map(Choice::leader)
+                .containsExactly(3);
+    }
+
+    @Test
+    void aCordonThatTheControllerDoesNotDiscloseIsUnverified() {
+        ElectionPlan plan = plan(
+                new UncleanPlanning(
+                        state(OFFLINE, Map.of(2, 1L, 3, 2L)),
+                        Map.of(),
+                        Map.of(),
+                        new CordonedReplicas(Set.of(), Set.of(4))),
+                ORDERS);
+
+        assertThat(plan.choices()).hasSize(1);
+        assertThat(plan.unverified()).map(gap -> gap.subject().text()).contains("cordon of broker 4");
+        assertThat(plan.describe()).contains("Could not read cordon of broker 4");
+    }
+
+    @Test
+    void aPartitionDoesNotRestartEmptyOnOrBesideACordonedBroker() {
+        ClusterState lost = state(Partition.builder(0).replicas(List.of(7, 8)).build(), Map.of()).toBuilder()
+                .logDirs(Observed.present(Map.of(
+                        2,
+                        List.of(new LogDir("/data", Optional.empty(), Optional.empty(), true, Map.of())),
+                        3,
+                        dirs(Map.of()))))
+                .build();
+
+        assertThat(leftOut(named(lost, 2))).contains("takes no new replica", "name another broker");
+        assertThat(leftOut(cordoned(named(lost, 3), 8)))
+                .contains("unregister it")
+                .doesNotContain("Kafka's own choice");
+        assertThat(plan(cordoned(named(lost, 3), 7), ORDERS).choices())
+                .as("broker 7 is replaced")
+                .hasSize(1);
+    }
+
+    @Test
     void aTypoOrAMissingConsentRefusesTheWholePlan() {
         UncleanPlanning planning = planning(state(OFFLINE, Map.of(2, 1L, 3, 2L)));
         Set<TopicConsent> consent = Set.of(new TopicConsent("orders", Risk.DATA_LOSS));
@@ -341,6 +394,14 @@ class UncleanPlanningTest {
 
     private static UncleanPlanning named(ClusterState state, int leader) {
         return new UncleanPlanning(state, Map.of(ORDERS, leader), Map.of());
+    }
+
+    private static UncleanPlanning cordoned(UncleanPlanning planning, int broker) {
+        return new UncleanPlanning(
+                planning.state(),
+                planning.wanted(),
+                planning.producers(),
+                new CordonedReplicas(Set.of(broker), Set.of()));
     }
 
     /** Those of a topic that keeps everything, with one change. */
