@@ -246,7 +246,10 @@ final class UncleanElection {
         List<Gap> gaps = new ArrayList<>(commits.gaps());
         ByPartition.sorted(possiblyMovedEnds).forEach((name, end) -> {
             List<String> groups = commits.orElse(Map.of()).entrySet().stream()
-                    .filter(group -> group.getValue().get(name) instanceof Long offset && offset > 0 && offset <= end)
+                    .filter(group -> {
+                        long offset = group.getValue().getOrDefault(name, 0L);
+                        return offset > 0 && offset <= end;
+                    })
                     .map(Map.Entry::getKey)
                     .sorted()
                     .toList();
