@@ -76,7 +76,7 @@ record CordonedReplicas(Set<Integer> refused, Set<Integer> unknown) {
         String wayOut = planning.state().onlineBrokers().contains(cordoned)
                 ? "Remove cordoned.log.dirs from its configs, and plan again. It can receive new replicas until you set that config again"
                 : "Only that broker can lift its cordon, so start it if its disk is intact. If it is permanently lost, unregister it"
-                        + " (Admin.unregisterBroker, or kafka-cluster.sh unregister), and plan again. The election then removes its replica,"
+                        + " (Admin.unregisterBroker), and plan again. The election then removes its replica,"
                         + " which you must replace, and the broker no longer counts as in sync for any partition, even if it returns";
         String alternative = planning.startsEmpty(name)
                 ? ""
