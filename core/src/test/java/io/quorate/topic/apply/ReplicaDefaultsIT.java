@@ -328,7 +328,8 @@ class ReplicaDefaultsIT {
             producer.send(new ProducerRecord<>(topic, 0, timestamp, "key", "paid"))
                     .get();
         }
-        TopicPolicies shorter = declare(TopicPolicy.named(topic).retention(Duration.ofDays(14)));
+        // Without exact(), a start-up check tolerates the longer default that broker 1 shows.
+        TopicPolicies shorter = declare(TopicPolicy.named(topic).exact().retention(Duration.ofDays(14)));
         TopicPolicies longer = declare(TopicPolicy.named(topic).retention(Duration.ofDays(60)));
         for (int attempt = 0; attempt < 6; attempt++) {
             try (Admin own = Admin.create(application);
