@@ -112,15 +112,6 @@ public sealed interface TopicDrift extends Finding {
      * @param minReplicationFactor the fewest replicas that the topic's rules allow; 0 if they have no minimum
      */
     record Missing(TopicPolicy policy, int minReplicationFactor) implements TopicDrift {
-        /**
-         * Creates the drift of a topic whose rules have no minimum of replicas.
-         *
-         * @param policy the policy that declares the topic
-         */
-        public Missing(TopicPolicy policy) {
-            this(policy, 0);
-        }
-
         @Override
         public String topic() {
             return policy.subject();

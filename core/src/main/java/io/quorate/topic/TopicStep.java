@@ -51,18 +51,6 @@ public sealed interface TopicStep {
             configs = Map.copyOf(configs);
         }
 
-        /**
-         * Creates the step for a topic whose rules have no minimum of replicas.
-         *
-         * @param topic the topic name
-         * @param partitions the partition count
-         * @param replicationFactor the replication factor, or {@link #CHOSEN} or {@link #CLUSTER_DEFAULT}
-         * @param configs the topic configs
-         */
-        public Create(String topic, int partitions, int replicationFactor, Map<String, String> configs) {
-            this(topic, partitions, replicationFactor, configs, 0);
-        }
-
         @Override
         public String describe() {
             String factor = switch (replicationFactor) {

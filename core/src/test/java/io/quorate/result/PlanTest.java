@@ -66,7 +66,7 @@ class PlanTest {
         var topics = TopicPlans.of(
                 "cluster",
                 List.of(
-                        new TopicStep.Create("new", 3, 2, Map.of("retention.ms", "1")),
+                        new TopicStep.Create("new", 3, 2, Map.of("retention.ms", "1"), 0),
                         new TopicStep.ChangeReplicationFactor("orders", ID, new TreeMap<>(Map.of(1, 6)), 3),
                         new TopicStep.AlterConfigs(
                                 "orders", ID, Map.of("a", "2"), Set.of("b"), Map.of("a", "1", "b", "5"), Map.of())),

@@ -185,7 +185,7 @@ class ToJsonTest {
     @Test
     void plansOfPoliciesAreNestedAsObjects() throws IOException {
         TopicChanges topics =
-                TopicPlans.of("cluster", List.of(new TopicStep.Create("orders", 3, 2, Map.of())), List.of());
+                TopicPlans.of("cluster", List.of(new TopicStep.Create("orders", 3, 2, Map.of(), 0)), List.of());
 
         assertGolden(
                 "policy-changes",

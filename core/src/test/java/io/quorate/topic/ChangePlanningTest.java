@@ -56,7 +56,7 @@ class ChangePlanningTest {
     @Test
     void toCreateMissingOnesCreatesThemWithTheFewestPartitions() {
         assertThat(everything.plan(Mode.CREATE_MISSING, Set.of()).steps())
-                .containsExactly(new TopicStep.Create("new", 4, 3, Map.of("min.insync.replicas", "2")));
+                .containsExactly(new TopicStep.Create("new", 4, 3, Map.of("min.insync.replicas", "2"), 0));
     }
 
     @Test
@@ -134,7 +134,7 @@ class ChangePlanningTest {
 
     @Test
     void aTopicWithoutConfigsIsCreatedInFewWords() {
-        assertThat(new TopicStep.Create("a", 1, 1, Map.of()).describe())
+        assertThat(new TopicStep.Create("a", 1, 1, Map.of(), 0).describe())
                 .isEqualTo("create topic a with 1 partition, replication factor 1");
     }
 

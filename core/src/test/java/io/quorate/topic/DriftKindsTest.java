@@ -26,7 +26,7 @@ class DriftKindsTest {
             TopicPolicy.named(TOPIC).partitions(3).build();
     private static final PartitionRange THREE = POLICY.partitions().orElseThrow();
 
-    private static final TopicDrift MISSING = new TopicDrift.Missing(POLICY);
+    private static final TopicDrift MISSING = new TopicDrift.Missing(POLICY, 0);
     private static final TopicDrift UNREADABLE = new TopicDrift.NotReadable(
             TOPIC, new Gap(GapSubjects.configKeySubject(MIN_ISR, TOPIC), Gap.Category.UNREACHABLE, "no response"));
     private static final TopicDrift RECREATED = new TopicDrift.Recreated(TOPIC, new Uuid(1, 1), new Uuid(2, 2));

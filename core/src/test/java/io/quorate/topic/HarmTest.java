@@ -121,7 +121,7 @@ class HarmTest {
     @Test
     void aTopicThatIsMissingOrAnotherOneIsUnsafe() {
         assertThat(List.of(
-                        new TopicDrift.Missing(TopicPolicy.named("orders").build()),
+                        new TopicDrift.Missing(TopicPolicy.named("orders").build(), 0),
                         new TopicDrift.Recreated("orders", new Uuid(1, 1), new Uuid(2, 2)),
                         new TopicDrift.NameCollision("new.orders", "new_orders")))
                 .allMatch(Harm::isUnsafe);

@@ -67,7 +67,7 @@ class KafkaLimitsTest {
 
     private void assertAsKafka(Map<String, String> configs) {
         Throwable refusal = catchThrowable(() -> LogConfig.validate(Map.of(), configs, DEFAULTS, true));
-        Optional<String> ours = rejection(recent, new TopicStep.Create("a", 1, 1, configs));
+        Optional<String> ours = rejection(recent, new TopicStep.Create("a", 1, 1, configs, 0));
         assertThat(ours.isPresent()).as("%s: %s, %s", configs, refusal, ours).isEqualTo(refusal != null);
     }
 
@@ -80,12 +80,12 @@ class KafkaLimitsTest {
                 "message.format.version", "2.8",
                 "confluent.value.schema.validation", "true");
 
-        assertThat(rejection(old, new TopicStep.Create("a", 1, 3, configs))).isEmpty();
+        assertThat(rejection(old, new TopicStep.Create("a", 1, 3, configs, 0))).isEmpty();
     }
 
     @Test
     void stepsAreJudgedWithWhatTheClusterHas() {
-        assertThat(rejection(old, new TopicStep.Create("a", 1, 4, Map.of())))
+        assertThat(rejection(old, new TopicStep.Create("a", 1, 4, Map.of(), 0)))
                 .contains("replication factor 4 needs 4 brokers, found 3");
         assertThat(rejection(old, new TopicStep.GrowPartitions("tiered", Uuid.ZERO_UUID, 1, 2)))
                 .isEmpty();

@@ -29,8 +29,8 @@ class NewTopicsTest {
     void theFactorIsChosenOrLeftToTheCluster() {
         assertThat(creations("topics: {a: {partitions: 3..}, b: {partitions: 1, replicationFactor: default}}", EMPTY))
                 .containsExactly(
-                        new Create("a", 3, Create.CHOSEN, Map.of()),
-                        new Create("b", 1, Create.CLUSTER_DEFAULT, Map.of()));
+                        new Create("a", 3, Create.CHOSEN, Map.of(), 0),
+                        new Create("b", 1, Create.CLUSTER_DEFAULT, Map.of(), 0));
     }
 
     @Test
@@ -149,7 +149,7 @@ class NewTopicsTest {
                 .logDirs(Observed.present(Map.of(first, List.of(cordoned))))
                 .build();
         TopicPolicies policies = parse("rules: highly-available\ntopics: {a: {partitions: 1}}");
-        Create step = new Create("a", 1, 3, Map.of());
+        Create step = new Create("a", 1, 3, Map.of(), 0);
 
         assertThat(policies.validate(state).drifts())
                 .filteredOn(TopicDrift.Missing.class::isInstance)

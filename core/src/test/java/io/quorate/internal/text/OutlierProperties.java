@@ -182,7 +182,7 @@ class OutlierProperties {
                 "topic steps",
                 TopicPlans.of(
                                 "c",
-                                each(all, one -> new TopicStep.Create(one.name(), (int) one.value(), 3, Map.of())),
+                                each(all, one -> new TopicStep.Create(one.name(), (int) one.value(), 3, Map.of(), 0)),
                                 List.of())
                         .describe());
         texts.put("topic changes without consent", waiting.describe());

@@ -82,7 +82,7 @@ class RepeatsTest {
     void aStepWithAnotherValueIsNeverHidden() {
         var plan = TopicPlans.of(
                 "c",
-                many(100, i -> new TopicStep.Create("t" + i, 1, 3, Map.of("retention.ms", i == 70 ? "1" : "9000"))),
+                many(100, i -> new TopicStep.Create("t" + i, 1, 3, Map.of("retention.ms", i == 70 ? "1" : "9000"), 0)),
                 List.of());
 
         assertThat(plan.describe()).hasLineCount(2).contains("t70", "retention.ms=1}");
@@ -123,7 +123,7 @@ class RepeatsTest {
                 many(
                         2001,
                         i -> i == 2000
-                                ? new TopicDrift.Missing(own)
+                                ? new TopicDrift.Missing(own, 0)
                                 : new TopicDrift.RuleBroken(
                                         "other" + i,
                                         BrokenRule.CO_PARTITIONING,

@@ -79,8 +79,8 @@ class CreatedTopicTest {
                 .topicConfigs(Observed.unavailable(
                         new Gap(StoredSubjects.parse("configs of topic orders"), Gap.Category.DENIED, "no ACL")))
                 .build();
-        var same = new TopicStep.Create("orders", 1, 2, Map.of("retention.ms", "01000", "cleanup.policy", "delete"));
-        var shorter = new TopicStep.Create("orders", 1, 2, Map.of("retention.ms", "5"));
+        var same = new TopicStep.Create("orders", 1, 2, Map.of("retention.ms", "01000", "cleanup.policy", "delete"), 0);
+        var shorter = new TopicStep.Create("orders", 1, 2, Map.of("retention.ms", "5"), 0);
 
         assertThat(CreatedTopic.describeMismatchWithPlan(same, STATE)).isEmpty();
         assertThat(CreatedTopic.describeMismatchWithPlan(same, denied)).isEmpty();
@@ -88,7 +88,7 @@ class CreatedTopicTest {
                 .get()
                 .asString()
                 .containsSubsequence("retention.ms=5", "found", "retention.ms=1000");
-        assertThat(CreatedTopic.describeMismatchWithPlan(new TopicStep.Create("orders", 2, 2, Map.of()), denied))
+        assertThat(CreatedTopic.describeMismatchWithPlan(new TopicStep.Create("orders", 2, 2, Map.of(), 0), denied))
                 .contains("expected partitions=2 replicationFactor=2, found partitions=1 replicationFactor=2");
     }
 

@@ -39,7 +39,7 @@ class ReplicaChoiceTest {
             int declared, Integer factor, Integer minIsr, int brokers, String choices) {
         Defaults cluster = new Defaults(known(factor), known(minIsr), brokers);
 
-        assertThat(ReplicaChoice.inOrder(new Create("orders", 1, declared, Map.of()), cluster))
+        assertThat(ReplicaChoice.inOrder(new Create("orders", 1, declared, Map.of(), 0), cluster))
                 .extracting(choice -> choice.replicationFactor()
                         + (choice.minIsr().isPresent() ? "/" + choice.minIsr().getAsInt() : ""))
                 .containsExactly(choices.split(" ", -1));
@@ -47,7 +47,7 @@ class ReplicaChoiceTest {
 
     @Test
     void aDeclaredMinIsrIsKeptAndGetsAReplicaToSpare() {
-        Create step = new Create("orders", 1, Create.CHOSEN, Map.of("min.insync.replicas", "3"));
+        Create step = new Create("orders", 1, Create.CHOSEN, Map.of("min.insync.replicas", "3"), 0);
 
         NewTopic topic = ReplicaChoice.inOrder(step, new Defaults(known(1), known(1), 6))
                 .getFirst()
