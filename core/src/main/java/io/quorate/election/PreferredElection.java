@@ -52,7 +52,9 @@ final class PreferredElection {
     private final Set<TopicPartition> sent = new HashSet<>();
     /** The partitions whose election the controller has accepted. */
     private final Set<TopicPartition> accepted = new HashSet<>();
-    /** Those, and the partitions whose election has an unknown outcome. */
+    /** Those of them that were sent once more, because no view showed a new leader. */
+    private final Set<TopicPartition> repeated = new HashSet<>();
+    /** The accepted partitions, and those whose election has an unknown outcome. */
     private final Set<TopicPartition> mayBeElected = new HashSet<>();
 
     PreferredElection(ElectionReader reader) {
@@ -88,6 +90,7 @@ final class PreferredElection {
         pending.keySet()
                 .forEach(name -> Partitions.find(state, name)
                         .ifPresent(found -> formerLeaders.putIfAbsent(name, found.leader())));
+        settleIfAcceptedTwice(state);
         // These need no rounds, because hardly any of them gets a new leader.
         elect(
                 state,
@@ -104,6 +107,28 @@ final class PreferredElection {
                         .sorted(Comparator.comparing(sent::contains))
                         .limit(PreferredLeaders.MAX_PARTITIONS_PER_ROUND)
                         .toList());
+    }
+
+    /**
+     * Kafka 2.2 and 2.3 accept an election that is not needed, which looks like one that no broker knows of yet. Only they also accept it a
+     * second time.
+     */
+    private void settleIfAcceptedTwice(ClusterState state) {
+        List<TopicPartition> batch = pending.keySet().stream()
+                .filter(name -> accepted.contains(name) && !repeated.contains(name))
+                .filter(name -> Partitions.find(state, name)
+                        .filter(seen -> isLedAsPreferred(seen) && hasFormerLeader(name, seen))
+                        .isPresent())
+                .toList();
+        Set<TopicPartition> alreadyLed = new HashSet<>();
+        Map<TopicPartition, KafkaException> errors = reader.calls().replicas().electPreferredLeaders(batch, alreadyLed);
+        repeated.addAll(batch);
+        for (TopicPartition name : batch) {
+            if (!errors.containsKey(name) && !alreadyLed.contains(name)) {
+                pending.remove(name);
+                notNeeded.add(name);
+            }
+        }
     }
 
     /** Whether this view shows no election to be needed or possible, and the controller has not confirmed that. */

@@ -82,6 +82,16 @@ class PreferredElectionTest {
         }
     }
 
+    /** Kafka 2.2 and 2.3 do not know ELECTION_NOT_NEEDED ({@code KafkaController.processPreferredReplicaLeaderElection}). */
+    @Test
+    void aControllerThatAcceptsEveryElectionDoesNotFailAPartitionThatNeedsNone() throws IOException {
+        ElectionResult result = elect(List.of(FIRST_LEADS), List.of(Errors.NONE));
+
+        assertThat(result.isSuccess()).as(result.describe()).isTrue();
+        assertThat(result.notNeeded()).containsExactly(PARTITION);
+        assertThat(elections).hasValue(2);
+    }
+
     @Test
     void withoutTheRightToElectOnlyANeededElectionFails() throws IOException {
         List<Errors> denied = List.of(Errors.CLUSTER_AUTHORIZATION_FAILED);
